@@ -1,4 +1,5 @@
-// The public shell, the dispatch of messages, and the making of a Ready.
+// Implements the public methods of the Raft core, the dispatch of incoming messages, and the
+// assembly of each Ready.
 #include "runtime/consensus/core.hpp"
 
 #include <algorithm>
@@ -9,10 +10,11 @@
 namespace mainstay::consensus {
 namespace {
 
-// No cluster ever counts this far, and sums of smaller numbers cannot overflow.
+// No real term or index gets this large, and the sum of two smaller values cannot overflow.
 constexpr std::uint64_t term_and_index_max = std::uint64_t{1} << 62;
 
-// What no core of ours sends: damaged or forged.
+// Returns false for a message that a correct core never sends, and that must therefore be corrupted
+// or forged.
 bool is_well_formed(const Message& message) {
   if (std::max({message.term, message.index, message.snapshot.index}) > term_and_index_max)
     return false;
@@ -69,7 +71,7 @@ Core::Impl::Impl(const CoreOptions& core_options, const InitialState& initial,
   reset_election_timer();
 }
 
-// --- inputs ---
+// --- Inputs ---
 
 void Core::Impl::tick() {
   ++now;
@@ -171,7 +173,7 @@ void Core::Impl::applied(Index index) {
   }
 }
 
-// --- messages ---
+// --- Messages ---
 
 Message Core::Impl::message_to(NodeId to, MessageType type) const {
   Message message;
@@ -199,7 +201,7 @@ void Core::Impl::send_after_stored(Message message) {
   const auto is_ack = [](const Message& one) {
     return one.type == MessageType::append_reply && !one.reject;
   };
-  // Several appends of one leader stored together are acknowledged together.
+  // Consecutive acknowledgements to the same leader in the same term are merged into one.
   if (!waiting.empty() && is_ack(message) && is_ack(waiting.back()) &&
       waiting.back().to == message.to && waiting.back().term == message.term) {
     message.index = std::max(message.index, waiting.back().index);
@@ -218,7 +220,7 @@ void Core::Impl::forget_waiting_acks() {
                 waiting.end());
 }
 
-// --- outputs ---
+// --- Outputs ---
 
 bool Core::Impl::can_apply() const {
   return !installing && std::min(commit, log.stored()) > emitted &&
@@ -269,7 +271,9 @@ Persist Core::Impl::take_persist() {
   return persist;
 }
 
-// Messages that wait leave with this Persist, or if it is empty when those before it are durable.
+// Routes the messages that must wait for durability. They are sent after this Ready's Persist. If
+// that is empty, they are held until the earlier Persists are durable, or sent at once if none is
+// pending.
 void Core::Impl::route_waiting(Ready& ready) {
   std::vector<Message> messages = std::exchange(waiting, {});
   if (messages.empty()) return;
@@ -285,7 +289,8 @@ void Core::Impl::route_waiting(Ready& ready) {
   }
 }
 
-// Only what is durable here is applied: a state machine must never be ahead of its own log.
+// Only entries that are durable on this node are applied, because a state machine must never be
+// ahead of its own log.
 std::vector<Entry> Core::Impl::take_committed() {
   if (!can_apply()) return {};
   std::vector<Entry> entries =
@@ -332,7 +337,7 @@ Status Core::Impl::status() const {
   return status;
 }
 
-// --- the public shell ---
+// --- Public methods, which forward to Impl ---
 
 Core::Core(const CoreOptions& options, const InitialState& initial, const LogReader& log,
            Random& random)

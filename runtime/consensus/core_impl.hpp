@@ -1,15 +1,17 @@
-// What the topic files of the core share. Each part of the state that has rules of its own is a
-// class of its own (log, persists, memberships, progress, read rounds); what is left here is Raft's
-// small set of variables and the queues of the next Ready.
+// Declares the private state and functions of the Raft core, which the source files below share.
+// State with its own invariants has its own class (the log, pending writes, memberships, follower
+// progress and read rounds). Impl itself holds Raft's basic variables and the queues for the next
+// Ready.
 //
-//   core.cpp         the public shell, step(), tick(), take_ready(), stored()
-//   election.cpp     timers, pre-vote, votes, becoming and ceasing to be leader, check-quorum
-//   replication.cpp  proposals, appends and their answers, commit
+//   core.cpp         the public methods, step(), tick(), take_ready(), stored()
+//   election.cpp     timers, pre-vote, votes, role changes, check-quorum
+//   replication.cpp  proposals, appends and their replies, commit
 //   reads.cpp        ReadIndex
-//   membership.cpp   changes, promotion of learners, who may talk to us
-//   transfer.cpp     handing leadership over: on request, draining, quarantined, a stalled
-//                   or nearly full disk
-//   preference.cpp   moving leadership to a voter that reaches more voters or has a higher priority
+//   membership.cpp   membership changes, promotion of learners, checks of a sender's identity
+//   transfer.cpp     leadership transfer on request, when draining or quarantined, and when the
+//                    disk is stalled or nearly full
+//   preference.cpp   moving leadership to a voter that reaches more voters or has a higher
+//                    priority
 //   snapshot.cpp     offering and installing snapshots
 //   rollback.cpp     detecting that a node's disk was rolled back to an older copy
 #pragma once
@@ -33,14 +35,16 @@
 
 namespace mainstay::consensus {
 
-// How fit a voter is to lead. Unasked, leadership moves to a fitter one only: so it cannot circle.
+// How fit a voter is to lead, from worst to best. A draining leader or one with little disk space
+// transfers the leadership only to a fitter voter, so the leadership cannot move in a cycle.
 enum class Fitness : std::uint8_t { draining, short_of_space, fit };
 inline Fitness fitness_of(bool draining, bool disk_low) {
   if (draining) return Fitness::draining;
   return disk_low ? Fitness::short_of_space : Fitness::fit;
 }
 
-// Merits are totally ordered, so leadership cannot circle. Reach counts before priority.
+// Returns the sort key of a Merit, in which reach counts before priority. The order is total, so
+// the leadership cannot move in a cycle.
 inline std::pair<std::uint8_t, std::uint8_t> rank_of(const Merit& merit) {
   return {MUTANT(preference_ignores_reach) ? std::uint8_t{0} : merit.reach, merit.priority};
 }
@@ -63,11 +67,12 @@ struct Core::Impl {
   bool can_apply() const;
   bool must_persist() const;
   Status status() const;
-  // A message to a member, addressed to its present incarnation.
+  // Creates a message to a member, addressed to its current incarnation.
   Message message_to(NodeId to, MessageType type) const;
   Message reply_to(const Message& request, MessageType type) const;
-  void send(Message message);               // leaves at once
-  void send_after_stored(Message message);  // leaves when all that was decided so far is durable
+  void send(Message message);  // Sends the message with the next Ready.
+  // Sends the message once all state changes so far are durable.
+  void send_after_stored(Message message);
   void forget_waiting_acks();
 
   // --- election.cpp ---
@@ -106,7 +111,8 @@ struct Core::Impl {
   void send_appends();
   void tick_catch_up();
   void send_appends_to(NodeId id, Progress& progress);
-  // Without entries it asks whether the logs agree, or only tells the commit index.
+  // The purpose of an append message. A `probe` has no entries, and checks whether the logs match.
+  // A `notice` has no entries, and only announces the commit index.
   enum class Append : std::uint8_t { entries, probe, notice };
   bool send_append(NodeId id, Progress& member, Append kind);
   void send_heartbeats();
@@ -185,11 +191,12 @@ struct Core::Impl {
 
   // --- rollback.cpp ---
   void describe_last_write(Message& probe) const;
-  // These three return false if the message contradicts this log. They have handled it then.
+  // These three functions return false if the message contradicts this node's log. In that case
+  // they have already handled the message.
   bool check_append(const Message& append);
   bool check_heartbeat(const Message& heartbeat);
   bool check_snapshot(const SnapshotMeta& snapshot);
-  // These three return the index of an entry at which the logs differ, or 0.
+  // These three functions return the index of an entry at which the logs differ, or 0.
   Index compare_term(Index index, Term leaders_term) const;
   Index compare_last_write(const Message& probe) const;
   Index compare_entries(const Message& append) const;
@@ -199,95 +206,110 @@ struct Core::Impl {
   bool conflict_allows_vote(const Message& request) const;
   void note_commit();
 
-  // --- constant after construction ---
+  // --- Constant after construction ---
   const CoreOptions options;
   Random& random;
 
-  // --- log and what is on its way to disk ---
+  // --- The log and the pending disk writes ---
   UnstableLog log;
   PersistQueue persists;
   MembershipHistory memberships;
 
-  // --- term and vote; durable once handed over and stored. One vote a term, no exceptions (rule 4)
-  // ---
+  // The term and the vote. They become durable when a Persist with them is stored. A node votes at
+  // most once per term, without exception.
   Term term = 0;
   NodeId vote;
-  HardState handed;  // what the last Persist said
+  HardState handed;  // The hard state in the last Persist that was handed to the caller.
 
-  // --- Raft's volatile state: applied <= emitted <= commit; emitted <= log.stored() ---
+  // --- Raft's volatile state ---
+  // Invariants: applied_to <= emitted <= commit, and emitted <= log.stored().
   CoreRole role = CoreRole::follower;
   NodeId leader;
   Incarnation leader_incarnation;
   Index commit = 0;
-  Index emitted = 0;  // given out for applying
+  Index emitted = 0;  // The last entry that was returned in Ready::committed.
   Index applied_to = 0;
   Index commit_heard =
-      0;  // the highest commit index any leader told: more than last means we are behind
-  std::deque<std::pair<Index, std::size_t>> applying;  // emitted and not applied: last index, bytes
+      // The highest commit index that any leader has announced. If it exceeds log.last(), this node
+      // is lagging.
+      0;
+  // The last index and the size in bytes of each batch that was emitted but is not applied yet.
+  std::deque<std::pair<Index, std::size_t>> applying;
   std::size_t applying_bytes = 0;
 
-  // --- time, in ticks ---
+  // --- Time, in ticks ---
   std::uint64_t now = 0;
   std::uint32_t election_elapsed = 0;
   std::uint32_t election_timeout = 0;
-  std::uint32_t leader_silence = 0;  // since a leader was heard
+  std::uint32_t leader_silence = 0;  // Ticks since the last message from a leader.
   std::uint32_t heartbeat_elapsed = 0;
   std::uint32_t quorum_elapsed = 0;
-  Index stall_mark = 0;  // Another voter shows that its disk works by storing this entry.
-  std::uint64_t outpaced_until = 0;  // the tick at which the last such proof expires
-  std::uint32_t outpaced_ticks = 0;  // for how long there has been such a proof
+  // While the leader's disk is slow, another voter proves that its own disk works by storing this
+  // entry.
+  Index stall_mark = 0;
+  std::uint64_t outpaced_until = 0;  // The tick at which the last such proof expires.
+  std::uint32_t outpaced_ticks = 0;  // How long such a proof has been valid without interruption.
   std::uint32_t quick_campaigns =
-      0;  // pre-votes that may follow at once: a connection to the leader closed
+      // The remaining pre-votes that use a very short timeout, because the connection to the leader
+      // closed.
+      0;
   bool timer_is_quick = false;
 
-  // --- elections ---
+  // --- Elections ---
   std::map<NodeId, bool> votes;
   bool campaign_is_forced = false;
 
-  // --- leading; empty otherwise ---
-  std::map<NodeId, Progress> progress;  // every member, this node included
-  Index term_start = 0;                 // the no-op of this term
+  // --- Leader state, which is empty on other nodes ---
+  std::map<NodeId, Progress> progress;  // One for every member, including this node.
+  Index term_start = 0;                 // The index of this term's no-op entry.
   std::deque<std::pair<Index, std::size_t>> uncommitted;
   std::size_t uncommitted_bytes = 0;
   NodeId transfer_target;
   std::uint32_t transfer_elapsed = 0;
-  std::uint32_t handover_rest = 0;  // after a transfer that failed: proposals get their turn
+  // Ticks until the next automatic transfer. The pause after a failed transfer lets proposals
+  // through.
+  std::uint32_t handover_rest = 0;
   std::uint32_t handovers_failed = 0;
-  NodeId failed_successor;  // the last one
+  NodeId failed_successor;  // The target of the last failed transfer.
   ReadRounds rounds;
 
-  // --- reads forwarded to the leader, by context ---
+  // --- The contexts of the reads that were forwarded to the leader ---
   std::set<std::uint64_t> forwarded_reads;
 
-  // --- snapshots: first pulled (outside), then installing (a Persist); until that is stored the
-  // old state counts ---
+  // --- Snapshots ---
+  // The caller first downloads a snapshot (`pulling`), and a Persist then installs it
+  // (`installing`). The old state stays valid until that Persist is stored.
   std::optional<SnapshotMeta> pulling;
   NodeId pull_source;        // The leader that made the offer.
   NodeId pull_from;          // The node that sends the data.
-  Index offered_commit = 0;  // The leader's commit index in its latest offer of rows.
-  bool rows_staged = false;  // `pulling` describes received rows that wait for the next offer.
+  Index offered_commit = 0;  // The leader's commit index in its latest offer of a row stream.
+  // The row stream in `pulling` has been received, but is installed only after the next offer.
+  bool rows_staged = false;
   std::optional<SnapshotMeta> installing;
+  // `installing` has not been handed to the caller in a Persist yet.
   bool install_unhanded = false;
 
-  // --- rolled-back disks ---
+  // --- Detection of rolled-back disks ---
   std::optional<Conflict> conflict;
   std::uint64_t conflict_began = 0;       // The tick at which the conflict was found.
-  std::uint32_t conflict_heartbeats = 0;  // Received from the ignored leader since then.
+  std::uint32_t conflict_heartbeats = 0;  // Heartbeats received from the ignored leader since then.
 
-  Index read_floor = 0;  // `commit` when this node began to follow its current leader.
+  Index read_floor = 0;  // The value of `commit` when this node began to follow its current leader.
 
-  // --- told by the owner ---
+  // --- Set by the owner of the core ---
   bool draining = false;
   bool disk_low = false;
   bool quarantined = false;
   std::uint8_t reach = 0;
 
-  // --- the next Ready ---
-  bool dirty = false;  // there may be appends to send
+  // --- The next Ready ---
+  bool dirty = false;  // There may be appends to send.
   std::vector<Message> outgoing;
-  std::vector<Message> waiting;  // for durability
+  // Messages that may be sent only after the pending writes are durable.
+  std::vector<Message> waiting;
   std::vector<ReadState> read_states;
   bool offer_pull = false;
+  // The number of dropped messages (see Core::strangers_dropped()).
   std::uint64_t strangers = 0;
 };
 

@@ -1,10 +1,10 @@
-// Elections: randomised timers, pre-vote (thesis section 9.6), votes, check-quorum (section 6.2)
-// and the change of roles.
+// Implements Raft elections, with randomized timers, pre-vote, voting, check-quorum and role
+// changes. See Ongaro's thesis, section 9.6 for pre-vote and section 6.2 for check-quorum.
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
 
-// --- timers ---
+// --- Timers ---
 
 void Core::Impl::tick_election() {
   ++election_elapsed;
@@ -12,13 +12,14 @@ void Core::Impl::tick_election() {
   if (!may_campaign()) {
     forget_leader();
     if (!may_be_voter() || quarantined) reset_election_timer();
-    return;  // a voter that only waits for its disk tries again at the next tick
+    return;  // A voter that is only waiting for its disk tries again at the next tick.
   }
   campaign(false);
 }
 
-// Lag-aware: a node that is known to lack committed entries cannot win, so it leaves the first
-// attempt to the others. A draining node gives everybody else the time of several elections.
+// Returns the extra ticks that this node waits before it campaigns. A node that is known to lack
+// committed entries cannot win, so it lets the others go first. A draining node waits for several
+// election timeouts.
 std::uint32_t Core::Impl::election_patience() const {
   if (draining) return 3 * options.election_ticks_max;
   if (!behind()) return 0;
@@ -32,8 +33,8 @@ void Core::Impl::reset_election_timer() {
       random.between(options.election_ticks_min, options.election_ticks_max));
 }
 
-// The leader's process is probably gone, which the other followers see at the same moment: the
-// first to move should be one, so the moment is random.
+// Sets a very short election timeout, because the leader's process has probably died. The other
+// followers notice this at the same time, so the timeout is random to make one of them go first.
 void Core::Impl::campaign_soon() {
   election_elapsed = 0;
   timer_is_quick = true;
@@ -45,7 +46,8 @@ bool Core::Impl::behind() const {
   return commit_heard > log.last() || pulling || installing || disk_is_slow;
 }
 
-// Rule 7: only a log that is durable to its end counts, and no snapshot may be half installed.
+// A node may campaign only if its whole log and its hard state are durable, and no snapshot is
+// partly installed.
 bool Core::Impl::nothing_unstored() const {
   return log.all_stored() && persists.empty() && !installing && handed == HardState{term, vote};
 }
@@ -64,17 +66,18 @@ void Core::Impl::report_unreachable(NodeId peer) {
     dirty = true;
   }
   if (role != CoreRole::follower || peer != leader || draining) return;
-  leader_silence = options.election_ticks_min;  // nothing speaks for this leader any more: others
-                                                // may ask for our vote
+  // The leader no longer counts as alive, so this node may grant votes to others.
+  leader_silence = options.election_ticks_min;
   quick_campaigns = 3;
   campaign_soon();
 }
 
-// --- campaigning ---
+// --- Campaigning ---
 
 // Raft paper 5.2: "To begin an election, a follower increments its current term and transitions to
-// candidate state." Before that a pre-vote asks whether it could win, so that a node cut off does
-// not come back with a term that unseats a working leader.
+// candidate state." Unless the election is forced, a pre-vote first checks whether the node could
+// win. This keeps a partitioned node from returning with a higher term that deposes a working
+// leader.
 void Core::Impl::campaign(bool forced) {
   ASSERT(role != CoreRole::leader);
   ASSERT_MSG(nothing_unstored() || MUTANT(S6_campaign_with_unstored),
@@ -88,7 +91,7 @@ void Core::Impl::campaign(bool forced) {
   if (quick_campaigns > 0) {
     --quick_campaigns;
     campaign_soon();
-    election_timeout += 2;  // give the answers a round trip
+    election_timeout += 2;  // Allow one round trip for the replies.
   } else {
     reset_election_timer();
   }
@@ -105,7 +108,7 @@ void Core::Impl::start_candidacy(bool forced) {
   vote = options.id;
   campaign_is_forced = forced;
   reset_election_timer();
-  votes.clear();  // the own vote counts when it is durable: own_vote_stored()
+  votes.clear();  // The node's own vote counts only once it is durable (see own_vote_stored()).
   request_votes(MessageType::vote, term, forced);
 }
 
@@ -117,8 +120,8 @@ void Core::Impl::request_votes(MessageType type, Term campaign_term, bool forced
     request.index = log.last();
     request.log_term = log.last_term();
     request.forced = forced;
-    // A real candidate asks only once its own vote is durable: after a crash it must not ask again
-    // in this term with another log.
+    // A candidate requests real votes only after its own vote is durable. Otherwise it could, after
+    // a crash, request votes again in the same term with a different log.
     if (type == MessageType::vote && !MUTANT(S6_campaign_with_unstored))
       send_after_stored(std::move(request));
     else
@@ -156,7 +159,8 @@ void Core::Impl::on_vote_reply(const Message& message) {
   check_election();
 }
 
-// Rule 8: a refusal carries the voter's real term; a higher one was adopted before we came here.
+// A rejection carries the voter's real term. If that term was higher than ours, step() has already
+// adopted it.
 void Core::Impl::on_pre_vote_reply(const Message& message) {
   if (role != CoreRole::pre_candidate) return;
   if (!message.reject && message.term != term + 1) return;
@@ -164,10 +168,11 @@ void Core::Impl::on_pre_vote_reply(const Message& message) {
   check_election();
 }
 
-// --- voting ---
+// --- Voting ---
 
-// Rule 8: refuse for one BASE election timeout after hearing from a leader, not until the own
-// random timer ends.
+// Returns true if this node must reject candidates because a leader is alive. This lasts for the
+// minimum election timeout after the leader's last message, and not until this node's own random
+// timeout ends.
 bool Core::Impl::leader_is_fresh() const {
   if (role == CoreRole::leader) return true;
   return leader && leader_silence < options.election_ticks_min;
@@ -215,9 +220,9 @@ void Core::Impl::on_pre_vote(const Message& message) {
   if (granted) yield_to_rival(message);
 }
 
-// Two nodes that see the leader's connection close ask each other at the same moment, and would
-// split the vote: the one with the shorter log gives way, between equal logs the one with the lower
-// id.
+// Avoids a split vote when two nodes notice the loss of the leader and start a pre-vote at the same
+// time. The node with the shorter log yields. If the logs are equal, the node with the lower ID
+// yields.
 void Core::Impl::yield_to_rival(const Message& message) {
   if (role != CoreRole::pre_candidate) return;
   const bool same_log = message.index == log.last() && message.log_term == log.last_term();
@@ -226,14 +231,15 @@ void Core::Impl::yield_to_rival(const Message& message) {
   become_follower(term, NodeId{});
   if (!quick) return;
   campaign_soon();
-  election_timeout += 4;  // the rival's election takes two round trips and one disk write
+  election_timeout += 4;  // The other node's election takes two round trips and one disk write.
 }
 
-// --- terms ---
+// --- Terms ---
 
 // Raft paper, figure 2: "If RPC request or response contains term T > currentTerm: set currentTerm
-// = T, convert to follower." Not so for questions about a term that does not exist yet, nor for
-// candidates while a leader is alive (thesis section 4.2.3). False: drop it.
+// = T, convert to follower." There are two exceptions. Pre-votes carry a term that does not exist
+// yet, and vote requests are ignored while a leader is alive (thesis section 4.2.3). Returns false
+// if the message must be dropped.
 bool Core::Impl::accept_higher_term(const Message& message) {
   if (message.type == MessageType::pre_vote) return true;
   if (message.type == MessageType::pre_vote_reply && !message.reject) return true;
@@ -243,8 +249,8 @@ bool Core::Impl::accept_higher_term(const Message& message) {
 }
 
 // Raft paper 5.1: "If a server receives a request with a stale term number, it rejects the
-// request." The answer carries our term, else a leader or candidate that is behind would stay so
-// (rule 9).
+// request." The rejection carries this node's term, so that a stale leader or candidate learns of
+// it.
 void Core::Impl::answer_lower_term(const Message& message) {
   switch (message.type) {
     case MessageType::append:
@@ -272,11 +278,11 @@ void Core::Impl::answer_lower_term(const Message& message) {
       break;
     }
     default:
-      break;  // answers to questions of an older term (rule 10)
+      break;  // Replies to requests from an older term are ignored.
   }
 }
 
-// --- roles ---
+// --- Roles ---
 
 void Core::Impl::become_follower(Term new_term, NodeId new_leader) {
   ASSERT(new_term >= term);
@@ -306,7 +312,8 @@ bool Core::Impl::is_from_second_leader(const Message& message) const {
   return only_leaders_send && leader && leader != message.from;
 }
 
-// A message that only a leader of this term sends. REQUIRES: !is_from_second_leader(message).
+// Handles the common part of every message that only the leader of this term sends.
+// REQUIRES: !is_from_second_leader(message).
 void Core::Impl::hear_leader(const Message& message) {
   if (role != CoreRole::follower || leader != message.from) {
     become_follower(term, message.from);
@@ -319,8 +326,8 @@ void Core::Impl::hear_leader(const Message& message) {
   if (timer_is_quick) reset_election_timer();
 }
 
-// Rule 3: the no-op comes before the first heartbeat. Thesis section 6.4: it is what tells a leader
-// which entries are committed.
+// The leader appends a no-op entry before its first heartbeat. It learns which entries are
+// committed only by committing that entry (thesis section 6.4).
 void Core::Impl::become_leader() {
   ASSERT(role == CoreRole::candidate);
   role = CoreRole::leader;
@@ -329,7 +336,8 @@ void Core::Impl::become_leader() {
   heartbeat_elapsed = 0;
   quorum_elapsed = 0;
   quick_campaigns = 0;
-  handover_rest = options.election_ticks_max;  // others may not have told yet how fit they are
+  // Delay automatic transfers until the others have reported their fitness.
+  handover_rest = options.election_ticks_max;
   handovers_failed = 0;
   pulling.reset();  // A leader never installs a snapshot.
   offer_pull = false;
@@ -337,7 +345,8 @@ void Core::Impl::become_leader() {
   sync_progress();
   progress.at(options.id).acknowledge(log.stored());
   if (MUTANT(S2_commit_old_term)) {
-    term_start = log.last();  // the engine that had this bug made no first entry either
+    // The real implementation that this mutant imitates also appended no no-op entry.
+    term_start = log.last();
     return;
   }
   Entry noop;
@@ -354,8 +363,8 @@ void Core::Impl::leave_leadership() {
   term_start = 0;
 }
 
-// A leader that does not hear a majority within one election timeout cannot know that it still
-// leads (thesis section 6.2).
+// A leader steps down if it has not heard from a quorum within one election timeout, because
+// another leader may have been elected (thesis section 6.2).
 void Core::Impl::check_quorum() {
   if (++quorum_elapsed < options.election_ticks_min) return;
   quorum_elapsed = 0;

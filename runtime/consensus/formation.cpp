@@ -46,7 +46,7 @@ Formation::Formation(Member self, std::vector<Member> listed)
 std::optional<Formed> Formation::on_hello(NodeId from, Incarnation incarnation, bool formed,
                                           Random& random) {
   if (formed) {
-    // A cluster exists somewhere: from now on this node never makes another one.
+    // A cluster already exists, so this node must never form another one.
     formed_peer_seen_ = true;
     empty_peers_.clear();
   }

@@ -1,13 +1,15 @@
-// How empty nodes become a cluster, once and only once. Pure.
+// Forms a cluster from empty nodes, exactly once. The code does no I/O.
 //
-// Every node is configured with the same initial list of (node id, addresses). An empty node has an
-// incarnation made at random when its data directory was initialised. When the node with the lowest
-// id has heard all the listed nodes say "empty", it draws a cluster id, forms itself durably and
-// offers (cluster, membership with all incarnations) to the others; a node adopts an offer only if
-// it is empty and the offer lists its own (id, incarnation). A node that lost its disk later has an
-// incarnation that no offer lists: it cannot adopt, and joins as a learner instead. A formed node
-// repeats the offer to listed nodes that are still empty for as long as the log starts at the
-// bootstrap.
+// Every node is configured with the same initial list of node IDs and addresses. An empty node has
+// a random incarnation, which was generated when its data directory was initialized. The node with
+// the lowest ID is the coordinator. When all listed nodes have reported that they are empty, it
+// generates a cluster ID and stores the initial membership durably. It then offers the cluster ID
+// and the membership, with all incarnations, to the other nodes.
+//
+// A node adopts an offer only if it is empty and the offer lists its own ID and incarnation. A node
+// that loses its disk later gets an incarnation that no offer lists, so it joins as a learner
+// instead. A formed node repeats the offer to the listed nodes that are still empty, until the
+// start of its log has been compacted.
 #pragma once
 
 #include <map>
@@ -24,27 +26,30 @@ struct Formed {
   Membership initial;
 };
 
-// The cluster of a node that begins with restored records, as a new one: `self` alone votes. The
-// others of `listed` are learners under incarnations that nobody has, so that empty nodes are taken
-// in when they ask to join, and become voters by themselves.
+// Forms a new cluster for a node that starts with restored records. `self` is the only voter. The
+// other nodes in `listed` become learners with random incarnations that no node has. Empty nodes
+// with these IDs are thus admitted when they ask to join, and are promoted to voters automatically.
 Formed form_restored(const Member& self, std::vector<Member> listed, Random& random);
 
 class Formation {
  public:
-  // `self` with its incarnation; `listed` as configured (incarnations unset), self included.
+  // `self` has its incarnation set. `listed` holds the configured nodes, including this node,
+  // without incarnations.
   Formation(Member self, std::vector<Member> listed);
 
-  // A peer's hello. Returns what this node must now form durably (it is the coordinator and has
-  // heard everyone), at most once.
+  // Handles a peer's hello message. If this node is the coordinator and has heard from all listed
+  // nodes, it returns the cluster, which the caller must store durably. It returns a cluster at
+  // most once.
   std::optional<Formed> on_hello(NodeId from, Incarnation incarnation, bool formed, Random& random);
 
-  // Alone in the list: nothing to wait for.
+  // Forms the cluster at once if this node is the only listed node.
   std::optional<Formed> form_alone(Random& random);
 
-  // An offer from a formed node: true if this node must adopt it durably.
+  // Returns true if this node must adopt this offer from a formed node, and store it durably.
   bool accepts(const Formed& offer) const;
 
-  // A formed peer exists and this node is not in its membership: join as a learner.
+  // Returns true if a peer already belongs to a cluster and this node does not. This node should
+  // then join as a learner.
   bool should_join() const;
 
  private:

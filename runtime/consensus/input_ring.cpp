@@ -6,10 +6,11 @@ namespace mainstay::consensus {
 
 namespace {
 
-// What a core draws in the middle of an input needs no new half.
+// Space reserved at the end of a half, so that the random numbers drawn during an input fit into
+// the same half as the input.
 constexpr std::size_t room_for_draws = 1024;
 
-// Terms never fall along a log, so that the end of each run can be searched by halving.
+// Terms never decrease along a log, so a binary search finds the end of each run.
 std::vector<Checkpoint::TermRun> term_runs(const LogReader& log, const Status& status) {
   std::vector<Checkpoint::TermRun> runs;
   const Index durable = std::min(log.last_index(), status.last);
@@ -28,7 +29,8 @@ std::vector<Checkpoint::TermRun> term_runs(const LogReader& log, const Status& s
     }
     first = low + 1;
   }
-  // What is not stored yet is younger than the rest; mostly of the present term.
+  // The entries that are not stored yet are the newest. They usually have the current term, so that
+  // term is assumed.
   if (durable < status.last && (runs.empty() || runs.back().term != status.term))
     runs.push_back({durable + 1, status.term});
   return runs;
@@ -40,7 +42,7 @@ InputRing::InputRing(std::size_t half_bytes) : half_bytes_{half_bytes} {
   for (Half& half : halves_) half.bytes = std::make_unique_for_overwrite<char[]>(half_bytes);
 }
 
-// `used` goes on last: whoever dumps in between finds whole inputs.
+// `used` is updated last, so that a concurrent dump sees only complete inputs.
 bool InputRing::add(const Input& input) {
   Half& half = halves_[newer_];
   if (half.used == 0) return false;

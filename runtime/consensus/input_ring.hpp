@@ -1,12 +1,15 @@
-// The last inputs of one core, so that what a node did can be looked at afterwards: a bounded ring
-// of bytes in two halves, of which the older one is begun anew when the newer one is full. Each
-// begins with a checkpoint of what the core showed at that moment; a dump replays in the simulator
-// (`mainstay-sim --replay-dump FILE`). Of payloads only the sizes are kept: a dump holds no record.
+// Records the most recent inputs of one Raft core for later debugging. The simulator replays a dump
+// with `mainstay-sim --replay-dump FILE`. Only the sizes of payloads are recorded, so a dump
+// contains no user records.
 //
-// In the memory of the process, for its signal handler to write. Not a mapped file: a page of one
-// waits for the disk, and heartbeats with it.
+// The ring is a fixed-size buffer with two halves. When the newer half is full, the older half is
+// overwritten. Each half begins with a checkpoint of the core's status at that moment.
 //
-// Owner and thread: those of the core; dump() from any thread and from a signal handler.
+// The ring is kept in process memory, and a signal handler writes it out. A memory-mapped file is
+// not used, because a write to one of its pages can wait for the disk and delay the heartbeats.
+//
+// The ring has the same owner and thread as the core. dump() may be called from any thread and from
+// a signal handler.
 #pragma once
 
 #include <array>
@@ -21,26 +24,27 @@
 
 namespace mainstay::consensus {
 
-// One call of the core's input functions, or what the core drew from its source of chance in it.
+// One call to an input function of the core, or one random number that the core drew during such a
+// call. The comment on each Kind names the fields that it uses.
 struct Input {
   enum class Kind : std::uint8_t {
-    tick = 0,     // number: how many in a row
-    step = 1,     // message
-    propose = 2,  // number: size of the payload
+    tick = 0,     // `number` counts consecutive ticks.
+    step = 1,     // Uses `message`.
+    propose = 2,  // `number` is the size of the payload.
     propose_check = 3,
-    propose_membership = 4,      // membership
-    read_index = 5,              // number: context
-    transfer = 6,                // number: node
-    draining = 7,                // number: 0 or 1
-    quarantined = 8,             // number: 0 or 1
-    unreachable = 9,             // number: node
-    stored = 10,                 // mark
-    applied = 11,                // number: index
-    snapshot_received = 12,      // snapshot, number: 0 or 1
-    disk_low = 13,               // number: 0 or 1
-    draw = 14,                   // number
-    snapshot_lacks_writes = 15,  // snapshot
-    reach = 16,                  // number: voters
+    propose_membership = 4,      // Uses `membership`.
+    read_index = 5,              // `number` is the context.
+    transfer = 6,                // `number` is the node ID.
+    draining = 7,                // `number` is 0 or 1.
+    quarantined = 8,             // `number` is 0 or 1.
+    unreachable = 9,             // `number` is the node ID.
+    stored = 10,                 // Uses `mark`.
+    applied = 11,                // `number` is the index.
+    snapshot_received = 12,      // Uses `snapshot`. `number` is 1 on success, or 0.
+    disk_low = 13,               // `number` is 0 or 1.
+    draw = 14,                   // `number` is the random number.
+    snapshot_lacks_writes = 15,  // Uses `snapshot`.
+    reach = 16,                  // `number` counts the reachable voters.
   };
 
   Kind kind = Kind::tick;
@@ -51,7 +55,8 @@ struct Input {
   SnapshotMeta snapshot = {};
 };
 
-// What a replay begins with. Entries between two runs have the term of the run before.
+// The state from which a replay starts. `terms` describes the log as runs of entries with the same
+// term. Each run lasts until the next one begins.
 struct Checkpoint {
   struct TermRun {
     Index first = 0;
@@ -61,7 +66,7 @@ struct Checkpoint {
   CoreOptions options;
   Status status;
   ElectionTimer timer;
-  Term start_term = 0;  // of the entry before status.first
+  Term start_term = 0;  // The term of the entry before `status.first`.
   std::vector<TermRun> terms;
 };
 
@@ -73,17 +78,18 @@ struct Recording {
 
 class InputRing {
  public:
-  // Takes bytes, piece by piece.
+  // A callback that receives the dump in pieces.
   using Sink = void (*)(void* context, std::string_view piece);
 
   explicit InputRing(std::size_t half_bytes = 512 << 10);
 
-  // False: there is no room, or nothing that it could follow: begin() first, then again.
+  // Appends an input. Returns false if the current half is full or has no checkpoint yet. The
+  // caller must then call begin() and add the input again.
   bool add(const Input& input);
-  // A new half, with the core as it is before its next input.
+  // Starts the other half with a checkpoint of the core as it is before its next input.
   void begin(const CoreOptions& options, const Core& core, const LogReader& log);
 
-  // Needs no memory and waits for nothing.
+  // Writes the dump to `sink` without allocating memory or blocking.
   void dump(Sink sink, void* context) const;
   std::string dump() const;
 
@@ -98,12 +104,13 @@ class InputRing {
   std::atomic<std::size_t> newer_ = 0;
 };
 
-// The bytes of one, written to [at, end); returns their end, or null when there is no room.
+// Encodes the value into [at, end). Returns the end of the written bytes, or null if they do not
+// fit.
 char* encode(const Input& input, char* at, const char* end);
 char* encode(const Checkpoint& checkpoint, char* at, const char* end);
 
-// Reads a dump, which only the release that wrote it can. Any bytes may be given. Errors: corrupt,
-// wrong_version.
+// Decodes a dump. Only the release that wrote a dump can read it. Arbitrary input is safe. Errors:
+// corrupt, wrong_version.
 Result<Recording> decode_recording(std::string_view bytes);
 
 }  // namespace mainstay::consensus

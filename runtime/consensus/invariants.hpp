@@ -1,6 +1,6 @@
-// What must hold of a core at every moment, and of several cores together: asserted by the
-// simulator after each event and by tests in their teardown. Each function answers the first
-// violation as a sentence, or an empty string.
+// Checks the invariants of one Raft core, and of several cores together. The simulator checks them
+// after each event, and tests check them in their teardown. Each function returns a description of
+// the first violation, or an empty string.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace mainstay::consensus {
 
-// One core at one moment.
+// Checks one core at one moment.
 std::string violation(const Status& status);
 
-// The same core (one process life) before and after any inputs.
+// Checks the same core before and after any number of inputs, without a restart in between.
 std::string violation(const Status& before, const Status& after);
 
-// Cores of one group at one moment: at most one leader a term.
+// Checks that the cores of one group have at most one leader per term.
 std::string violation(const std::vector<Status>& group);
 
 }  // namespace mainstay::consensus

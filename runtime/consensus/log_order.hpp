@@ -1,4 +1,4 @@
-// Whether entries that come from a file are a piece of a log.
+// Checks that entries read from a file form a valid part of a log.
 #pragma once
 
 #include <span>
@@ -8,7 +8,8 @@
 
 namespace mainstay::consensus {
 
-// They follow one another, and the entry `before`, which was of that term. Errors: corrupt.
+// Fails with `corrupt` unless the entries have consecutive indexes after `before`, and their terms
+// never decrease. `term` is the term of the entry `before`.
 Result<void> check_order(Index before, Term term, std::span<const Entry> entries);
 
 }  // namespace mainstay::consensus

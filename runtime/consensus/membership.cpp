@@ -1,14 +1,14 @@
-// Who belongs to the group, who may change it (one member at a time, thesis section 4.1), and whose
-// messages count.
+// Implements membership changes, which affect one member at a time (Ongaro's thesis, section 4.1).
+// It also decides from which senders the core accepts messages.
 #include "runtime/base/limits.hpp"
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
 
-// --- identity ---
+// --- Identity ---
 
-// A node that lost its disk has another incarnation: what was meant for its former life must not be
-// answered by it. A new member knows no membership yet, but it knows who it is.
+// A node that lost its disk has a new incarnation, and must not respond to messages for its former
+// incarnation. The check does not use the membership, because a new member has none yet.
 bool Core::Impl::is_addressed_to_us(const Message& message) const {
   if (MUTANT(lost_disk_rejoins_under_old_id)) return message.to == options.id;
   return message.to == options.id && message.to_incarnation == options.incarnation;
@@ -20,9 +20,10 @@ bool Core::Impl::sender_is_known(const Message& message) const {
   return member != nullptr && member->incarnation == message.from_incarnation;
 }
 
-// Someone our membership does not list can only be right if it knows a membership that we do not
-// have yet. A leader was elected by those who do know it. A candidate whose log is not ahead of
-// ours knows no more than we do. Answers of strangers never count.
+// Returns true if a sender that is not in this node's membership may belong to a newer membership.
+// This is assumed for a leader, because the nodes that elected it had that membership. It is
+// assumed for a candidate only if its log is ahead of this node's log. Replies from unknown senders
+// never count.
 bool Core::Impl::sender_may_be_newer(const Message& message) const {
   if (!message.from_incarnation) return false;
   switch (message.type) {
@@ -40,7 +41,7 @@ bool Core::Impl::sender_may_be_newer(const Message& message) const {
   }
 }
 
-// --- quorums ---
+// --- Quorums ---
 
 VoterSets Core::Impl::voter_sets() const {
   std::vector<NodeId> voters = memberships.current().voters();
@@ -51,8 +52,8 @@ VoterSets Core::Impl::voter_sets() const {
   return {std::move(voters)};
 }
 
-// A voter is (id, incarnation): under another incarnation this node is not the member that the
-// others count on.
+// A voter is identified by its ID and its incarnation. If this node has another incarnation than
+// the listed one, it is not that voter.
 bool Core::Impl::is_voter(NodeId id) const {
   const Member* member = memberships.current().find(id);
   if (member == nullptr || member->role != MemberRole::voter) return false;
@@ -60,16 +61,17 @@ bool Core::Impl::is_voter(NodeId id) const {
          MUTANT(lost_disk_rejoins_under_old_id);
 }
 
-// This node, now or in a membership that is not yet settled.
+// Returns true if this node is a voter in the current membership, or in an earlier one whose
+// replacement is not committed yet.
 bool Core::Impl::may_be_voter() const {
   if (MUTANT(lost_disk_rejoins_under_old_id) && is_voter(options.id)) return true;
   return memberships.may_be_voter(options.id, options.incarnation);
 }
 
-// --- changes ---
+// --- Changes ---
 
-// Rule 3 and Ongaro's correction of 2015: no change before an entry of this term is committed, and
-// one at a time.
+// Only one change may be in progress at a time. Following Ongaro's correction of 2015, no change
+// may start before an entry of the current term is committed.
 Result<void> Core::Impl::may_change_membership() const {
   if (role != CoreRole::leader)
     return fail(Errc::not_leader, "node " + to_string(options.id) + " is not the leader");
@@ -93,8 +95,8 @@ Result<Index> Core::Impl::propose_membership(Membership next) {
   return propose(std::move(entries));
 }
 
-// One Progress for every member of the current membership, and for this node even when it is being
-// removed.
+// Keeps one Progress for every member of the current membership, and one for this node even while
+// it is being removed.
 void Core::Impl::sync_progress() {
   const Membership& current = memberships.current();
   for (auto at = progress.begin(); at != progress.end();) {
@@ -114,7 +116,7 @@ void Core::Impl::sync_progress() {
   dirty = true;
 }
 
-// A learner that stays close to the end of the log for long enough becomes a voter by itself.
+// Promotes a learner to a voter when it has stayed close to the end of the log for long enough.
 void Core::Impl::tick_promotion() {
   NodeId ready;
   for (const Member& member : memberships.current().members) {
@@ -132,15 +134,15 @@ void Core::Impl::tick_promotion() {
     member.role = MemberRole::voter;
     member.auto_promote = false;
   }
-  // Refused at most because too much waits for a majority; the next tick asks again.
+  // This can fail only if too much data is uncommitted. The next tick then tries again.
   static_cast<void>(propose_membership(std::move(next)));
 }
 
-// Thesis section 4.2.2: a leader that removes itself leads until the change is committed, without
-// counting itself.
+// A leader that removes itself keeps leading until the change is committed, but does not count
+// itself in the quorum (thesis section 4.2.2).
 void Core::Impl::step_down_if_removed() {
   if (is_voter(options.id) || memberships.current_index() > commit) return;
-  send_appends();  // the others learn of the commit
+  send_appends();  // Announce the commit to the other members first.
   const NodeId successor = best_successor();
   if (successor && progress.at(successor).match() == log.last())
     send(message_to(successor, MessageType::timeout_now));

@@ -1,6 +1,7 @@
-// The memberships that the log holds: effective from the moment an entry is appended, taken back
-// when it is truncated (Ongaro's thesis, section 4.1). At restart it is rebuilt from the start of
-// the log and every membership entry after it, committed or not.
+// Tracks the memberships in the log. A membership takes effect as soon as its entry is appended,
+// and is rolled back if the entry is truncated (Ongaro's thesis, section 4.1). After a restart, the
+// history is rebuilt from the membership at the start of the log and all later membership entries,
+// committed or not.
 #pragma once
 
 #include <vector>
@@ -12,24 +13,25 @@ namespace mainstay::consensus {
 
 class MembershipHistory {
  public:
-  // `base` is the membership at the log's start; `entries` the membership entries after it, oldest
-  // first.
+  // `base` is the membership at the start of the log. `entries` are the later membership entries,
+  // oldest first.
   MembershipHistory(const Membership& base, Index base_index, const std::vector<Entry>& entries);
 
   const Membership& current() const { return *history_.back().membership; }
-  // Where the current one stands in the log.
+  // Returns the log index of the current membership.
   Index current_index() const { return history_.back().index; }
 
-  // Whether (id, incarnation) votes in the current membership or in one that may still become the
-  // committed one. A node that left by an uncommitted change must still campaign: its vote and its
-  // log may be needed to finish the change (thesis section 4.2.2).
+  // Returns true if the node is a voter in the current membership, or in an earlier one that a
+  // truncation could bring back. A node that was removed by an uncommitted change must still
+  // campaign, because its vote and its log may be needed to finish the change (thesis section
+  // 4.2.2).
   bool may_be_voter(NodeId id, Incarnation incarnation) const;
 
   // REQUIRES: `index` is above current_index().
   void append(Index index, MembershipPtr membership);
-  // Returns whether the current membership changed.
+  // Removes the memberships at `from` and later. Returns true if the current membership changed.
   bool truncate(Index from);
-  // Entries up to here can no longer be truncated.
+  // Records that the entries up to `index` can no longer be truncated.
   void committed(Index index);
   void restart_after(Index index, const Membership& membership);
 
@@ -38,12 +40,14 @@ class MembershipHistory {
     Index index = 0;
     MembershipPtr membership;
   };
-  std::vector<Step> history_;  // never empty; the first is committed
+  std::vector<Step> history_;  // Never empty. The first element is committed.
 };
 
-// Well-formed: ids set, sorted, each once, at least one voter, at most limits::members_max.
+// Checks that the members have IDs and incarnations, and are sorted by ID without duplicates. There
+// must be at least one voter and at most limits::members_max members.
 Result<void> validate(const Membership& membership);
-// `next` differs from `current` in exactly one member, and a replaced incarnation is a learner.
+// Checks that `next` differs from `current` in exactly one member. If that member's incarnation
+// changes, it must be a learner in `next`.
 Result<void> validate_change(const Membership& current, const Membership& next);
 
 }  // namespace mainstay::consensus

@@ -1,38 +1,34 @@
-// What the cores of a group say to each other. One struct for all types: most fields are shared,
-// and the table below says which type uses which. Cluster and group are checked by the frame around
-// it; node identity (id and incarnation) is checked by the core.
+// The messages that the Raft cores of a group exchange. All types use one struct, because they
+// share most fields. The enclosing frame checks the cluster and the group. The core checks the node
+// IDs and incarnations. Each type uses the fields as follows.
 //
-//  type              index            log_term    commit      other
-//  pre_vote          last log index   its term    -           term = the one it would campaign in
-//  pre_vote_reply    -                -           -           reject; term = the voter's real term
-//                                                             when rejecting
-//  vote              last log index   its term    -           forced: a transfer target asks,
-//                                                             leader stickiness does not apply
-//  vote_reply        -                -           -           reject
-//  append            prev index       prev term   leader's    entries (none: a probe); context =
-//                                                             newest read round; reject: a notice
-//                                                             of the commit, answered only if it is
-//                                                             refused; in a probe, hint_index and
-//                                                             hint_term identify the last write up
-//                                                             to prev (rollback.cpp)
-//  append_reply      match index      -           -           reject: index = rejected prev,
-//                                                             hint_index/hint_term = where to try;
-//                                                             context echoed; applied = how far the
-//                                                             follower has applied
-//  heartbeat         -                term at     min(match,  context = newest read round;
-//                                     `commit`    commit)     log_term is 0 if it is unknown
-//  heartbeat_reply   -                -           -           context echoed; applied;
-//                                                             disk_low, draining: what speaks
-//                                                             against the follower as leader;
-//                                                             forced: it can stream rows;
-//                                                             merit: what speaks for it
-//  snapshot          -                -           leader's,   snapshot: pull it from `from`, or
-//                                                 for rows    rows from the node in hint_index
-//  snapshot_reply    match index      -           -           reject: the pull failed, try again
-//  timeout_now       -                -           -           campaign at once (transfer)
-//  read_index        -                -           -           context = the asker's read id
-//  read_index_reply  read index       -           -           context; reject: not leader or no
-//                                                             quorum, ask again
+//   pre_vote          `index` and `log_term` describe the sender's last entry. `term` is the
+//                     term in which the sender would campaign.
+//   pre_vote_reply    `reject` is the result. In a rejection, `term` is the voter's real term.
+//   vote              `index` and `log_term` describe the sender's last entry. `forced` is set
+//                     by the target of a transfer, and allows a vote while a leader is alive.
+//   vote_reply        `reject` is the result.
+//   append            `index` and `log_term` describe the entry before `entries`. `commit` is
+//                     the leader's commit index, and `context` is its newest read round. A probe
+//                     may have no entries. In a probe, `hint_index` and `hint_term` identify the
+//                     last write up to `index` (rollback.cpp). If `reject` is set, the message
+//                     only announces the commit index, and gets a reply only if it is rejected.
+//   append_reply      `index` is the match index. In a rejection, it is the `index` of the
+//                     append, and `hint_index` and `hint_term` suggest where to retry.
+//                     `context` is echoed. `applied` is the follower's applied index.
+//   heartbeat         `commit` is min(match index, commit index). `log_term` is the term of that
+//                     entry, or 0 if unknown. `context` is the newest read round.
+//   heartbeat_reply   `context` and `applied` are as in append_reply. `disk_low`, `draining` and
+//                     `merit` show how well the follower could lead. `forced` is set if it can
+//                     stream rows.
+//   snapshot          `snapshot` is offered for download from `from`. For a row stream,
+//                     `hint_index` is the source node and `commit` is the leader's commit index.
+//   snapshot_reply    `index` is the match index. `reject` means that the download failed, and
+//                     that the leader should try again.
+//   timeout_now       The receiver must campaign at once (leadership transfer).
+//   read_index        `context` is the sender's ID for the read.
+//   read_index_reply  `index` is the read index, and `context` is echoed. `reject` means that
+//                     the sender is not the leader or has no quorum, so the read must be retried.
 #pragma once
 
 #include <cstdint>
@@ -59,12 +55,13 @@ enum class MessageType : std::uint8_t {
   read_index_reply = 12,
 };
 
-// What speaks for a voter as the leader (preference.cpp).
+// The properties that make a voter preferable as the leader (preference.cpp).
 struct Merit {
-  // The voters that it hears, including itself. 0 if it cannot lead, or if its release is too old.
+  // The number of voters that the node can reach, including itself. It is 0 if the node cannot
+  // lead, or if its release is too old.
   std::uint8_t reach = 0;
   std::uint8_t priority = limits::node_priority_default;
-  bool labelled = false;  // It has a zone, or a priority other than the default.
+  bool labelled = false;  // The node has a zone, or a priority other than the default.
 
   bool operator==(const Merit&) const = default;
 };

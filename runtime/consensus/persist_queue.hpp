@@ -1,5 +1,5 @@
-// The Persists that were handed to the log writer and are not yet durable, oldest first, with the
-// messages that wait for them.
+// Tracks the disk writes (Persists) that were handed to the log writer and are not durable yet,
+// oldest first. It also holds the messages that wait for them.
 #pragma once
 
 #include <deque>
@@ -12,29 +12,32 @@ namespace mainstay::consensus {
 
 struct PendingPersist {
   PersistMark mark;
-  // Its completion makes the log durable up to here. Lowered by truncations that came after it, so
-  // that the completion of overwritten entries cannot acknowledge their successors, not even ones
-  // of equal index and term that were written again later.
+  // When this write completes, the log is durable up to this index. Later truncations lower the
+  // index. The completion for overwritten entries thus cannot acknowledge the entries that replaced
+  // them, even if those have the same index and term.
   Index stores_to = 0;
   std::optional<HardState> hard_state;
   std::optional<SnapshotMeta> snapshot;
-  std::uint64_t tick = 0;     // when it was handed over
-  std::vector<Message> held;  // acknowledgements made later, waiting for this one too
+  std::uint64_t tick = 0;     // The tick at which the write was handed over.
+  std::vector<Message> held;  // Later acknowledgements that must also wait for this write.
 };
 
 class PersistQueue {
  public:
   bool empty() const { return pending_.empty(); }
-  // Gives `persist` its mark and remembers it. REQUIRES: !persist.empty().
+  // Assigns the next mark to `persist` and adds it to the queue.
+  // REQUIRES: !persist.empty().
   void push(Persist& persist, std::uint64_t tick);
-  // Messages that may leave only when everything handed over so far is durable. REQUIRES: !empty().
+  // Holds the messages until all writes handed over so far are durable.
+  // REQUIRES: !empty().
   void hold(std::vector<Message> messages);
-  // The log was truncated: completions still under way say nothing about `from` and later.
+  // Records a truncation of the log. The pending writes then no longer cover `from` and later
+  // entries.
   void truncated(Index from);
-  // Everything up to `mark` is durable: group commits may report only their last. Marks already
-  // reported give nothing.
+  // Removes and returns all writes up to `mark`, because a group commit may report only its last
+  // mark. Returns nothing for a mark that was already reported.
   std::vector<PendingPersist> complete(const PersistMark& mark);
-  // Ticks that the oldest one has been waiting.
+  // Returns how many ticks the oldest pending write has been waiting.
   std::uint64_t oldest_age(std::uint64_t tick) const;
 
  private:

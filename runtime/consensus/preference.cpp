@@ -1,5 +1,6 @@
-// Leader preference for clusters that span several zones. Each follower reports its merit in its
-// heartbeat replies, and the leader transfers leadership to a voter that has had more merit for
+// Leader preference for clusters that span several zones. A node's merit is the number of voters
+// that it can reach, followed by its configured priority. Each follower reports its merit in its
+// heartbeat replies. The leader transfers the leadership to a voter that has had a higher merit for
 // long enough. Merit never affects elections, because the node with the lowest priority may hold
 // the only complete log.
 #include <algorithm>
@@ -9,7 +10,8 @@
 
 namespace mainstay::consensus {
 
-// A transfer delays proposals, so a node that could not take over reports no reach.
+// A node that could not become the leader reports a reach of 0, because a failed transfer would
+// delay proposals.
 Merit Core::Impl::own_merit() const {
   const bool can_lead =
       !quarantined && !conflict && persists.oldest_age(now) < options.disk_stall_ticks;
@@ -22,7 +24,8 @@ bool Core::Impl::has_labelled_member() const {
          std::ranges::any_of(progress, [](const auto& one) { return one.second.merit.labelled; });
 }
 
-// A less fit node would hand the leadership back at once.
+// A member that is less fit than the leader (see Fitness) is excluded, because it would transfer
+// the leadership back at once.
 bool Core::Impl::may_be_preferred(NodeId id, const Progress& member) const {
   if (id == options.id || member.merit.reach == 0) return false;
   if (!member.merit.labelled && !own_merit().labelled) return false;

@@ -28,7 +28,7 @@ void Progress::sent(Index last, std::size_t bytes) {
     return;
   }
   ASSERT(state_ == ProgressState::replicate);
-  if (last < next_) return;  // no entries: nothing to wait for
+  if (last < next_) return;  // An empty append is not tracked in the window.
   next_ = last + 1;
   in_flight_.push_back({last, bytes});
   in_flight_bytes_ += bytes;
@@ -67,7 +67,7 @@ void Progress::offer(const SnapshotMeta& snapshot) {
 
 void Progress::snapshot_failed() {
   if (state_ == ProgressState::snapshot) become_probe(match_ + 1);
-  probe_sent_ = true;  // not again before the next heartbeat
+  probe_sent_ = true;  // Do not retry before the next heartbeat.
 }
 
 void Progress::become_probe(Index next) {

@@ -1,12 +1,14 @@
-// A leader's view of one member's log, and how fast it may be sent to (flow control; etcd-io/raft's
-// three states).
+// A leader's view of one member's log, and the flow control for sending to that member. It has the
+// same three states as in etcd-io/raft:
 //
-//   probe      where the logs agree is not known: one append at a time, the next after its answer
-//   or the next heartbeat replicate  it is known: appends are sent without waiting, `next` runs
-//   ahead, within a window of messages and bytes snapshot   it needs entries that are compacted:
-//   nothing is sent until the snapshot offered is installed or refused
+//   probe      The point at which the logs match is unknown. The leader sends one append at a
+//              time, and the next only after a reply to that append or to a heartbeat.
+//   replicate  The matching point is known. The leader sends appends without waiting and
+//              advances `next`, within a window of messages and bytes.
+//   snapshot   The member needs compacted entries. The leader sends no appends until the
+//              offered snapshot is installed or rejected.
 //
-// Invariants: match < next; match never decreases within a leader's term.
+// Invariants: match < next, and match never decreases within a leader's term.
 #pragma once
 
 #include <cstdint>
@@ -30,46 +32,56 @@ class Progress {
   Index next() const { return next_; }
   ProgressState state() const { return state_; }
   const SnapshotMeta& offered() const { return offered_; }
-  // Nothing may be sent now.
+  // Returns true if no append may be sent at the moment.
   bool paused() const;
   bool window_full() const;
   std::size_t in_flight() const { return in_flight_.size(); }
 
-  // An append with the entries up to `last` (next() - 1 if it had none) was sent.
+  // Records that an append with the entries up to `last` was sent. For an empty append, `last` is
+  // next() - 1.
   void sent(Index last, std::size_t bytes);
-  // The member holds durably, equal to this log, everything up to `index`. Returns whether that is
-  // news.
+  // Records that the member has durably stored the leader's entries up to `index`. Returns true if
+  // match() advanced.
   bool acknowledge(Index index);
-  // The member refused an append whose previous entry was `rejected`; `retry` is where the logs may
-  // agree. Stale refusals change nothing.
+  // Records that the member rejected an append whose previous entry was `rejected`. `retry` is an
+  // index at which the logs may match. A stale rejection changes nothing and returns false.
   bool reject(Index rejected, Index retry);
-  // A lost message must not keep a probing member waiting for ever.
+  // Allows the next probe, so that a lost message does not pause the member forever.
   void heartbeat_answered() { probe_sent_ = false; }
-  // The connection broke: what is in flight may be lost.
+  // Records that the connection broke, so the appends in flight may be lost.
   void unreachable();
   void offer(const SnapshotMeta& snapshot);
-  // The member could not get the snapshot.
+  // Records that the member could not download the snapshot.
   void snapshot_failed();
 
-  // Kept by the leader, meaningless to flow control.
+  // The leader keeps the following fields for other purposes than flow control.
   Incarnation incarnation;
-  bool recently_active = true;      // since the last check of the quorum
-  std::uint32_t silent_checks = 0;  // before that one, in a row
+  bool recently_active = true;  // The member has replied since the last quorum check.
+  // The consecutive quorum checks at which the member had not replied.
+  std::uint32_t silent_checks = 0;
   bool active() const { return recently_active || silent_checks == 0; }
-  Index applied = 0;                 // as last reported
-  bool disk_low = false;             // as last reported
-  bool draining = false;             // as last reported
-  Index commit_sent = 0;             // newest commit index told
-  std::uint32_t close_ticks = 0;     // for how long it has been within the promotion lag
-  std::uint32_t offer_ticks = 0;     // since the snapshot was last offered
-  std::int64_t catch_up_bytes = 0;   // in this tick: committed entries sent, minus new entries
-  bool look_for_loss = false;        // at its next answer to a heartbeat
-  bool snapshot_wanted = false;      // needs a snapshot that does not exist yet
-  std::optional<bool> streams_rows;  // As last reported. Unknown until it answers a heartbeat.
-  std::uint32_t failed_pulls = 0;    // Each failure makes the leader name another source of rows.
-  Merit merit;                       // As last reported.
-  std::uint32_t reaches_more_ticks = 0;  // For how long it has reached more voters than the leader.
-  std::uint32_t preferred_ticks = 0;     // For how long its merit has exceeded the leader's.
+  Index applied = 0;      // The member's last reported applied index.
+  bool disk_low = false;  // As last reported by the member.
+  bool draining = false;  // As last reported by the member.
+  Index commit_sent = 0;  // The newest commit index that was sent to the member.
+  // How long the member has been within the lag that allows promotion.
+  std::uint32_t close_ticks = 0;
+  std::uint32_t offer_ticks = 0;  // Ticks since the snapshot was last offered.
+  // The bytes of committed entries sent in this tick, minus the bytes of newly proposed entries. It
+  // limits the rate of catching up.
+  std::int64_t catch_up_bytes = 0;
+  // Check for lost appends when the member next replies to a heartbeat.
+  bool look_for_loss = false;
+  bool snapshot_wanted = false;  // The member needs a snapshot that does not exist yet.
+  // Whether the member can stream a snapshot as rows. Unknown until it replies to a heartbeat.
+  std::optional<bool> streams_rows;
+  // Failed snapshot downloads. After each failure, the leader names another source for the row
+  // stream.
+  std::uint32_t failed_pulls = 0;
+  Merit merit;  // As last reported by the member.
+  // How long the member has reached more voters than the leader.
+  std::uint32_t reaches_more_ticks = 0;
+  std::uint32_t preferred_ticks = 0;  // How long the member's merit has exceeded the leader's.
 
  private:
   struct Flight {

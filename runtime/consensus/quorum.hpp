@@ -1,5 +1,5 @@
-// Majorities, over "a set of voter sets": a decision needs a majority in every set. There is one
-// set today; joint consensus would use two. Pure functions without state.
+// Computes quorums over one or more sets of voters. A decision needs a majority in every set. The
+// core uses a single set, while joint consensus would use two. The functions have no state.
 #pragma once
 
 #include <functional>
@@ -14,21 +14,21 @@ using VoterSets = std::vector<std::vector<NodeId>>;
 
 enum class VoteResult : std::uint8_t { pending, won, lost };
 
-// How many members of a set of `voters` make a majority; 1 for none, so that an empty set decides
-// nothing.
+// Returns the size of a majority among `voters` members. The result is 1 for an empty set, so that
+// an empty set cannot decide anything.
 constexpr std::size_t majority(std::size_t voters) {
   return voters / 2 + 1;
 }
 
-// The highest index that a majority of every set has reached: the median of the match indexes
-// (notes rule 2), 0 if a set is empty.
+// Returns the highest index that a majority of every set has reached. Within one set, this is the
+// median of the match indexes. Returns 0 if a set is empty.
 Index committed_index(const VoterSets& sets, const std::function<Index(NodeId)>& match_of);
 
-// Outcome of an election given the answers so far. Answers of nodes in no set count nothing. An
-// empty set never wins.
+// Returns the outcome of an election, given the replies so far. Replies from nodes outside the sets
+// are ignored. An empty set never wins.
 VoteResult tally(const VoterSets& sets, const std::map<NodeId, bool>& granted);
 
-// Whether the nodes for which `holds` is true are a majority of every set.
+// Returns true if the nodes for which `holds` is true are a majority of every set.
 bool has_quorum(const VoterSets& sets, const std::function<bool(NodeId)>& holds);
 
 }  // namespace mainstay::consensus

@@ -7,8 +7,8 @@
 namespace mainstay::consensus {
 namespace {
 
-// Rounds follow each other without waiting, but not one for every read under load: a few per round
-// trip are enough.
+// A round may begin before the previous one ends. This limit makes reads share rounds under load,
+// because a few rounds per round trip are enough.
 constexpr std::size_t rounds_under_way_max = 8;
 
 }  // namespace

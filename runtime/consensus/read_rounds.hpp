@@ -1,6 +1,6 @@
-// The leader's side of ReadIndex (Ongaro's thesis, section 6.4), batched: every read queued so far
-// shares one round of heartbeats. An answer to round n also confirms all earlier rounds: it was
-// given later. No clock, no lease.
+// The leader's side of ReadIndex (Ongaro's thesis, section 6.4). All reads that are queued at one
+// time share one round of heartbeats. A reply to round n also confirms all earlier rounds, because
+// it was sent after they began. The protocol uses no clocks or leases.
 #pragma once
 
 #include <deque>
@@ -12,14 +12,16 @@
 namespace mainstay::consensus {
 
 struct ReadRequest {
-  NodeId from;  // the asking node
+  NodeId from;  // The node that requested the read.
   Incarnation from_incarnation;
   std::uint64_t context = 0;
 };
 
 struct ReadRound {
   std::uint64_t number = 0;
-  Index index = 0;  // the commit index when the round began: at or above that of every read in it
+  // The commit index when the round began. It is at least the commit index at the arrival of any
+  // read in the round.
+  Index index = 0;
   std::vector<ReadRequest> requests;
   std::set<NodeId> confirmed;
 };
@@ -28,23 +30,25 @@ class ReadRounds {
  public:
   explicit ReadRounds(std::size_t requests_max) : requests_max_{requests_max} {}
 
-  // False when there are too many already.
+  // Returns false if too many reads are already waiting.
   bool queue(const ReadRequest& request);
   bool has_queued() const { return !queued_.empty(); }
   bool under_way() const { return !rounds_.empty(); }
-  // Queued reads may begin a round: not too many are under way.
+  // Returns true if reads are queued and not too many rounds are in progress.
   bool may_begin() const;
-  // Moves all queued reads into a new round; returns its number.
+  // Moves all queued reads into a new round, and returns its number.
   std::uint64_t begin(Index commit, NodeId self);
-  // The newest round's number; it grows for the life of the process, across terms.
+  // Returns the number of the newest round. The number keeps growing across terms until the process
+  // ends.
   std::uint64_t newest() const { return newest_; }
   void confirm(NodeId voter, std::uint64_t number);
-  // Rounds that a quorum confirmed, oldest first.
+  // Removes and returns the rounds that a quorum has confirmed, oldest first.
   std::vector<ReadRound> take_confirmed(const VoterSets& voters);
-  // All requests, queued or under way, for refusal.
+  // Removes and returns all queued and running requests, so that the caller can reject them.
   std::vector<ReadRequest> take_all();
 
-  // The quorum that confirmed the last round: the next one need ask nobody else.
+  // Returns the quorum that confirmed the last round. The next round needs to contact only these
+  // nodes.
   const std::set<NodeId>& quickest() const { return quickest_; }
   void forget_quickest() { quickest_.clear(); }
 

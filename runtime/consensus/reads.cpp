@@ -1,5 +1,6 @@
-// Linearizable read points (thesis section 6.4): the leader confirms with one round of heartbeats
-// that it still leads; followers ask it (docs/decisions/0015-fewer-messages.md).
+// Implements ReadIndex for linearizable reads (Ongaro's thesis, section 6.4). The leader confirms
+// with one round of heartbeats that it is still the leader. Followers request the read index from
+// the leader. See docs/decisions/0015-fewer-messages.md.
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
@@ -21,8 +22,10 @@ void Core::Impl::read_index(std::uint64_t context) {
   send(std::move(question));
 }
 
-// A question is itself a vote, for the reads in it alone: it left after they came, from a member
-// that was in this term then. Where the two are a majority, no later leader was elected before.
+// A follower's request also confirms the leadership, but only for the reads in that request. The
+// follower sent it after these reads arrived, and was still in this term at that time. If the
+// leader and the follower form a quorum, no later leader can have been elected before the reads, so
+// no heartbeat round is needed.
 void Core::Impl::on_read_index(const Message& message) {
   const ReadRequest request{message.from, message.from_incarnation, message.context};
   if (MUTANT(question_vouches_for_others)) {
@@ -46,8 +49,8 @@ void Core::Impl::on_read_index_reply(const Message& message) {
   read_states.push_back({message.context, refused ? 0 : message.index});
 }
 
-// Rule 3: before the first commit of its own term a leader does not know which entries are
-// committed, so reads wait for it.
+// Reads wait until the leader has committed an entry of its own term, because only then does it
+// know which entries are committed.
 bool Core::Impl::can_begin_read_round() const {
   if (role != CoreRole::leader || !rounds.may_begin()) return false;
   return committed_in_this_term() || MUTANT(read_before_own_term_commit);
@@ -63,8 +66,8 @@ void Core::Impl::begin_read_round() {
   deliver_reads();
 }
 
-// One of the quickest may have fallen silent: a round that lives to see a tick asks the others,
-// too.
+// A round first contacts only the quorum that confirmed the previous round. If it is still open at
+// the next tick, one of these voters may have failed, so the other voters are contacted too.
 void Core::Impl::tick_reads() {
   if (!rounds.under_way() || rounds.quickest().empty()) return;
   for (const auto& [id, member] : progress)
@@ -78,7 +81,7 @@ void Core::Impl::deliver_reads() {
     for (const ReadRequest& request : round.requests) answer_read(request, round.index);
 }
 
-// Index 0 refuses.
+// An index of 0 rejects the read.
 void Core::Impl::answer_read(const ReadRequest& request, Index index) {
   if (request.from == options.id) {
     read_states.push_back({request.context, index});

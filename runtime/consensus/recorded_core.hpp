@@ -1,5 +1,6 @@
-// A core whose inputs are kept in a ring (runtime/consensus/input_ring.hpp): every input of the
-// owner goes through here, so that a dump misses none. Used by the owner's thread.
+// Wraps a Raft core and records its inputs in a ring (runtime/consensus/input_ring.hpp). The owner
+// passes every input through this class, so that a dump is complete. Only the owner's thread may
+// use it.
 #pragma once
 
 #include <string>
@@ -12,7 +13,7 @@ namespace mainstay::consensus {
 
 class RecordedCore {
  public:
-  // `log` and `random` must outlive it.
+  // `log` and `random` must outlive this object.
   RecordedCore(const CoreOptions& options, const InitialState& initial, const LogReader& log,
                Random& random)
       : options_{options},
@@ -88,7 +89,7 @@ class RecordedCore {
   }
   Ready take_ready() { return core_.take_ready(); }
 
-  // Everything that is only looked at.
+  // These operators give read-only access to the core.
   const Core& operator*() const { return core_; }
   const Core* operator->() const { return &core_; }
   const InputRing& inputs() const { return ring_; }
@@ -96,7 +97,7 @@ class RecordedCore {
  private:
   using Kind = Input::Kind;
 
-  // Remembers what the core drew.
+  // Records each random number that the core draws.
   class RecordedRandom final : public Random {
    public:
     RecordedRandom(InputRing& ring, Random& source) : ring_{ring}, source_{source} {}

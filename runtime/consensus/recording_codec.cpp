@@ -1,7 +1,9 @@
-// Bytes of a recording: numbers of seven bits a byte, the last one without the high bit; lengths
-// before what varies; each half of the ring behind its length; a CRC32C at the end. Written by hand
-// because consensus stands below the wire layer, and its readers are people with the same release
-// at hand.
+// Encodes and decodes a recording of Raft inputs (input_ring.hpp). Numbers are varints with seven
+// bits per byte, and the high bit is set in all but the last byte. A length precedes each
+// variable-size value and each half of the ring. A CRC32C ends the dump.
+//
+// The codec is separate from runtime/wire, because the consensus layer must not depend on the wire
+// layer. The format need not be stable, because a dump is read with the release that wrote it.
 #include <concepts>
 #include <type_traits>
 
@@ -20,7 +22,7 @@ concept Any = std::same_as<std::remove_const_t<T>, U>;
 template <class T>
 concept Number = std::integral<T> || std::is_enum_v<T>;
 
-// Both directions by one description: visit() names each field once.
+// Each visit() overload lists the fields of one type, for both Writer and Reader.
 void visit(auto& archive, Any<Member> auto& member) {
   archive(member.id, member.incarnation, member.role, member.auto_promote);
 }
@@ -166,7 +168,8 @@ class Reader {
     good_ = good_ && size <= limits::frame_bytes_max;
     return good_ ? size : 0;
   }
-  // Only sizes are recorded, so a small file can describe gigabytes of payloads.
+  // Only the sizes of payloads are recorded, so a small file can describe gigabytes. All payloads
+  // therefore share one buffer of zeros.
   void one(Bytes& payload) {
     static const Bytes zeros{std::string(limits::frame_bytes_max, '\0')};
     payload = zeros.slice(0, size());

@@ -1,4 +1,5 @@
-// Proposals, appends, their answers, and commit (Raft paper, sections 5.3 and 5.4).
+// Implements log replication: proposals, appends, their replies, and the commit index (Raft paper,
+// sections 5.3 and 5.4).
 #include <algorithm>
 #include <utility>
 
@@ -6,7 +7,7 @@
 
 namespace mainstay::consensus {
 
-// --- leader: taking entries in ---
+// --- Leader: accepting proposals ---
 
 Result<Index> Core::Impl::propose(std::vector<Entry> entries) {
   if (role != CoreRole::leader)
@@ -26,7 +27,7 @@ Result<Index> Core::Impl::propose(std::vector<Entry> entries) {
   return first_of_these;
 }
 
-// Rule 5: an index of this term is used once; the leader never takes an entry back.
+// A leader uses each index only once in its term, because it never removes its own entries.
 Index Core::Impl::append_own(Entry entry) {
   ASSERT(role == CoreRole::leader);
   entry.index = log.last() + 1;
@@ -45,10 +46,11 @@ Index Core::Impl::append_own(Entry entry) {
   return log.last();
 }
 
-// --- leader: sending ---
+// --- Leader: sending ---
 
-// A member that is far behind can acknowledge its whole window at once. On a busy host, reading and
-// sending that much in one step delays the heartbeats by more than the election timeout.
+// Limits how much is sent to a lagging member per tick. Such a member can acknowledge its whole
+// window at once. On a busy host, reading and sending that much in one step delays the heartbeats
+// by more than the election timeout.
 constexpr std::int64_t catch_up_bytes_per_tick = 2 << 20;
 
 void Core::Impl::tick_catch_up() {
@@ -63,12 +65,13 @@ void Core::Impl::send_appends() {
     if (id != options.id) send_appends_to(id, member);
 }
 
-// Entries leave before they are durable here: this disk and theirs work in parallel.
+// Entries are sent before they are durable on the leader, so that the leader and the followers
+// write to their disks in parallel.
 void Core::Impl::send_appends_to(NodeId id, Progress& member) {
   while (!member.paused() && member.catch_up_bytes < catch_up_bytes_per_tick) {
     const bool has_entries = member.next() <= log.last();
-    // A probing member is asked even when there is nothing to send: a new one, or one whose
-    // connection broke.
+    // A member in the probe state gets an append even if there are no entries to send. It may be a
+    // new member, or its connection may have broken.
     const bool has_question = member.state() == ProgressState::probe || member.commit_sent < commit;
     if (!has_entries && !has_question) return;
     const Append kind = has_entries                              ? Append::entries
@@ -83,7 +86,8 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   const Index previous = member.next() - 1;
   const auto previous_term = log.term(previous);
   std::vector<Entry> entries;
-  // Discarded entries may still be in memory, but after a downgrade the member cannot apply them.
+  // Compacted entries are not sent even if they are still in memory, because the member may be
+  // unable to apply them after a downgrade.
   if (previous_term && with_entries && member.next() >= log.first() && member.next() <= log.last())
     entries = log.entries(member.next(), log.last(), options.append_bytes_max);
   if (!previous_term || (with_entries && entries.empty())) {
@@ -127,22 +131,22 @@ void Core::Impl::send_heartbeat(NodeId id, const Progress& member) {
   send(std::move(heartbeat));
 }
 
-// --- follower ---
+// --- Follower ---
 
 // Raft paper, figure 2, AppendEntries: "Reply false if log doesn't contain an entry at prevLogIndex
 // whose term matches prevLogTerm."
 void Core::Impl::on_append(const Message& message) {
   hear_leader(message);
   commit_heard = std::max(commit_heard, message.commit);
-  if (installing) return;  // the log is about to be replaced; the leader asks again
+  if (installing) return;  // The log is about to be replaced. The leader will send again.
   if (!check_append(message)) return;
   const bool before_commit = message.index < commit;
   const bool matches =
       message.index <= log.last() &&
       (log.matches(message.index, message.log_term) || MUTANT(append_without_prev_check));
   if (!before_commit && !matches) {
-    // The hint lets the leader skip whole terms: below it, no entry of ours has a term above that
-    // of the leader's previous entry.
+    // The hint lets the leader skip whole terms. It is this node's last entry whose term is not
+    // above that of the leader's previous entry.
     refuse_append(message, log.last_with_term_at_most(message.index, message.log_term, commit));
     return;
   }
@@ -150,17 +154,18 @@ void Core::Impl::on_append(const Message& message) {
   reply.context = message.context;
   reply.applied = applied_to;
   if (before_commit) {
-    // After a rollback, even a leader of the term that committed these entries may lack them. The
-    // reply therefore does not skip ahead to the commit index.
+    // If a disk was rolled back, even the leader of the term that committed these entries may lack
+    // them. The reply therefore does not skip ahead to the commit index.
     reply.index = std::min(commit, message.index + message.entries.size());
   } else {
     accept_entries(message);
-    // Rule 1: never more than this append proved equal, whatever else the log holds behind it.
+    // Acknowledge only the entries that this append proved to match, even if the log holds later
+    // entries.
     reply.index = message.index + message.entries.size();
     if (MUTANT(S1_ack_stale_tail)) reply.index = log.last();
   }
   ASSERT(reply.index <= log.last());
-  if (message.reject) return;  // a notice
+  if (message.reject) return;  // An append that only announces the commit index gets no reply.
   if (MUTANT(ack_before_stored))
     send(std::move(reply));
   else
@@ -191,8 +196,8 @@ void Core::Impl::truncate_log(Index from) {
   log.truncate(from);
   persists.truncated(from);
   memberships.truncate(from);
-  forget_waiting_acks();  // they were of an older term, and what they tell of may now never be
-                          // written
+  // The waiting acknowledgements are from an older term, and their entries may never be written.
+  forget_waiting_acks();
 }
 
 void Core::Impl::refuse_append(const Message& message, Index hint) {
@@ -230,13 +235,13 @@ void Core::Impl::on_heartbeat(const Message& message) {
   send(std::move(reply));
 }
 
-// --- leader: answers ---
+// --- Leader: handling replies ---
 
 void Core::Impl::on_append_reply(const Message& message) {
   Progress* member = progress_of(message.from);
   if (role != CoreRole::leader || member == nullptr) return;
   if (!message.reject && message.index > log.last()) {
-    ++strangers;  // nobody can hold more of this term than its leader
+    ++strangers;  // No member can hold more entries of this term than its leader.
     return;
   }
   member->recently_active = true;
@@ -250,8 +255,8 @@ void Core::Impl::on_append_reply(const Message& message) {
 }
 
 void Core::Impl::on_append_rejected(const Message& message, Progress& member) {
-  // Where the follower's log and ours may agree at best: our last entry at or below the hint whose
-  // term is not above the hint's.
+  // The logs can match at best at the leader's last entry that is at or below the hint and whose
+  // term is not above the hint's term.
   const Index retry =
       log.last_with_term_at_most(message.hint_index, message.hint_term, member.match());
   if (member.reject(message.index, retry)) dirty = true;
@@ -261,7 +266,7 @@ void Core::Impl::acknowledged(NodeId id, Progress& member, Index index) {
   const bool was_paused = member.paused();
   const bool news = member.acknowledge(index);
   if (news) advance_commit();
-  if (role != CoreRole::leader) return;  // the commit removed this node
+  if (role != CoreRole::leader) return;  // The commit removed this node from the group.
   if (news || was_paused) dirty = true;
   try_timeout_now(id, member);
 }
@@ -279,8 +284,9 @@ void Core::Impl::on_heartbeat_reply(const Message& message) {
   rounds.confirm(message.from, message.context);
   const bool look_for_loss = std::exchange(member->look_for_loss, false);
   if (member->match() < log.last()) {
-    // Sends what the window allows. If all of it is in flight, an empty append finds out whether it
-    // got lost: once a heartbeat interval, not with each round of reads.
+    // The next Ready sends as much as the window allows. If nothing more can be sent, an empty
+    // append detects whether the earlier appends were lost. This check runs once per heartbeat
+    // interval, and not for the extra heartbeats of read rounds.
     const bool all_sent = member->window_full() || member->next() > log.last();
     if (member->state() == ProgressState::replicate && all_sent && look_for_loss)
       send_append(message.from, *member, Append::probe);
@@ -290,11 +296,12 @@ void Core::Impl::on_heartbeat_reply(const Message& message) {
   deliver_reads();
 }
 
-// --- commit ---
+// --- Commit ---
 
 // Raft paper, figure 2, leaders: "If there exists an N such that N > commitIndex, a majority of
-// matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex = N." Rule 2: the median
-// decides, not our last index; this node counts only what it has stored.
+// matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex = N." N is the median of the
+// match indexes, and need not be the leader's last index. The leader counts itself only for entries
+// that it has stored.
 void Core::Impl::advance_commit() {
   if (role != CoreRole::leader) return;
   progress.at(options.id)

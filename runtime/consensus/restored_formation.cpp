@@ -10,7 +10,8 @@ namespace mainstay::consensus {
 
 namespace {
 
-// A real voter rarely has auto_promote, and never shares its incarnation with all other members.
+// A placeholder is a voter with `auto_promote`. A real voter rarely has that flag, and never shares
+// its incarnation with all other members.
 bool is_placeholder(const Member& member) {
   return member.role == MemberRole::voter && member.auto_promote;
 }

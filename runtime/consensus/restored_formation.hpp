@@ -1,13 +1,15 @@
-// How nodes that were restored from the same plan become one cluster. Pure.
+// Forms one cluster from nodes that were restored with the same plan. The code does no I/O.
 //
-// Every restore draws a new incarnation, so no plan can bring back a member that has already voted.
-// The log of a restored node starts with placeholders instead of members. Each placeholder has the
-// same incarnation, which is a fingerprint of the restored data. No node is a voter yet.
+// Every restore generates a new incarnation, so no plan can bring back a member that has already
+// voted. The log of a restored node starts with placeholders instead of members. All placeholders
+// have the same incarnation, which is a fingerprint of the restored data. No real node is a voter
+// yet.
 //
 // The nodes announce their fingerprints to each other. When all fingerprints match, the node with
-// the lowest ID appends the real membership as the first entry, and tells the others to start. It
-// needs every node for this, and a node that has started announces nothing, so the cluster forms
-// only once. A node that is restored later is told to start, too, and joins as a learner.
+// the lowest ID appends the real membership as the first entry, and signals the others to start.
+// This needs every node, and a node that has started no longer announces itself, so the cluster
+// forms only once. A node that is restored later also gets the signal to start, and joins as a
+// learner.
 #pragma once
 
 #include <map>
@@ -19,10 +21,11 @@
 
 namespace mainstay::consensus {
 
-// The membership at the start of a restored node's log. `nodes` has at least two members.
+// Returns the placeholder membership at the start of a restored node's log.
+// REQUIRES: `nodes` has at least two members.
 Membership restored_placeholders(std::vector<Member> nodes, Index entry, const Hash128& state_hash);
 
-// The fingerprint in such a membership, or 0 if it is any other membership.
+// Returns the fingerprint of a placeholder membership, or 0 for any other membership.
 std::uint64_t restored_fingerprint(const Membership& start);
 
 class RestoredFormation {
@@ -32,13 +35,14 @@ class RestoredFormation {
 
   std::uint64_t fingerprint() const { return restored_fingerprint(placeholders_); }
 
-  // A node waits with this fingerprint. Returns false if it was restored differently.
+  // Records that `node` has announced this fingerprint. Returns false if it was restored to a
+  // different state.
   bool on_waiting(const Member& node, std::uint64_t fingerprint);
   void on_down(NodeId node) { waiting_.erase(node); }
 
-  // The nodes that have not announced the same fingerprint.
+  // Returns the nodes that have not announced the same fingerprint.
   std::vector<NodeId> missing() const;
-  // The first membership, if no node is missing and this node has the lowest ID.
+  // Returns the first real membership if no node is missing and this node has the lowest ID.
   std::optional<Membership> founders() const;
 
  private:

@@ -15,14 +15,15 @@
 namespace mainstay::consensus {
 namespace {
 
-// An idle cluster appends about one entry without a write per minute.
+// How many entries the search for the last write examines. An idle cluster appends about one entry
+// per minute that holds no write.
 constexpr Index write_search_entries_max = 256;
 
 // Releases before 0.6.0 send 0 instead of a fingerprint. Real fingerprints are 2 or more.
 constexpr std::uint64_t write_not_found = 1;
 
-// No entry after `index` holds a write. If the search ended without a result, the entry at `index`
-// may or may not hold one.
+// The result of a backward search for the last entry that holds a write. No entry after `index`
+// holds one. If found() is false, the entry at `index` may or may not hold a write.
 struct LastWrite {
   Index index = 0;
   std::uint64_t fingerprint = write_not_found;
@@ -41,7 +42,8 @@ LastWrite find_last_write(const UnstableLog& log, Index up_to) {
   return {index};
 }
 
-// Whether this node or the leader has discarded the entry, so that only the terms can be compared.
+// Returns true if this node or the leader has discarded the entry with the last write, so that only
+// the terms can be compared.
 bool is_compacted(const LastWrite& own, const UnstableLog& log, const Message& append) {
   if (!own.found()) return own.index > 0 && own.index < log.first();
   return append.hint_term == write_not_found && own.index <= append.hint_index;
@@ -54,19 +56,21 @@ bool has_same_content(const Entry& a, const Entry& b) {
 
 }  // namespace
 
-// --- leader ---
+// --- Leader ---
 
-// A probe that matches makes the follower accept everything before it unseen. The fingerprint lets
-// the follower check that its last write in that range is the leader's, too.
+// Adds a fingerprint of the leader's last write to a probe. If a probe matches, the follower
+// accepts all earlier entries without comparing them. The fingerprint lets it check that its last
+// write in that range equals the leader's.
 void Core::Impl::describe_last_write(Message& probe) const {
   const LastWrite write = find_last_write(log, probe.index);
   probe.hint_index = write.index;
   probe.hint_term = write.fingerprint;
 }
 
-// --- follower: comparing the logs ---
+// --- Follower: comparing the logs ---
 
-// Every leader has every committed entry, and terms never decrease along a log.
+// Checks the term of the leader's entry at `index` against two rules. Every leader has every
+// committed entry, and terms never decrease along a log.
 Index Core::Impl::compare_term(Index index, Term leaders_term) const {
   if (MUTANT(committed_terms_not_compared)) return 0;
   if (index > commit) return leaders_term < log.term(commit).value_or(0) ? commit : 0;
@@ -86,7 +90,8 @@ Index Core::Impl::compare_last_write(const Message& probe) const {
   return later.found() ? later.index : 0;
 }
 
-// Returns the first entry that differs although it is committed here or has the same term.
+// Returns the first entry that differs from the leader's although it is committed here or has the
+// same term. Returns 0 if there is none.
 Index Core::Impl::compare_entries(const Message& append) const {
   if (append.index >= commit && !log.matches(append.index, append.log_term)) return 0;
   for (const Entry& entry : append.entries) {
@@ -117,9 +122,9 @@ bool Core::Impl::check_append(const Message& append) {
   return false;
 }
 
-// The commit index of a heartbeat never exceeds what this node has acknowledged to that leader. If
-// this node has applied more entries than the leader has, the heartbeat names the leader's last
-// one.
+// Returns false if the heartbeat reveals a conflict. Its commit index never exceeds the index that
+// this node has acknowledged to the leader, so this node must have that entry. If this node has
+// applied more entries than the leader has, `heartbeat.index` is the leader's last index.
 bool Core::Impl::check_heartbeat(const Message& heartbeat) {
   if (heartbeat.index != 0 && find_last_write(log, commit).index > heartbeat.index) {
     begin_conflict(Conflict::Kind::missing_writes, heartbeat.index + 1);
@@ -135,7 +140,8 @@ bool Core::Impl::check_heartbeat(const Message& heartbeat) {
   return false;
 }
 
-// The leader has discarded the entries that would show whether writes are affected.
+// Any mismatch with a snapshot counts as missing writes, because the leader has discarded the
+// entries that would show whether writes are affected.
 bool Core::Impl::check_snapshot(const SnapshotMeta& snapshot) {
   const Index differs = compare_term(snapshot.index, snapshot.term);
   if (differs != 0) begin_conflict(Conflict::Kind::missing_writes, differs);
@@ -149,7 +155,7 @@ void Core::Impl::snapshot_lacks_writes(const SnapshotMeta& snapshot) {
   if (leader == pull_source) begin_conflict(Conflict::Kind::missing_writes, commit);
 }
 
-// --- follower: finding out which side is the majority ---
+// --- Follower: finding out which side is the majority ---
 
 void Core::Impl::begin_conflict(Conflict::Kind kind, Index index) {
   conflict = Conflict{kind, leader, term, index, MUTANT(conflict_confirmed_at_once)};
@@ -160,8 +166,9 @@ void Core::Impl::begin_conflict(Conflict::Kind kind, Index index) {
   become_follower(term, NodeId{});
 }
 
-// A leader without a quorum steps down within two election timeouts. Heartbeats are counted as well
-// as ticks, because a few delayed heartbeats prove nothing.
+// Confirms the conflict if the ignored leader keeps sending heartbeats. A leader without a quorum
+// would step down within two election timeouts. Both heartbeats and ticks are counted, because a
+// few delayed heartbeats prove nothing.
 void Core::Impl::watch_conflicting_leader(const Message& message) {
   if (!conflict || message.type != MessageType::heartbeat) return;
   if (conflict->kind == Conflict::Kind::rolled_back)

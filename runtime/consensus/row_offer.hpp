@@ -1,7 +1,7 @@
 // A leader can offer a member a stream of rows instead of a snapshot file
-// (docs/formats/snapshot.md). In such an offer, `index` is the oldest state that the leader's log
-// continues. The state that the member receives may be newer, and brings its own index, term and
-// membership.
+// (docs/formats/snapshot.md). In such an offer, SnapshotMeta::index is the oldest state from which
+// the leader's log can continue. The state that the member receives may be newer, and comes with
+// its own index, term and membership.
 #pragma once
 
 #include <string_view>

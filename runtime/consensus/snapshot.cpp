@@ -1,6 +1,7 @@
-// Snapshots as metadata (thesis chapter 5): the leader offers one, the caller pulls its bytes
-// outside the core, then one Persist switches the node over. Until that Persist is stored the old
-// log and state count.
+// Implements snapshot transfer in the Raft core (Ongaro's thesis, chapter 5). The core handles only
+// metadata. The leader offers a snapshot, the follower's caller downloads the data outside the
+// core, and one Persist then switches the node over. The old log and state stay valid until that
+// Persist is stored.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -10,17 +11,19 @@
 
 namespace mainstay::consensus {
 
-// --- leader ---
+// --- Leader ---
 
-// The member needs entries that are compacted. Without a snapshot that leads past them the caller
-// must make one: Status says so. After a restart the snapshot may be ahead of `commit`: it holds
-// what was applied, so committed, and without it the member could never help to commit that far
-// again.
+// Offers a snapshot to a member that needs compacted entries. If no snapshot covers these entries,
+// Status::snapshot_wanted asks the caller to create one.
+//
+// After a restart, the snapshot may be ahead of `commit`. Offering it is safe, because it holds
+// only applied, and thus committed, entries. Without it, the member could never help the leader to
+// commit that far again.
 void Core::Impl::offer_snapshot(NodeId id, Progress& member) {
   if (options.streams_rows) {
     member.snapshot_wanted = false;
-    // A file is a copy of the whole store, so it is made only for a member that is known to need
-    // it.
+    // A snapshot file is a copy of the whole store, so it is created only for a member that is
+    // known to need it.
     if (!member.streams_rows.has_value() || !member.active()) return;
     if (*member.streams_rows) return offer_rows(id, member);
   }
@@ -38,14 +41,15 @@ void Core::Impl::offer_rows(NodeId id, Progress& member) {
   const std::optional<Term> rows_term = log.term(rows.index);
   if (!rows_term || rows.index <= member.match()) return;  // The log is being compacted right now.
   rows.term = *rows_term;
-  rows.membership = memberships.current();  // Only makes the message well formed.
+  // This field is set only to make the message well-formed.
+  rows.membership = memberships.current();
   rows.id = std::string{row_stream_prefix} + std::to_string(term) + "-" + std::to_string(now);
   member.offer(rows);
   send_offer(id, member);
 }
 
-// Followers come first, and only those whose log is known to match the leader's. After a failure
-// the next one has its turn, and finally the leader.
+// Chooses the node that streams the rows. Followers are preferred if their log is known to match
+// the leader's. Each failed download moves on to the next follower, and finally to the leader.
 NodeId Core::Impl::choose_row_source(NodeId receiver, const Progress& member) const {
   std::vector<NodeId> sources;
   for (const auto& [id, other] : progress) {
@@ -68,8 +72,8 @@ void Core::Impl::send_offer(NodeId id, const Progress& member) {
   send(std::move(offer));
 }
 
-// An offer can be lost, and a member can restart in the middle of a pull. It knows an offer that it
-// is already pulling.
+// Repeats the open offers, because an offer can be lost and a member can restart during a download.
+// A member ignores a repeated offer that it is already downloading.
 void Core::Impl::tick_offers() {
   for (auto& [id, member] : progress) {
     if (member.state() != ProgressState::snapshot) continue;
@@ -95,8 +99,8 @@ void Core::Impl::on_snapshot_reply(const Message& message) {
   dirty = true;
 }
 
-// The lowest index somebody is fed from. Members that are gone do not pin the log: they get a
-// snapshot when they are back.
+// Returns the lowest index that any active member still needs. Inactive members do not prevent
+// compaction. They get a snapshot when they return.
 Index Core::Impl::needed_from() const {
   Index needed = log.last() + 1;
   for (const auto& [id, member] : progress) {
@@ -107,7 +111,7 @@ Index Core::Impl::needed_from() const {
   return needed;
 }
 
-// --- follower ---
+// --- Follower ---
 
 void Core::Impl::on_snapshot(const Message& message) {
   hear_leader(message);
@@ -123,8 +127,9 @@ void Core::Impl::on_snapshot(const Message& message) {
   const bool is_rows = is_row_stream(snapshot.id);
   if (is_rows) offered_commit = message.commit;
   if (is_rows && pulling && is_row_stream(pulling->id)) {
-    // A stream of rows continues under another leader. If the leader cannot commit as far as the
-    // received rows without this node, the node has to fetch older rows from another source.
+    // A running row stream continues even if the leader changes. If the received rows are ahead of
+    // the leader's commit index, the leader may be unable to commit that far without this node. The
+    // node then reports a failure, and fetches older rows from another source.
     if (rows_staged) snapshot_received(SnapshotMeta{*pulling}, pulling->index <= offered_commit);
     return;
   }
@@ -141,8 +146,9 @@ void Core::Impl::snapshot_received(const SnapshotMeta& snapshot, bool ok) {
   if (!pulling || pulling->id != snapshot.id) return;
   const bool is_rows = is_row_stream(snapshot.id);
   if (!is_rows && pulling->index != snapshot.index) return;
-  // The source may have followed a later leader than this node has. Acknowledging its state to the
-  // earlier leader would claim entries that this leader may not have.
+  // The received rows are ahead of the offered commit index, so wait for the next offer. Their
+  // source may have followed a later leader than this node's. Acknowledging them could claim
+  // entries that this node's leader does not have.
   if (is_rows && ok && snapshot.index > offered_commit) {
     pulling = snapshot;
     rows_staged = true;
@@ -152,7 +158,7 @@ void Core::Impl::snapshot_received(const SnapshotMeta& snapshot, bool ok) {
   const NodeId source = pull_source;
   pulling.reset();
   offer_pull = false;
-  // The log may have caught up by other means while the bytes came in.
+  // The log may have caught up through appends during the download.
   if (ok && log.matches(snapshot.index, snapshot.term)) commit_to(snapshot.index);
   if (ok && snapshot.index > commit) {
     begin_installing(snapshot);
@@ -166,14 +172,15 @@ void Core::Impl::snapshot_received(const SnapshotMeta& snapshot, bool ok) {
   if (ok || leader == source) send_after_stored(std::move(reply));
 }
 
-// From here until the Persist is stored, appends are not answered and nothing is applied: the log
-// is about to be replaced.
+// Until the Persist is stored, the node ignores appends and applies nothing, because its log is
+// about to be replaced.
 void Core::Impl::begin_installing(const SnapshotMeta& snapshot) {
   ASSERT(role != CoreRole::leader && !installing && snapshot.index > commit);
-  if (role != CoreRole::follower) become_follower(term, NodeId{});  // rule 7
+  // A node must not campaign while it installs a snapshot.
+  if (role != CoreRole::follower) become_follower(term, NodeId{});
   installing = snapshot;
   install_unhanded = true;
-  forget_waiting_acks();  // of entries that will now never be written
+  forget_waiting_acks();  // They acknowledge entries that will never be written.
 }
 
 void Core::Impl::finish_installing(const SnapshotMeta& snapshot) {

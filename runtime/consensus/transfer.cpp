@@ -1,5 +1,5 @@
-// Handing leadership over (thesis section 3.10): on request, while draining, when quarantined, and
-// when this node's disk stalls or is nearly full.
+// Implements leadership transfer (Ongaro's thesis, section 3.10). A leader transfers on request,
+// while it is draining or quarantined, and when its disk stalls or is nearly full.
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -26,8 +26,8 @@ Result<void> Core::Impl::transfer(NodeId to) {
   return {};
 }
 
-// Once per answer of the target, so that a lost message does not lose the transfer; never before it
-// holds everything (bug L3).
+// Sends timeout_now to the target of the transfer, but only once the target has the whole log. It
+// is called for each reply from the target, so that a lost message does not fail the transfer.
 void Core::Impl::try_timeout_now(NodeId id, const Progress& member) {
   if (role != CoreRole::leader || id != transfer_target || member.match() != log.last()) return;
   send(message_to(id, MessageType::timeout_now));
@@ -39,19 +39,26 @@ void Core::Impl::tick_transfer() {
   if (handover_rest > 0) --handover_rest;
   if (!transfer_target || ++transfer_elapsed < options.election_ticks_min) return;
   failed_successor = std::exchange(transfer_target, NodeId{});
-  // Longer each time: what keeps the others from leading may last.
+  // The pause doubles after each failure, because the cause of the failure may persist.
   handover_rest = options.election_ticks_max << std::min(handovers_failed++, 7U);
 }
 
 void Core::Impl::on_timeout_now(const Message& message) {
   hear_leader(message);
-  if (may_campaign()) campaign(true);  // else the leader asks again at our next answer, or gives up
+  // Otherwise the leader repeats the request after this node's next reply, or gives up.
+  if (may_campaign()) campaign(true);
 }
 
-// Of the active voters one that can take over at once, because the attempt holds up proposals
-// (`must_be_near`: none else); of those the fittest; not the one that did not take it last time;
-// the one with the most merit; the one with the longest log; the one with the lowest id. A leader
-// that steps down at once ranks by log, because it cannot wait for its successor to catch up.
+// Returns the best active voter whose fitness is at least `least`. The criteria are, in this order:
+//   1. The voter is near the end of the log, because proposals wait while it catches up.
+//      With `must_be_near`, other voters are excluded.
+//   2. The voter has the highest Fitness.
+//   3. The voter was not the target of the last failed transfer.
+//   4. The voter has the highest merit (only with Ranking::by_merit).
+//   5. The voter has the longest log.
+//   6. The voter has the lowest ID.
+// A leader that steps down at once uses Ranking::by_log, because it cannot wait for its successor
+// to catch up.
 NodeId Core::Impl::best_successor(Fitness least, bool must_be_near, Ranking ranking) const {
   const bool by_merit = ranking == Ranking::by_merit && has_labelled_member();
   NodeId best;
@@ -78,10 +85,12 @@ bool Core::Impl::hand_over(Fitness least, bool must_be_near) {
   return successor && transfer(successor).has_value();
 }
 
-// Who was not heard yet has room: a new leader must not refuse what it could take. Who is silent
-// for long has none: every write needs the others then, whose disks must not fill up.
+// A voter that has not reported yet is assumed to have space, so that a new leader does not reject
+// writes needlessly. A voter that has been silent for long is assumed to have none. Every write
+// then depends on the other voters, whose disks must not fill up.
 bool Core::Impl::majority_disk_low() const {
-  constexpr std::uint32_t silent_checks_max = 50;  // about ten seconds; a restart is shorter
+  // About ten seconds, which is longer than a restart.
+  constexpr std::uint32_t silent_checks_max = 50;
   return role == CoreRole::leader && !has_quorum(voter_sets(), [this](NodeId id) {
            if (id == options.id) return !disk_low;
            const Progress& member = progress.at(id);
@@ -89,9 +98,10 @@ bool Core::Impl::majority_disk_low() const {
          });
 }
 
-// Whether the disk stalls for so long that another node should lead. Shared storage stalls for all
-// nodes at once, and a new leader would not help then. So the leader waits longer unless another
-// voter keeps storing new entries, and has not begun to do so just a moment before the leader.
+// Returns true if the leader's disk has stalled for so long that another node should lead. Shared
+// storage stalls on all nodes at once, and a new leader would not help then. The timeout is
+// therefore five times as long, unless another voter has kept storing new entries for a while. A
+// voter that recovered only a moment before the leader does not count.
 bool Core::Impl::tick_disk_stall() {
   constexpr std::uint64_t shared_stall_factor = 5;
   const std::uint64_t age = persists.oldest_age(now);
@@ -113,8 +123,8 @@ bool Core::Impl::tick_disk_stall() {
   return age >= (outpaced_ticks >= slow_ticks ? 1 : shared_stall_factor) * options.disk_stall_ticks;
 }
 
-// A leader that should not lead: tries to name its successor first, because that costs one round
-// trip instead of an election timeout.
+// Gives up the leadership if this node should not lead. It tries a transfer first, because that
+// costs one round trip instead of an election timeout.
 void Core::Impl::tick_handover() {
   const bool alone = memberships.current().voters() == std::vector<NodeId>{options.id};
   if (alone && !quarantined) return;

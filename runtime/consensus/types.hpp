@@ -1,5 +1,5 @@
-// The words of the replicated log: terms, entries, members, snapshots. Plain values without
-// behaviour; runtime/wire gives them bytes.
+// The basic types of the replicated log: terms, entries, members and snapshots. They are plain
+// values. runtime/wire serializes them.
 #pragma once
 
 #include <algorithm>
@@ -15,38 +15,39 @@
 
 namespace mainstay::consensus {
 
-using Term = std::uint64_t;   // 0: before the first election
-using Index = std::uint64_t;  // position in the log, the first entry has 1; 0 means "none"
+using Term = std::uint64_t;  // 0 before the first election.
+// A position in the log. The first entry has index 1, and 0 means "none".
+using Index = std::uint64_t;
 
-// What must be durable before anything else may happen: the current term and the vote given in it
+// The current term and the vote in that term. They must be durable before the node acts on them
 // (Raft paper, figure 2).
 struct HardState {
   Term term = 0;
-  NodeId vote;  // none: no vote given in this term
+  NodeId vote;  // Unset if the node has not voted in this term.
 
   bool operator==(const HardState&) const = default;
 };
 
 enum class MemberRole : std::uint8_t {
-  learner = 0,  // receives the log, counts in no quorum, never campaigns
+  learner = 0,  // Receives the log, but is in no quorum and never campaigns.
   voter = 1,
 };
 
-// A node as the cluster knows it. (id, incarnation) is the identity: messages of another
-// incarnation of the same id are dropped.
+// A member of the cluster. It is identified by `id` and `incarnation` together. Messages from
+// another incarnation with the same ID are dropped.
 struct Member {
   NodeId id;
   Incarnation incarnation;
   MemberRole role = MemberRole::voter;
-  bool auto_promote = false;  // a learner that becomes a voter by itself once it has caught up
-  std::string peer_address;   // host:port for other nodes
-  std::string api_address;    // host:port for clients
+  bool auto_promote = false;  // For a learner, promote it to a voter once it has caught up.
+  std::string peer_address;   // The host:port for other nodes.
+  std::string api_address;    // The host:port for clients.
 
   bool operator==(const Member&) const = default;
 };
 
-// Who belongs to the group, sorted by id, each id once. One change at a time differs in one member
-// (Ongaro's thesis, section 4.1).
+// The members of the group, sorted by ID without duplicates. Each membership change affects exactly
+// one member (Ongaro's thesis, section 4.1).
 struct Membership {
   std::vector<Member> members;
 
@@ -72,14 +73,14 @@ struct Membership {
 using MembershipPtr = std::shared_ptr<const Membership>;
 
 enum class EntryKind : std::uint8_t {
-  noop = 0,        // a new leader's first entry
-  batch = 1,       // payload: a wire::LogBatch of record commands, opaque here
-  membership = 2,  // membership: the whole new membership
-  check = 3,       // every replica takes its state hash here; all are compared (promise P6)
-  version = 4,     // payload: a wire-encoded record::VersionChange, opaque here
+  noop = 0,        // The first entry of a new leader.
+  batch = 1,       // `payload` is a wire::LogBatch of record commands. The core does not decode it.
+  membership = 2,  // `membership` holds the complete new membership.
+  check = 3,    // Every replica computes its state hash at this entry, and the hashes are compared.
+  version = 4,  // `payload` is an encoded record::VersionChange. The core does not decode it.
 };
 
-// One log entry. Cheap to copy: payload and membership are shared.
+// One log entry. It is cheap to copy, because copies share the payload and the membership.
 struct Entry {
   Index index = 0;
   Term term = 0;
@@ -87,15 +88,16 @@ struct Entry {
   Bytes payload;
   MembershipPtr membership;
 
-  // What limits count: the payload and a fixed allowance for the rest.
+  // Returns the size that counts against limits, which is the payload plus a fixed overhead.
   std::size_t bytes() const { return payload.size() + 64; }
 };
 
-// A snapshot as the core sees it: never its bytes. `id` names the file on the node that made it.
+// The metadata of a snapshot. The core never handles the snapshot's data. `id` names the file on
+// the node that created it.
 struct SnapshotMeta {
-  Index index = 0;  // the last entry it covers; 0: no snapshot
+  Index index = 0;  // The last entry that the snapshot covers, or 0 for no snapshot.
   Term term = 0;
-  Membership membership;  // as of `index`
+  Membership membership;  // The membership at `index`.
   std::string id;
   std::uint64_t bytes = 0;
   Hash128 checksum{};

@@ -1,14 +1,16 @@
-// The log as the core sees it: what the log store has made durable, read through LogReader, and
-// over it the tail that is not durable yet.
+// The log as the Raft core sees it. It combines the durable entries, which are read through
+// LogReader, with an in-memory tail that is not durable yet.
 //
-//   first … stored                stored+1 … handed          handed+1 … last
-//   in the store (a bounded       given to the log writer,   not yet taken by take_ready()
-//   recent part also in memory)   not acknowledged
+//   first … stored        in the log store (the newest ones are also cached in memory)
+//   stored+1 … handed     handed to the log writer, but not acknowledged yet
+//   handed+1 … last       not yet taken by take_ready()
 //
-// The store may run ahead of what the core knows (a commit whose stored() is still on its way) and
-// behind it (a truncation not yet written), so it is only asked about entries at or below `stored`,
-// where both always agree. Invariants: first - 1 <= stored <= handed <= last; the tail in memory is
-// contiguous, ends at `last` and covers stored+1 … last.
+// The store can be ahead of the core, if a commit has not been reported through stored() yet. It
+// can also lag, if a truncation has not been written yet. The store is therefore read only at or
+// below `stored`, where both always agree.
+//
+// Invariants: first - 1 <= stored <= handed <= last. The tail in memory is contiguous, ends at
+// `last`, and includes stored+1 … last.
 #pragma once
 
 #include <deque>
@@ -21,8 +23,8 @@ namespace mainstay::consensus {
 
 class UnstableLog {
  public:
-  // Keeps up to `recent_bytes_max` of durable entries in memory, so that the usual case reads
-  // nothing back.
+  // Caches up to `recent_bytes_max` of durable entries in memory, so that the store rarely has to
+  // be read.
   UnstableLog(const LogReader& reader, std::size_t recent_bytes_max);
 
   Index first() const { return reader_.first_index(); }
@@ -32,33 +34,36 @@ class UnstableLog {
   Index stored() const { return stored_; }
   bool all_stored() const { return stored_ == last_ && !truncate_from_; }
 
-  // Nothing for entries that are compacted away or do not exist. Index 0 has term 0.
+  // Returns nullopt for an entry that is compacted or does not exist. Index 0 has term 0.
   std::optional<Term> term(Index index) const;
   bool matches(Index index, Term term_wanted) const { return term(index) == term_wanted; }
-  // Whether a log ending in (index, term) is at least as up-to-date as this one (Raft paper,
-  // section 5.4.1).
+  // Returns true if a log that ends with (index, its_term) is at least as up-to-date as this log
+  // (Raft paper, section 5.4.1).
   bool not_ahead_of(Index index, Term its_term) const;
 
-  // Entries from `low` up to and including `high`, at most `bytes_max` but at least one; empty when
-  // `low` is compacted away. REQUIRES: low <= high <= last().
+  // Returns the entries from `low` up to and including `high`. Their size is at most `bytes_max`,
+  // but at least one entry is returned. The result is empty if `low` is compacted.
+  // REQUIRES: low <= high <= last().
   std::vector<Entry> entries(Index low, Index high, std::size_t bytes_max) const;
 
-  // The largest index <= `from` whose term is <= `bound`, not looking below `floor`: where two logs
-  // may agree again.
+  // Returns the largest index <= `from` whose term is <= `bound`. The search stops at `floor`. The
+  // result is the last index at which two diverging logs may match.
   Index last_with_term_at_most(Index from, Term bound, Index floor) const;
 
   // REQUIRES: entry.index == last() + 1 and its term is not below last_term().
   void append(Entry entry);
-  // Removes `from` and all after it. REQUIRES: first() <= from <= last().
+  // Removes the entry `from` and all later entries.
+  // REQUIRES: first() <= from <= last().
   void truncate(Index from);
 
   bool has_unhanded() const { return handed_ != last_ || truncate_from_; }
-  // What the next Persist must truncate and append; these entries count as handed from now on.
+  // These two functions return the truncation and the entries for the next Persist. The entries
+  // then count as handed to the log writer.
   std::optional<Index> take_truncation();
   std::vector<Entry> take_unhanded();
-  // Entries up to `index` are durable.
+  // Records that the entries up to `index` are durable.
   void stored_to(Index index);
-  // A snapshot replaced the log.
+  // Empties the log after a snapshot has replaced it.
   void restart_after(Index index, Term term);
 
  private:
@@ -69,12 +74,13 @@ class UnstableLog {
   const LogReader& reader_;
   const std::size_t recent_bytes_max_;
   std::deque<Entry> tail_;
-  std::size_t recent_bytes_ = 0;  // of the durable entries in tail_
+  std::size_t recent_bytes_ = 0;  // The size of the durable entries in `tail_`.
   Index stored_ = 0;
   Index handed_ = 0;
   Index last_ = 0;
   Term last_term_ = 0;
-  std::optional<Index> truncate_from_;  // handed entries that the next Persist must remove
+  // The first already handed entry that the next Persist must remove.
+  std::optional<Index> truncate_from_;
 };
 
 }  // namespace mainstay::consensus

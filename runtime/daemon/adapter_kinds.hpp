@@ -1,4 +1,4 @@
-// The kinds of adapters that are part of Mainstay.
+// Registers the adapter kinds that are built into Mainstay.
 #pragma once
 
 #include "runtime/integration/adapter.hpp"

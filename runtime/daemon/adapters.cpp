@@ -52,7 +52,8 @@ Result<void> try_out(const AdapterDefinition& definition, const AdapterKinds& ki
 
 struct DefinitionSource {
   json::Value table;
-  std::map<std::string, std::string> mappings;  // By the file name in the definition.
+  // The text of each mapping, keyed by its file name in the definition.
+  std::map<std::string, std::string> mappings;
 };
 
 json::Value shown_source(const DefinitionSource& source, const std::string& hash) {
@@ -73,7 +74,8 @@ Result<AdapterDefinition> read_definition(const std::string& file, DefinitionSou
   const sys::Path path{file}, directory = path.parent_path();
   auto definition = integration::parse_definition(
       path.stem().string(), source.table, [&](const std::string& name) {
-        auto mapping = read((directory / name).string());  // an absolute one stays what it is
+        // An absolute `name` overrides `directory`.
+        auto mapping = read((directory / name).string());
         if (mapping) source.mappings[name] = *mapping;
         return mapping;
       });
@@ -183,7 +185,7 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
   const auto hash = [&] {
     return content_hash(source.table, named, loader_.version_of(library_of(definition)));
   };
-  // What is known already is kept, so that it goes on as it runs.
+  // An unchanged definition keeps its object, so that the running adapter is not restarted.
   const auto known = find_definition(*now_, definition.name);
   if (known && known->hash == definition.hash && known->content_hash == hash()) {
     into.usable.push_back(known);

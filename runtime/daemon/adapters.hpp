@@ -1,6 +1,5 @@
-// The integration adapters of a node as its configuration has them: the kinds that are built in,
-// those of shared libraries, and the definitions in adapters.directory, which are taken over while
-// the node runs.
+// Loads a node's integration adapters from the definitions in adapters.directory, and reloads them
+// while the node runs. An adapter's kind is either built in or comes from a shared library.
 #pragma once
 
 #include <map>
@@ -21,33 +20,36 @@
 
 namespace mainstay::daemon {
 
-// One definition as a node reads it, without trying it out; for looking at its mappings.
+// One parsed adapter definition whose adapter has not been instantiated. It is used to test
+// mappings.
 struct OneAdapter {
   integration::AdapterDefinition definition;
-  std::shared_ptr<const integration::AdapterKinds> kinds;  // with that of its library
+  // The built-in kinds and those of the definition's library.
+  std::shared_ptr<const integration::AdapterKinds> kinds;
 };
-// Errors: as the mistakes of AdapterFiles.
+// Reads one definition file. It fails with the same configuration errors that AdapterFiles reports.
 Result<OneAdapter> read_adapter(const std::string& file);
-// Makes the adapter, and checks that it can do what its definition asks for.
+// Creates the adapter, and checks that it supports the features that its definition uses.
 Result<std::unique_ptr<integration::Adapter>> make_checked(
     const integration::AdapterDefinition& definition, const integration::AdapterKinds& kinds);
 
-// Used by one thread, except for current().
+// Only one thread may use this class, except for the functions marked as thread-safe.
 class AdapterFiles {
  public:
-  // "" has none. Errors: io_error (the directory cannot be read). The clock and `crashes`, which
-  // may be null, must outlive it.
+  // Loads the definitions in `directory`. If that is "", there are none. Fails with `io_error` if
+  // the directory cannot be read. `clock` and `crashes` must outlive the object. `crashes` may be
+  // null.
   static Result<std::unique_ptr<AdapterFiles>> open(std::string directory, const sys::Clock& clock,
                                                     const sys::CrashNotes* crashes = nullptr,
                                                     Libraries loader = {});
 
-  // The definitions as they are now. Every definition is read with its mappings, and its adapter is
-  // made once, so that a mistake shows now and not when another node dies; it concerns that adapter
-  // alone.
+  // Reloads changed files and returns the current definitions. Each definition is read with its
+  // mappings, and its adapter is created once as a test. A configuration error thus shows
+  // immediately, and not only at a failover. It affects only that adapter.
   integration::DefinitionsPtr look();
-  // The result of the last look. Thread-safe.
+  // Returns the definitions that were loaded last. Thread-safe.
   integration::DefinitionsPtr current() const;
-  // The files of a usable definition as they were when it was loaded, without secrets. Thread-safe.
+  // Returns the files of a usable definition as they were loaded, without secrets. Thread-safe.
   json::Value shown(const std::string& name) const;
 
  private:
@@ -58,7 +60,7 @@ class AdapterFiles {
 
   DefinitionFiles files_;
   const sys::CrashNotes* const crashes_;
-  mutable std::mutex mutex_;  // guards writes to now_ and shown_, and reads by other threads
+  mutable std::mutex mutex_;  // Guards writes to `now_` and `shown_`, and reads by other threads.
   integration::DefinitionsPtr now_;
   std::map<std::string, json::Value> shown_;
   std::set<std::string> libraries_;

@@ -18,7 +18,8 @@ namespace mainstay::daemon {
 
 namespace {
 
-// It does not flush, because a stalled disk must not delay the checks that report it.
+// Replaces a file without fsync, because a stalled disk must not delay the checks that report the
+// stall.
 bool replace_without_flush(const sys::Path& path, const std::string& text) {
   const sys::Path next = path.string() + ".next";
   auto file = sys::File::open(next, sys::File::Mode::create);
@@ -28,7 +29,8 @@ bool replace_without_flush(const sys::Path& path, const std::string& text) {
   return !error;
 }
 
-// The store keeps the evidence of its last repair only.
+// Adds a recent repair of this node's data to `faults`. The store keeps the evidence of only its
+// last repair.
 void add_recent_repair(const sys::Path& data, WallTime now, doctor::LocalFaults& faults) {
   constexpr std::size_t reason_bytes_max = 400;
   std::error_code error;
@@ -58,8 +60,9 @@ Result<void> check_certificate_files(const config::Config& config) {
               "no CA in '" + config.tls_ca + "' has issued '" + config.tls_certificate + "'");
 }
 
-// A node keeps its certificates and its open links, so only the next start would show that the
-// files have become unusable. The files are read, because a new owner changes no modification time.
+// Detects certificate files that have become unusable. A running node keeps its loaded certificates
+// and open links, so only the next start would reveal the problem otherwise. The files are read
+// each time, because a change of owner does not change the modification time.
 class CertificateWatch {
  public:
   std::string problem(const config::Config& config) {
@@ -112,7 +115,8 @@ alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend&
                              clock.monotonic());
   };
   parts.is_current = [&backend] { return backend.check_current().has_value(); };
-  // Each delivery has a thread, so that a silent receiver delays no other channel.
+  // Each delivery has its own thread, so that an unresponsive receiver does not delay other
+  // channels.
   parts.send = [](const auto&... arguments) {
     return std::async(std::launch::async, alerts::deliver, arguments...);
   };

@@ -1,4 +1,4 @@
-// Connects the notifier to a running node.
+// Connects the alert notifier (runtime/alerts) to a running node.
 #pragma once
 
 #include "runtime/alerts/notifier.hpp"

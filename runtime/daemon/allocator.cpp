@@ -5,7 +5,8 @@
 
 #include "runtime/base/log.hpp"
 
-// As in jemalloc(3). Weak: builds with sanitizers, and tests, are linked without it.
+// See jemalloc(3). The symbol is weak, because tests and sanitizer builds are linked without
+// jemalloc.
 extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size,
                                      void* new_value, std::size_t new_size);
 

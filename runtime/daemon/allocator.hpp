@@ -1,11 +1,11 @@
-// What a daemon asks of jemalloc.
+// Configures the jemalloc allocator for the daemon.
 #pragma once
 
 namespace mainstay::daemon {
 
-// Starts the threads that give freed memory back to the system. Without them an arena does that
-// only while it is in use, so a thread that falls idle, as after a backup, keeps what it has freed.
-// Does nothing in a program with another allocator.
+// Starts jemalloc's background threads, which return freed memory to the system. Without them, an
+// arena returns memory only while it is in use. A thread that becomes idle, for example after a
+// backup, would then keep its freed memory. Does nothing if the program uses another allocator.
 void return_freed_memory_in_background();
 
 }  // namespace mainstay::daemon

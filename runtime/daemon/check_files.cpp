@@ -20,7 +20,9 @@ namespace mainstay::daemon {
 
 namespace {
 
-// A node runs such an adapter, for the sake of its other types and of what goes out.
+// Reports message types that a file adapter reads but has no mapping for. Only this check reports
+// them. A node still runs such an adapter, because its other types and its outbound operations
+// work.
 void find_unmapped_types(const integration::AdapterDefinition& definition,
                          std::vector<std::string>& problems) {
   const json::Value* in = definition.kind == "file" ? definition.settings.find("in") : nullptr;
@@ -38,8 +40,9 @@ bool access_is_denied(const std::string& path, int access) {
   return ::eaccess(path.c_str(), access) != 0 && errno == EACCES;
 }
 
-// A node and its starter have another release check the files before they switch to it. A broken
-// program is no worse there, and must not block an upgrade or a rollback.
+// Returns true if a node or its starter process has launched this check. They let another release
+// check the files before they switch to it. A broken actor program is equally broken in both
+// releases, so it must not block an upgrade or a rollback.
 bool is_asked_by_node(const config::Config& config) {
   const auto parent =
       sys::File::open("/proc/" + std::to_string(::getppid()) + "/comm", sys::File::Mode::read);
@@ -48,7 +51,8 @@ bool is_asked_by_node(const config::Config& config) {
   return holder && std::strtol(holder->c_str(), nullptr, 10) == ::getppid();
 }
 
-// Such a program would fail beside its own worker, so only the node can check it.
+// Returns true if the program of this actor kind is marked as unable to run twice at once. A test
+// run would fail next to the node's own worker, so only the node can check it.
 bool runs_alone(const config::Config& config, const std::string& kind) {
   return sys::read_file(sys::Path{config.data_directory} / "programs" / kind / "alone", 1)
       .has_value();
@@ -106,7 +110,8 @@ std::vector<std::string> check_as_node(const config::Config& config, const std::
     require(*path, R_OK, share + *path + " && chmod g+r");
   for (const std::string* path : {&config.services_directory, &config.adapters_directory})
     require(*path, R_OK | X_OK, share + *path + " && chmod -R u+X,g+rX");
-  // Without a unit, the file may be a draft that the node will never read.
+  // Without a systemd unit that refers to it, the file may be a draft that the node will never
+  // read.
   if (unit) require(file, R_OK, share + file + " && chmod g+r");
   require(config.data_directory, R_OK | W_OK | X_OK, "chown -R " + user.name() + ":");
   if (std::string obstacle = unit ? sys::data_directory_obstacle(*unit, config.data_directory) : "";

@@ -1,4 +1,5 @@
-// The files that a configuration names, as a start would read them.
+// Checks the files that a configuration refers to, by reading them as a starting node would
+// (--check-config).
 #pragma once
 
 #include <string>
@@ -8,12 +9,13 @@
 
 namespace mainstay::daemon {
 
-// What is wrong with the certificates and keys, and with the definitions of adapters and services:
-// a line each. It starts each actor's program once.
+// Returns one line for each problem with the certificates, the keys, and the definitions of
+// adapters and services. It starts the program of each actor kind once.
 std::vector<std::string> check_files(const config::Config& config);
 
-// The same as the node's user sees it, if root runs the check. Also checks that the node can read
-// the configuration file `file` ("" if there is none) and write to its data directory.
+// Like check_files(), but uses the permissions of the node's user if root runs the check. It also
+// checks that the node can read the configuration file `file` ("" if there is none) and write to
+// its data directory.
 std::vector<std::string> check_as_node(const config::Config& config, const std::string& file);
 
 }  // namespace mainstay::daemon

@@ -1,10 +1,12 @@
-// The daemon changes its release with exec(), which keeps its child processes.
+// Cleans up child processes before the daemon exits or switches to another release. The switch uses
+// exec(), which would leave the children running.
 #pragma once
 
 namespace mainstay::daemon {
 
-// Kills and reaps each child process that leads a process group, such as a worker, with its group.
-// Other children stay, because a start script may have left one that collects the node's log.
+// Kills the process group of each child that leads one, such as a worker, and reaps that child.
+// Other children keep running, because a start script may have left one that collects the node's
+// log.
 void end_child_groups();
 
 }  // namespace mainstay::daemon

@@ -18,7 +18,8 @@ bool has_last_word(const std::string& name, std::initializer_list<const char*> w
   });
 }
 
-// Tables in a list describe messages. There, a name such as "user" is a column.
+// Guesses from its name and value whether a setting may differ between sites. Tables inside a list
+// describe messages, so a name such as "user" is a column there and does not count.
 bool is_site_setting(const json::Member& setting, bool is_in_list) {
   const std::string name = lower(setting.first);
   const std::string text = setting.second.is(json::Type::string) ? setting.second.text() : "";
@@ -27,7 +28,8 @@ bool is_site_setting(const json::Member& setting, bool is_in_list) {
     return true;
   if (text.starts_with('/') && has_last_word(name, {"directory"})) return true;
   if (is_in_list || setting.second.is(json::Type::object)) return false;
-  // These words also name streets and harbours.
+  // "address" and "port" can also mean a street address or a harbor, so the value must look like a
+  // network address.
   if (has_last_word(name, {"port", "address"}) && !text.empty())
     return text.find(' ') == std::string::npos &&
            text.find_first_of(".:0123456789") != std::string::npos;
@@ -50,7 +52,8 @@ void remove_site_settings(json::Value& value, bool is_in_list) {
   for (auto& [name, member] : value.members()) remove_site_settings(member, is_in_list);
 }
 
-// The order of a mapping's fields matters, so its text is not made canonical.
+// Replaces each file name in the definition with the content of that file. The order of a mapping's
+// fields matters, so its JSON is not made canonical.
 void insert_named_files(json::Value& value, const std::map<std::string, std::string>& files) {
   if (value.is(json::Type::array))
     for (json::Value& item : value.items()) insert_named_files(item, files);

@@ -1,6 +1,7 @@
-// The hash by which nodes and regions compare an adapter, a service or a kind of actors. It ignores
-// what may rightly differ: secrets, site addresses, comments, spacing and line ends. Nodes of
-// different releases compare these hashes, so changing the rules would raise findings. Pure.
+// Computes the hash by which nodes and regions compare the definition of an adapter, a service or
+// an actor kind. The hash ignores everything that may legitimately differ: secrets, site addresses,
+// comments, spacing and line endings. Nodes of different releases compare these hashes, so a change
+// to the rules would make the doctor report false differences. The function does no I/O.
 #pragma once
 
 #include <map>
@@ -10,8 +11,8 @@
 
 namespace mainstay::daemon {
 
-// `files` has the text of the mappings and guides, by their names in the definition. `library` is
-// the result of Libraries::version_of(), or "".
+// `files` holds the text of the mappings and EDI guides, keyed by their names in the definition.
+// `library` is the result of Libraries::version_of(), or "".
 std::string content_hash(json::Value definition,
                          const std::map<std::string, std::string>& files = {},
                          const std::string& library = {});

@@ -52,19 +52,21 @@ namespace {
 
 constexpr Millis stop_poll{10};
 constexpr Millis certificate_look{5000};
-// Clients with open connections learn from their next answer that they should go elsewhere.
+// The drain ends after this long without requests. Until then, clients with open connections learn
+// from their next response that they should use another node.
 constexpr Millis quiet_before_stop{200};
-// Those who come back all the same are refused after this; what is in flight then still has
-// drain.timeout to finish.
+// After this time, the drain no longer waits for clients that keep sending requests. Requests in
+// flight then still have drain.timeout to finish.
 constexpr Millis clients_leave_max{1000};
 constexpr Millis actors_stop_max{5000};
-constexpr Millis last_resort{10'000};  // after everything else should have ended
+// Extra time before the watchdog exits, after all other timeouts have passed.
+constexpr Millis last_resort{10'000};
 
-// Set when the process is to go on as another release.
+// Set if the process should restart as another release.
 std::atomic<const upgrade::Installation*> successor{nullptr};
 
-// The exit code, unless the process becomes its successor: whoever starts nodes must try again
-// where that fails.
+// Restarts the process as another release if `successor` is set, and otherwise returns `exit_code`.
+// If the restart fails, it returns a failure code, so that the process supervisor tries again.
 int go_on_or(int exit_code) {
   end_child_groups();
   const upgrade::Installation* installation = successor;
@@ -74,7 +76,8 @@ int go_on_or(int exit_code) {
   return EXIT_FAILURE;
 }
 
-// No destructor, no exit handler: what must be durable is.
+// Exits without running destructors or exit handlers. This is safe, because all data that must be
+// durable is already on disk.
 [[noreturn]] void end_at_once(int exit_code, const std::string& why) {
   exit_code = go_on_or(exit_code);
   log_at(exit_code == EXIT_SUCCESS ? LogLevel::warn : LogLevel::error, "mainstayd",
@@ -83,7 +86,8 @@ int go_on_or(int exit_code) {
   std::_Exit(exit_code);
 }
 
-// Whoever starts the node again finds a release that can go on.
+// Returns the handler for fatal store errors. If the data needs a later release, the handler first
+// selects that release for the next start.
 store::FatalHandler stop_process(const config::Config& config,
                                  upgrade::Installation* installation) {
   return [stop = store::stop_process(config.data_directory), installation](const Error& error) {
@@ -99,9 +103,9 @@ store::StoreOptions store_options(const config::Config& config, const Surroundin
   store::StoreOptions options;
   options.directory = config.data_directory;
   options.node = NodeId{config.node_id};
-  // The replica keeps the log's entries within the setting. The file also has pages that
-  // checkpoints hold, and gaps that are too short for a large entry, so a small log needs a larger
-  // map.
+  // The replica keeps the size of the log entries within the setting. The LMDB file also has pages
+  // that checkpoints still hold, and gaps that are too small for a large entry. A small log
+  // therefore needs a map that is larger than the setting.
   const std::uint64_t log_bytes = config.storage_log_map_max;
   options.log_map_bytes = std::max(log_bytes, std::min(8 * log_bytes, options.log_map_bytes));
   options.record_map_bytes = config.storage_record_map_max;
@@ -113,8 +117,9 @@ store::StoreOptions store_options(const config::Config& config, const Surroundin
   return options;
 }
 
-// A release on trial may have applied entries wrongly. What damage there is, opening the store
-// finds.
+// Recomputes the records from the log after a rollback, because the release that was being tested
+// may have applied entries incorrectly. Corruption is ignored here, because opening the store
+// detects it.
 Result<void> recompute_records(const store::StoreOptions& options,
                                upgrade::Installation& installation) {
   const upgrade::Choice choice = installation.choice();
@@ -134,12 +139,12 @@ Result<void> recompute_records(const store::StoreOptions& options,
   return installation.tell_recomputed();
 }
 
-// Raises the limit of open files as far as it may, and leaves some to the node: clients must not
-// take the last one, for then no peer can connect.
+// Raises the limit of open files as far as allowed, and returns the limit for client connections.
+// Some descriptors stay reserved, because peers could not connect if clients used all of them.
 std::size_t connections_max(const config::Config& config) {
   ::rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return config.http_connections_max;
-  files.rlim_cur = files.rlim_max;  // a shell's limit is low, but may be raised
+  files.rlim_cur = files.rlim_max;  // The soft limit inherited from a shell is usually low.
   if (::setrlimit(RLIMIT_NOFILE, &files) != 0) ::getrlimit(RLIMIT_NOFILE, &files);
   const std::size_t most =
       files.rlim_cur - std::min<::rlim_t>(files_beside_clients, files.rlim_cur / 2);
@@ -151,13 +156,14 @@ std::size_t connections_max(const config::Config& config) {
   return most;
 }
 
-// With more processors, threads of their own serve more (docs/decisions/0004-http-server.md).
+// With more than two processors, dedicated HTTP threads give a higher throughput
+// (docs/decisions/0004-http-server.md).
 bool serves_on_network_thread(const config::Config& config) {
   if (config.http_network_thread == "auto") return sys::usable_processors() <= 2;
   return config.http_network_thread == "always";
 }
 
-// Errors: invalid_argument: an address is none.
+// Fails with `invalid_argument` if an address is malformed.
 Result<http::ServerOptions> server_options(const config::Config& config, api::Backend& backend,
                                            kit::NetworkLoop& network) {
   http::ServerOptions options;
@@ -193,15 +199,15 @@ api::ApiOptions api_options(const config::Config& config, const metrics::NodeMet
   return options;
 }
 
-// One more signal while the process stops. On the way to another release the first one ends the
-// way.
+// Handles a signal that arrives during the shutdown, and returns true if the process must exit at
+// once. If a switch to another release is pending, the first stop signal only cancels that switch.
 bool ends_at_once(const std::optional<int>& signal) {
   if (!signal || !asks_to_end(*signal) || asks_to_start_again(*signal)) return false;
   return successor.exchange(nullptr) == nullptr;
 }
 
-// Until everything has stopped: ends the process on one more signal, and when it takes too long,
-// because something hangs then, and nothing of it is worth waiting for.
+// Watches the shutdown. It exits the process on another stop signal, or after `at_most`, because
+// the shutdown must then be hanging.
 void watch_the_stop(const std::stop_token& stopped, Millis at_most) {
   const MonotonicTime end = sys::monotonic_now() + at_most;
   while (!stopped.stop_requested()) {
@@ -211,7 +217,7 @@ void watch_the_stop(const std::stop_token& stopped, Millis at_most) {
   }
 }
 
-// Readiness off and leadership away; clients are sent elsewhere.
+// Marks the node as not ready, gives up the leadership, and directs clients to other nodes.
 void begin_drain(node::Node& node, http::Server& server) {
   log_info("mainstayd", "draining: sending clients to other nodes and giving up leadership");
   node.begin_drain();
@@ -224,9 +230,9 @@ void end_drain(node::Node& node, http::Server& server) {
   server.end_drain();
 }
 
-// Drains, and waits while clients learn from their answers and load balancers from /readyz to go
-// elsewhere: until nothing came for a moment, at most `time`. Gives the time that requests in
-// flight have from then on: none after a second signal.
+// Drains the node and waits for the traffic to stop, for at most `time`. Clients learn of the drain
+// from responses, and load balancers from /readyz. Returns the grace period for the requests still
+// in flight, which is zero after a second stop signal.
 Millis drain(node::Node& node, http::Server& server, Millis time) {
   begin_drain(node, server);
   Millis quiet{};
@@ -243,8 +249,8 @@ Millis drain(node::Node& node, http::Server& server, Millis time) {
   return time;
 }
 
-// What the core was last told, for the simulator (`mainstay-sim --replay-dump FILE`). It holds no
-// record.
+// Saves the recent inputs of the Raft core for the simulator (`mainstay-sim --replay-dump FILE`).
+// The dump contains no user records.
 void dump_inputs(const config::Config& config, node::Node& node) {
   const sys::Path path = sys::Path{config.data_directory} / "inputs.dump";
   const auto written = sys::write_file_durably(path, node.dump_inputs());
@@ -255,8 +261,8 @@ void dump_inputs(const config::Config& config, node::Node& node) {
              to_string(written.error()));
 }
 
-// Links read their certificate again by themselves, when its file has changed and a connection is
-// made.
+// Publishes the expiry time of the API certificate. Peer links need no such call, because they
+// reload a changed certificate file when they connect.
 void show_certificate(node::Node& node, const http::Server& server) {
   const auto expires = server.certificate_expires();
   node.show_api_certificate(expires ? static_cast<std::int64_t>(sys::millis_of(*expires) / 1000)
@@ -295,7 +301,8 @@ void tell_clean_end(upgrade::Installation& installation) {
     log_warn("mainstayd", "{}", to_string(told.error()));
 }
 
-// `watchdog` starts when the node is drained and outlives the actors.
+// Runs the HTTP server until a stop signal arrives, and then shuts the node down. `watchdog` is
+// started after the drain, and must outlive the actors.
 int serve(const config::Config& config, const Surroundings& around, node::Node& node,
           kit::NetworkLoop& network, metrics::NodeMetrics& metrics, ServerMeter& server_meter,
           const AdapterFiles& adapters, upgrade::Installation* installation,
@@ -353,7 +360,8 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   sign_in.stop();
   (*server)->stop(grace);
   server_meter.look_at(nullptr);
-  // Whoever does not end holds nothing that is not durable.
+  // Exiting is safe even if an actor does not stop, because no actor holds data that still has to
+  // be made durable.
   if (node.stop(actors_stop_max)) return EXIT_SUCCESS;
   if (node.actors_ended())
     end_at_once(EXIT_SUCCESS, "an adapter or service is still busy and did not stop in time");

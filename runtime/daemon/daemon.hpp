@@ -1,5 +1,5 @@
-// mainstayd: opens the store, starts the node and the HTTP server, waits for a signal, drains,
-// stops.
+// The main routine of mainstayd. It opens the store, starts the node and the HTTP server, waits for
+// a signal, and then drains and stops the node.
 #pragma once
 
 #include <cstdint>
@@ -13,25 +13,28 @@
 
 namespace mainstay::daemon {
 
-// File descriptors that client connections must leave: for peers, adapters, LMDB, files, the log.
+// File descriptors that are reserved for peers, adapters, LMDB, files and the log. Client
+// connections may not use them.
 inline constexpr std::uint64_t files_beside_clients = 256;
 
-// What no configuration may change, and a test daemon does: to live through in seconds what takes
-// days, or hosts that differ.
+// Parameters that the configuration cannot change. A test daemon overrides them to simulate days
+// within seconds, or to simulate hosts that differ.
 struct Surroundings {
   std::string release;
   const sys::Clock* clock = &sys::system_clock();
-  // The same on every node of a cluster, or their records differ.
+  // Must be the same on every node of a cluster, or their records diverge.
   std::uint64_t retention_window_ms = limits::retention_window_ms;
   std::span<const http::StaticFile> console = {};  // The web console's files, if it has any.
 };
 
-// Runs until a signal has ended it; returns the exit code: 0 after a clean stop, 1 when it could
-// not start. REQUIRES: take_signals() was called before any other thread was made.
+// Runs the node until a signal stops it. Returns the exit code, which is 0 after a clean stop and 1
+// if the node could not start.
+// REQUIRES: take_signals() was called before any other thread was created.
 int run(const config::Config& config, const Surroundings& surroundings);
 
-// Does what an earlier release has left for this one to do (runtime/store/rehearsal.hpp), beside
-// the running node; returns the exit code.
+// Tests this release on the copy of the data that the running node has prepared for an upgrade
+// (runtime/store/rehearsal.hpp). It runs as a separate process next to that node. Returns the exit
+// code.
 int rehearse(const config::Config& config, const Surroundings& surroundings);
 
 }  // namespace mainstay::daemon

@@ -75,7 +75,8 @@ std::optional<std::vector<std::string>> DefinitionFiles::look(bool has_mistakes)
   if (!found) return std::nullopt;
   const bool is_new = *found != read_ && *found == seen_;
   seen_ = *found;
-  // A mistake may be mended elsewhere: a file of credentials that was missing, a library.
+  // A configuration error may be fixed without a change to these files, for example by adding a
+  // missing credentials file or library.
   if (!is_new && !(has_mistakes && now >= next_try_)) return std::nullopt;
   return begin_reading(*found);
 }
@@ -90,7 +91,7 @@ std::vector<std::string> DefinitionFiles::begin_reading(const Stamps& found) {
 }
 
 Result<std::string> DefinitionFiles::read(const std::string& file) {
-  // Before its content: what is written meanwhile is seen with the next look.
+  // Take the stamp before reading the content, so that the next check notices a concurrent write.
   read_[file] = stamp_of(file);
   return sys::read_text_file(file, file_bytes_max);
 }

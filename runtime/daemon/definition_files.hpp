@@ -1,5 +1,5 @@
-// The files of a directory of definitions (<name>.toml, and what they name), which are taken over
-// while the node runs: says when there is something to read.
+// Watches a directory of definitions (<name>.toml and the files that they refer to) for changes, so
+// that a running node can reload them.
 #pragma once
 
 #include <cstdint>
@@ -17,11 +17,11 @@
 
 namespace mainstay::daemon {
 
-// Used by one thread. The clock must outlive it.
+// Only one thread may use this class. The clock must outlive it.
 class DefinitionFiles {
  public:
-  // `option`: of the configuration, for messages. A directory "" has no files.
-  // The definitions in `subdirectory` count too, if it exists.
+  // `option` is the name of the configuration option, for messages. If `directory` is "", there are
+  // no files. The definitions in `subdirectory` are included if it exists.
   DefinitionFiles(std::string option, std::string directory, const sys::Clock& clock,
                   const std::string& subdirectory = "");
 
@@ -29,20 +29,22 @@ class DefinitionFiles {
     return file.parent_path() == subdirectory_;
   }
 
-  // The definitions that are there, to be read now. Errors: io_error (the directory cannot be
-  // read).
+  // Returns the definition files for the initial load. Fails with `io_error` if the directory
+  // cannot be read.
   Result<std::vector<std::string>> open();
 
-  // Those to be read again now: looks at the files once a second, and gives them when something has
-  // changed and then stayed the same from one look to the next, so that nothing is read half
-  // copied. With mistakes also now and then without a change: they may be mended elsewhere.
+  // Returns the definition files if they should be reloaded. It checks the files once a second. A
+  // change counts only after the files have stayed the same between two checks, so that no
+  // half-copied file is read. If there are configuration errors, it also returns the files
+  // periodically without a change, because the cause may have been fixed elsewhere.
   std::optional<std::vector<std::string>> look(bool has_mistakes);
 
-  // Of a definition, or of what it names: from now on it is looked at, too.
+  // Reads a definition or a file that a definition refers to, and watches that file from then on.
   Result<std::string> read(const std::string& file);
 
  private:
-  // What a file looked like; nothing: it is not there.
+  // The metadata by which a change to a file is detected. In Stamps, nullopt means that the file is
+  // missing.
   struct Stamp {
     std::int64_t changed_ns = 0;
     std::uint64_t bytes = 0;
@@ -52,20 +54,21 @@ class DefinitionFiles {
   using Stamps = std::map<std::string, std::optional<Stamp>>;
 
   static std::optional<Stamp> stamp_of(const std::string& file);
-  // The definitions that are there, and the files that the known ones have read.
+  // Returns the stamps of all definition files, and of the other files that were read for the
+  // loaded definitions.
   Result<Stamps> stamps() const;
   std::vector<std::string> begin_reading(const Stamps& found);
 
   const std::string option_, directory_;
   const sys::Path subdirectory_;
   const sys::Clock& clock_;
-  Stamps read_;  // as of the last reading
-  Stamps seen_;  // as of the last look
+  Stamps read_;  // The stamps at the last load.
+  Stamps seen_;  // The stamps at the last check.
   MonotonicTime next_look_{}, next_try_{};
   std::string trouble_;
 };
 
-// The definition of this name; null: there is none.
+// Returns the usable definition with this name, or null if there is none.
 template <class Definitions>
 auto find_definition(const Definitions& among, const std::string& name) {
   for (const auto& one : among.usable)
@@ -73,8 +76,8 @@ auto find_definition(const Definitions& among, const std::string& name) {
   return typename std::decay_t<decltype(among.usable)>::value_type{};
 }
 
-// Takes each file into `next`: `take(file, next)`. One that is wrong stays there as it was
-// `before`, and its mistake is told once.
+// Loads each file into `next` by calling `take(file, next)`. If a file is invalid, its definition
+// from `before` is kept, and the error is logged once.
 template <class Definitions, class Take>
 void take_each(const std::vector<std::string>& files, const Definitions& before, Definitions& next,
                const Take& take) {

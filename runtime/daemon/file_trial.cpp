@@ -23,7 +23,8 @@ using json::Value;
 
 constexpr std::size_t page_messages = 500;
 
-// A folder as the counterpart's, with the one file in it; removed with everything at the end.
+// A temporary folder that stands in for the external system's folder. The destructor removes it
+// with its content.
 class TrialFolder {
  public:
   static Result<TrialFolder> make() {
@@ -51,21 +52,22 @@ class TrialFolder {
   std::string path_;
 };
 
-// The settings with this folder in the place of the counterpart's.
+// Returns the settings with `folder` in place of the external system's folder.
 Value settings_in(const TrialFolder& folder, Value settings) {
   for (const char* name : {"url", "key_file", "known_hosts", "in_directory", "archive_directory",
                            "quarantine_directory"})
     settings.erase(name);
-  // An observed directory may be absolute, and the sample must never reach it.
+  // The directory of an `observe` table may be an absolute path, and the test must never access it.
   if (Value* tables = settings.find("observe"); tables != nullptr && tables->is(Type::array))
     for (Value& table : tables->items())
       if (table.is(Type::object)) table.set("directory", Value::string("in"));
   settings.set("directory", Value::string(folder.path()));
-  settings.set("arrival", Value::string("rename"));  // it is complete at once
+  settings.set("arrival", Value::string("rename"));  // The file then counts as complete at once.
   return settings;
 }
 
-// Takes the file whatever its name is: as one of these types, if any are named.
+// Returns settings that accept any file name. If `types` is not empty, only the tables whose field
+// `member` is one of `types` are kept.
 Value with_any_name(Value settings, std::string_view tables, std::string_view member,
                     const std::vector<std::string>& types) {
   Value* list = settings.find(tables);

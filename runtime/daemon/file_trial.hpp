@@ -1,5 +1,5 @@
-// What an adapter makes of a file as its counterpart sends it: with the settings of its definition
-// and by its own code, but without a cluster, its folder or any counterpart.
+// Tests how an adapter would read a file from its external system. The test uses the adapter's real
+// code and settings, but no cluster, no real folder and no external system.
 #pragma once
 
 #include <functional>
@@ -14,30 +14,33 @@ namespace mainstay::daemon {
 
 struct TriedMessage {
   std::string id, version, type;
-  Result<std::vector<json::Value>> documents;  // or why it would become a dead letter
+  // The decoded documents, or the error that would make the message a dead letter.
+  Result<std::vector<json::Value>> documents;
 };
 
-// Returns whether to read on.
+// A callback for each message. It returns false to stop reading.
 using TakeMessage = std::function<bool(const TriedMessage& message)>;
 
-// Whether the adapter cuts files into messages itself.
+// Returns true if the adapter reads files from a folder and splits them into messages itself.
 bool reads_folder(const integration::AdapterDefinition& definition);
 
-// Lets such an adapter find the file in a temporary folder. `observed` is the kind of a
-// reconciliation, or "" for an inbound file. Returns false if the adapter passes over the file's
-// name. Errors: those of the adapter and its settings; io_error.
+// Puts the file into a temporary folder and lets such an adapter read it. `observed` is the kind of
+// a reconciliation, or "" for an inbound file. Returns false if the adapter ignores the file
+// because of its name. Fails with `io_error`, or with an error of the adapter or its settings.
 Result<bool> read_in_folder(const OneAdapter& from, const json::Value& settings,
                             const std::string& observed, const std::string& name,
                             const std::string& content, const TakeMessage& take);
 
-// For any other adapter, the file is the body of one message. Errors: those of the settings.
+// For an adapter that does not read a folder, decodes the file as the body of one message. Fails if
+// the settings are invalid.
 Result<TriedMessage> read_as_message(const OneAdapter& from, const std::string& type,
                                      const std::string& name, const std::string& content);
 
-// `mapping`: the name of the one that is tried. It says what the file is for: a type of message, or
-// a reconciliation; only where several settings may be meant does the file's own name choose.
-// Errors: invalid_argument: no message is in it; those of the adapter and its settings; io_error:
-// no temporary folder.
+// Reads the file as input for the mapping named `mapping`. That mapping determines whether the file
+// holds a type of message or data for a reconciliation. The file's name matters only if several
+// tables of the settings could apply.
+// Errors: invalid_argument (the file contains no message), io_error (no temporary folder), and the
+// errors of the adapter and its settings.
 Result<std::vector<TriedMessage>> try_file(const OneAdapter& adapter, const std::string& mapping,
                                            const std::string& name, const std::string& content);
 

@@ -19,7 +19,8 @@ namespace mainstay::daemon {
 namespace {
 
 constexpr std::size_t copied_bytes_max = 512 * limits::mib;
-// This file holds the name of the copy beside it that was accepted last.
+// The name of a marker file next to the copies. It holds the name of the copy that was accepted
+// last.
 constexpr const char* accepted_name = "accepted";
 
 std::vector<sys::Path> files_below(const sys::Path& directory) {
@@ -64,7 +65,8 @@ Libraries::Libraries(const sys::Path& data_directory, std::string release, bool 
   }
 }
 
-// The file itself may be a link that an operator points at another build.
+// Returns the directory for the copies of `file`. Only the parent directory is resolved, because
+// the file itself may be a symbolic link that an operator points to another build.
 sys::Path Libraries::copies_of(const sys::Path& file) const {
   std::error_code ignored;
   const sys::Path directory =
@@ -113,7 +115,8 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
   if (const auto known = rejected_.find(copy); known != rejected_.end())
     return Failure{known->second};
   auto kept = write_copy(copy, content);
-  // The original runs if it looks for files beside itself, or if the data directory forbids code.
+  // The original is loaded if the library finds other files through $ORIGIN, or if the data
+  // directory does not allow executable code.
   const bool is_movable = content.find("$ORIGIN") == std::string::npos &&
                           content.find("${ORIGIN}") == std::string::npos;
   auto library = open_library((kept && is_movable ? copy : file).string());

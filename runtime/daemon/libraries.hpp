@@ -1,14 +1,14 @@
 // Loads the shared libraries of services and adapters.
 //
-// A library may work with only one release, but its path in a definition serves the releases before
-// and after an upgrade. For the path /lib/libx.so, a node therefore tries these files:
+// A library may work with only one release, but its path in a definition must work both before and
+// after an upgrade. For the path /lib/libx.so, a node therefore tries these files:
 //
-//   /lib/<release>/libx.so if it exists, and otherwise /lib/libx.so
-//   the last copy that this release accepted, if that file was built for another release
+//   1. /lib/<release>/libx.so if it exists, and otherwise /lib/libx.so
+//   2. the last copy that this release accepted, if that file was built for another release
 //
-// The copies are <data>/libraries/<release>/lib/libx.so/<hash>.so. A node runs the copy, because
-// the dynamic linker never reads a path twice, and because writing into a loaded file crashes a
-// process.
+// The copies are stored as <data>/libraries/<release>/lib/libx.so/<hash>.so. A node loads the copy
+// instead of the original, because the dynamic linker never reloads a path, and because overwriting
+// a loaded file crashes the process.
 #pragma once
 
 #include <functional>
@@ -20,33 +20,35 @@
 
 namespace mainstay::daemon {
 
-// Used by one thread.
+// Only one thread may use this class.
 class Libraries {
  public:
-  // Inspects the handle of a loaded library. Errors: wrong_version if it is for another release.
+  // A callback that checks the handle of a loaded library. It fails with `wrong_version` if the
+  // library was built for another release.
   using Accept = std::function<Result<void>(void* library)>;
 
-  // Uses no copies.
+  // Creates a loader that uses no copies.
   Libraries() = default;
-  // Without `keeps`, it writes nothing. With it, it deletes the copies of files that no longer
-  // exist.
+  // If `keeps` is false, the loader writes nothing. If it is true, the loader stores copies, and
+  // deletes the copies of files that no longer exist.
   Libraries(const sys::Path& data_directory, std::string release, bool keeps);
 
   // Errors: io_error, and those of `accept`.
   Result<void> load(const sys::Path& path, const Accept& accept);
-  // "COPY@RELEASE" for a library that was loaded from this path, or "" if it has no copy.
+  // Returns "COPY@RELEASE" for the library that was loaded from this path, or "" if it has no copy.
   std::string version_of(const sys::Path& path) const;
 
  private:
   sys::Path copies_of(const sys::Path& file) const;
-  // Both return the name of the copy, or "".
+  // Both functions return the file name of the copy, or "" if there is none.
   Result<std::string> load_and_keep(const sys::Path& file, const Accept& accept);
   Result<std::string> load_kept(const sys::Path& file, const Accept& accept) const;
 
   sys::Path root_;
   std::string release_;
   bool keeps_ = false;
-  std::map<sys::Path, Error> rejected_;  // By the path of the copy, which names the content.
+  // Keyed by the path of the copy, which includes the hash of its content.
+  std::map<sys::Path, Error> rejected_;
   std::map<sys::Path, std::string> loaded_;
 };
 

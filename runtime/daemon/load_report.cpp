@@ -11,7 +11,8 @@ namespace {
 
 using State = http::AgentReport::State;
 
-// Longer than elections take, several in a row included.
+// How long a node may lack a leader or lag before it reports `down`. This is longer than several
+// elections in a row.
 constexpr Millis moment{5'000};
 
 bool passes_by_itself(const api::Check& check) {

@@ -1,4 +1,4 @@
-// What this node tells a load balancer about itself (HAProxy's agent-check).
+// Reports this node's state and load to a load balancer (HAProxy's agent-check).
 #pragma once
 
 #include <optional>
@@ -9,14 +9,15 @@
 
 namespace mainstay::daemon {
 
-// On one thread. Both must outlive it.
+// Only one thread may use this class. `backend` and `clock` must outlive it.
 class LoadReporter {
  public:
   LoadReporter(api::Backend& backend, const sys::Clock& clock) : backend_{backend}, clock_{clock} {}
 
-  // drain while it drains, down while it cannot serve for long, else how much it can take. An
-  // election is over in a moment and every node waits for it: all of them down would leave the
-  // clients with nobody, where any of them holds their requests until there is a leader.
+  // Reports `drain` while the node drains, and `down` if it cannot serve for a longer time.
+  // Otherwise it reports a weight for its free capacity. A short election does not count as `down`.
+  // It affects all nodes at once, so clients would have no node left, whereas any node can hold
+  // their requests until there is a leader.
   http::AgentReport report();
 
  private:
@@ -24,7 +25,7 @@ class LoadReporter {
 
   api::Backend& backend_;
   const sys::Clock& clock_;
-  bool was_ready_ = false;  // since it started
+  bool was_ready_ = false;  // Whether the node has been ready at any time since it started.
   std::optional<MonotonicTime> failing_since_;
 };
 

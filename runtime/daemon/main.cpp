@@ -1,4 +1,5 @@
-// mainstayd: one node of a cluster. `mainstayd --help` lists the options.
+// The entry point of mainstayd, which runs one node of a cluster. `mainstayd --help` lists the
+// options.
 #include <cstdio>
 
 #include "runtime/base/journal.hpp"
@@ -19,7 +20,8 @@ mainstay::LogLevel level_of(const std::string& name) {
   return mainstay::LogLevel::info;
 }
 
-// What `nginx -t` does: everything is read that a start would read, and nothing else happens.
+// Implements --check-config. Like `nginx -t`, it reads every file that a start would read, but does
+// not start the node.
 int check(const mainstay::config::Loaded& loaded, const std::string& file) {
   for (const std::string& warning : loaded.warnings)
     std::fprintf(stdout, "warning: %s\n", warning.c_str());

@@ -42,7 +42,7 @@ Value document_of(const MappedRecord& record) {
   return value;
 }
 
-// As the hub would name this revision.
+// Returns the key that the hub would give to this revision of the outbound operation.
 std::string key_of(const MappedEffect& effect, const std::string& revision) {
   return effect.revisions ? effect.key + "/" + revision : effect.key;
 }
@@ -72,7 +72,7 @@ Value document_of(const Mapped& mapped, const Mapping& mapping, const std::strin
 
 Value try_mapping(const Mapping& mapping, const Value& document, integration::MapContext context) {
   auto mapped = mapping.apply(document, context);
-  // A withdrawal may exist only as a later revision.
+  // A mapping may produce a withdrawal only for a later revision, so try again with revision 2.
   if (mapped && mapped->records.empty() && mapped->effects.empty()) {
     context.revision = "2";
     mapped = mapping.apply(document, context);

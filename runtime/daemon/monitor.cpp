@@ -11,7 +11,8 @@ namespace {
 
 constexpr Millis delay_valid_for{5'000};
 
-// How long the slowest heartbeat took, or how long an overdue one has been missing.
+// Returns the largest heartbeat delay of any running adapter. The delay is the time that a
+// heartbeat took, or the time for which an overdue heartbeat has been missing.
 std::optional<double> worst_heartbeat_seconds(const record::StateReader& view, WallTime now) {
   std::optional<double> worst;
   for (const auto& [name, health] : integration::adapter_health(view, now, {}))
@@ -41,7 +42,8 @@ void Monitor::observe_node() {
                    {view.fsync_ms, static_cast<double>(view.behind_leader), integration_delay()});
 }
 
-// Old records would show past events as new ones, and every heartbeat as overdue.
+// Does nothing while this node's records are stale, because they would show past events as new and
+// every heartbeat as overdue.
 void Monitor::observe_records() {
   if (!backend_.check_current()) return;
   const auto view = backend_.view();

@@ -15,11 +15,11 @@ namespace mainstay::daemon {
 
 class Monitor {
  public:
-  // The arguments outlive the monitor.
+  // The arguments must outlive the monitor.
   Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys::Clock& clock);
 
-  // Separate actors call the next two, so that a stalled disk leaves no gap in the charts.
-  // Uses only what is in memory.
+  // Samples the node's in-memory state. A different actor calls this than observe_records(), so
+  // that a stalled disk leaves no gap in the charts.
   void observe_node();
   // Reads records, and may wait for the disk.
   void observe_records();

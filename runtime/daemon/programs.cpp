@@ -32,6 +32,7 @@ Result<CheckedProgram::Definition> read_kind(const sys::Path& file) {
   return CheckedProgram::Definition{table, content_hash(table)};
 }
 
+// Checks the program of one actor kind on a background thread whenever its files change.
 class WatchedKind {
  public:
   WatchedKind(const service_host::Definition& installed, const sys::Path& kept)
@@ -41,7 +42,8 @@ class WatchedKind {
     adopt(installed);
   }
 
-  // The pointer changes only with the definition, because the host then restarts the shards.
+  // Returns the last checked definition. The pointer changes only if the definition does, because
+  // the service host restarts the shards when it changes.
   const KindDefinition& definition() {
     const auto current = program_->current();
     if (std::exchange(known_, current) == current || current->definition.is(json::Type::null))

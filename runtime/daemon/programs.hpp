@@ -6,12 +6,14 @@
 
 namespace mainstay::daemon {
 
-// Replaces the definition of each kind of actors with the one that last passed its check. From the
-// first look on, each kind has a thread, and a copy in the subdirectory "programs".
+// Wraps a source of definitions, so that each actor kind gets the last definition that passed its
+// check. From the first call on, each kind has a checking thread, and a copy of its program in the
+// subdirectory "programs" of the data directory.
 service_host::LookAtDefinitions with_checked_programs(service_host::LookAtDefinitions look,
                                                       const sys::Path& data_directory);
 
-// Starts the installed program once. REQUIRES: definition.runs_actors().
+// Starts the installed program once as a test.
+// REQUIRES: definition.runs_actors().
 Result<void> check_program(const service_host::Definition& definition);
 
 }  // namespace mainstay::daemon

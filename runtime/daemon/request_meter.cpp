@@ -18,7 +18,7 @@ std::vector<std::string_view> segments_of(std::string_view path) {
   if (path == "/") return segments;
   segments.reserve(8);
   while (!path.empty()) {
-    path.remove_prefix(1);  // the slash
+    path.remove_prefix(1);  // Skip the slash.
     const std::size_t end = path.find('/');
     segments.push_back(path.substr(0, end));
     path.remove_prefix(std::min(end, path.size()));
@@ -66,13 +66,13 @@ struct RequestMeter::Route {
 
   const std::string pattern;
   const bool serves_data;
-  std::vector<std::string> segments;  // "" for {…}
+  std::vector<std::string> segments;  // A parameter such as {key} is stored as "".
   metrics::Histogram seconds;
   std::mutex mutex;
   std::map<std::pair<http::Method, int>, metrics::Counter> counters;
 };
 
-// Stands between the router's answer and the connection.
+// Intercepts the router's response to measure it, and forwards it to the connection.
 class RequestMeter::Metered final : public http::Exchange {
  public:
   Metered(const RequestMeter& meter, http::Responder responder, const http::Request& request,
@@ -88,7 +88,7 @@ class RequestMeter::Metered final : public http::Exchange {
     count(response.status);
     responder_.answer(std::move(response));
   }
-  // A stream is counted when it begins: how long it lasts is its client's wish.
+  // A stream is counted when it begins, because the client decides how long it lasts.
   void stream(http::Response head, std::shared_ptr<http::BodySource> source) override {
     count(head.status);
     responder_.stream(std::move(head), std::move(source));

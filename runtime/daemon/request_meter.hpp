@@ -1,4 +1,5 @@
-// Counts and times HTTP requests by route and status, around the router. Thread-safe once built.
+// Wraps the HTTP router to count and time the requests by route and status. It is thread-safe after
+// construction.
 #pragma once
 
 #include <memory>
@@ -13,24 +14,26 @@ namespace mainstay::daemon {
 
 class RequestMeter {
  public:
-  // The router is complete; it, `metrics` and `clock` outlive the meter.
+  // The router must already have all its routes. `router`, `metrics` and `clock` must outlive the
+  // meter.
   RequestMeter(const http::Router& router, metrics::NodeMetrics& metrics, const sys::Clock& clock);
   ~RequestMeter();
 
-  // Hands the request to the router; its answer is counted on the way to the client.
+  // Passes the request to the router, and counts the response when it is sent.
   void operator()(http::Request request, const http::Responder& responder) const;
 
  private:
   class Metered;
   struct Route;
 
-  // The route that the path fits, "other" for none: what users make up never becomes a label.
+  // Returns the route that matches the path, or the route "other". A path chosen by a client thus
+  // never becomes a metric label.
   Route& route_of(std::string_view path) const;
 
   const http::Router& router_;
   metrics::NodeMetrics& metrics_;
   const sys::Clock& clock_;
-  std::vector<std::unique_ptr<Route>> routes_;  // the last one takes what fits no other
+  std::vector<std::unique_ptr<Route>> routes_;  // The last route is "other".
 };
 
 }  // namespace mainstay::daemon

@@ -1,5 +1,6 @@
-// Tests sample files for the API, one at a time. A workbook can take seconds to read, so the test
-// has a thread of its own. It has no access to the cluster or to any external system.
+// Tests sample files against an adapter for the API, one file at a time. A spreadsheet can take
+// seconds to read, so the test runs on its own thread. It has no access to the cluster or to any
+// external system.
 #pragma once
 
 #include <functional>
@@ -12,19 +13,20 @@
 
 namespace mainstay::daemon {
 
-// Thread-safe.
+// All member functions are thread-safe.
 class SampleTester {
  public:
   using Done = std::function<void(Result<json::Value>)>;
 
-  // Errors: busy, not_ready, invalid_argument, and those of the adapter's settings.
+  // Starts a test, and passes its result to `done`. Errors: busy, not_ready, invalid_argument, and
+  // the errors of the adapter's settings.
   void start(api::SampleFile sample, Done done);
-  // Answers a running test with an error, because its request must not outlive the HTTP server.
+  // Completes a running test with an error, because its request must not outlive the HTTP server.
   void stop();
 
  private:
   std::mutex mutex_;
-  Done done_;  // It is set while a test runs.
+  Done done_;  // Set while a test runs.
   bool is_stopped_ = false;
   std::jthread thread_;
 };

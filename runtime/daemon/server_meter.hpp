@@ -1,4 +1,4 @@
-// The HTTP server's own counts as metrics: they are looked at when metrics become text.
+// Copies the HTTP server's own counters into the metrics each time the metrics are exported.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,13 @@
 
 namespace mainstay::daemon {
 
-// Thread-safe.
+// All member functions are thread-safe.
 class ServerMeter {
  public:
   using Source = std::function<http::ServerCounts()>;
 
-  // From now on these; null: none any more (no call of the old source is under way afterwards).
+  // Sets the source of the counters, or removes it if `source` is null. When this returns, no call
+  // to the previous source is running.
   void look_at(Source source);
   void measure(metrics::NodeMetrics& metrics);
 

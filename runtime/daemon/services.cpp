@@ -95,7 +95,7 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
   const auto good = [&]() -> Result<void> {
     TRY_ASSIGN(service_host::Definition definition,
                service_definition_of(path, table, files_.is_in_subdirectory(path)));
-    // What is known already is kept, so that it goes on as it runs.
+    // An unchanged definition keeps its object, so that the running service is not restarted.
     if (const auto known = find_definition(*now_, definition.name);
         known && known->hash == definition.hash) {
       into.usable.push_back(known);

@@ -1,6 +1,5 @@
-// The services of a node as its configuration has them: the kinds that are built in, those of
-// shared libraries, and the definitions in services.directory, which are taken over while the node
-// runs.
+// Loads a node's services from the definitions in services.directory, and reloads them while the
+// node runs. A service's kind is either built in or comes from a shared library.
 #pragma once
 
 #include <map>
@@ -20,16 +19,17 @@
 
 namespace mainstay::daemon {
 
-// Used by one thread.
+// Only one thread may use this class.
 class ServiceFiles {
  public:
-  // "" has none. Errors: io_error (the directory cannot be read). The clock and `crashes`, which
-  // may be null, must outlive it.
+  // Loads the definitions in `directory`. If that is "", there are none. Fails with `io_error` if
+  // the directory cannot be read. `clock` and `crashes` must outlive the object. `crashes` may be
+  // null.
   static Result<std::unique_ptr<ServiceFiles>> open(std::string directory, const sys::Clock& clock,
                                                     sys::CrashNotes* crashes = nullptr,
                                                     Libraries loader = {});
 
-  // The definitions as they are now.
+  // Reloads changed files and returns the current definitions.
   service_host::DefinitionsPtr look();
 
  private:

@@ -12,12 +12,13 @@
 
 namespace mainstay::daemon {
 
-// Used by one thread.
+// Only one thread may use this class.
 class SettingsChecks {
  public:
-  // `check` must own what it uses. Its exceptions reach the caller. While it is overdue, calls with
-  // the same key return at once, and the first call after its end returns its result. Errors:
-  // deadline_exceeded, and those of `check`.
+  // Runs `check`, and waits up to `within` for its result. `check` must own the data that it uses.
+  // Its exceptions reach the caller. If it does not finish in time, the call fails with
+  // `deadline_exceeded`. Later calls with the same key then fail at once, until the first call
+  // after the check has finished returns its result.
   Result<void> run(const std::string& key, std::function<Result<void>()> check,
                    Millis within = Millis{10'000});
 

@@ -1,4 +1,4 @@
-// The signals of a daemon, taken by waiting for them instead of by handlers.
+// Handles the daemon's signals by waiting for them synchronously, instead of with signal handlers.
 #pragma once
 
 #include <optional>
@@ -7,26 +7,26 @@
 
 namespace mainstay::daemon {
 
-// Blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2 and SIGRTMIN for this thread and every thread
-// made later, and ignores SIGPIPE. First thing in main.
+// Blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGRTMIN and SIGRTMIN + 1 for this thread and
+// all threads created later, and ignores SIGPIPE. Call it in main() before creating any thread.
 void take_signals();
 
-// Waits for one of them: its number, or nothing after `time`.
+// Waits for one of these signals and returns its number. Returns nullopt after `time`.
 std::optional<int> wait_for_signal(Millis time);
 
-// SIGUSR1: a dump of the last inputs is wanted, nothing ends.
+// SIGUSR1 requests a dump of the recent Raft inputs. The node keeps running.
 bool asks_for_dump(int signal);
 
-// SIGHUP: certificates are to be read again, nothing ends.
+// SIGHUP requests a reload of the certificates. The node keeps running.
 bool asks_to_reload(int signal);
 
-// SIGUSR2: the node is to be drained, but goes on until it is ended.
+// SIGUSR2 requests a drain. The node keeps running until it is stopped.
 bool asks_to_drain(int signal);
 
-// SIGRTMIN: the drain is over.
+// SIGRTMIN ends the drain.
 bool asks_to_end_drain(int signal);
 
-// SIGRTMIN + 1: the process is to end as asked, and to go on as the release that was chosen.
+// SIGRTMIN + 1 requests a clean shutdown, followed by a restart as the selected release.
 bool asks_to_start_again(int signal);
 
 inline bool asks_to_end(int signal) {
@@ -34,7 +34,7 @@ inline bool asks_to_end(int signal) {
          !asks_to_end_drain(signal);
 }
 
-// Make wait_for_signal() of this process return these. Any thread.
+// These functions send the corresponding signal to this process. Any thread may call them.
 void ask_to_drain();
 void ask_to_end_drain();
 void ask_to_start_again();

@@ -1,11 +1,13 @@
-// Every thread of the daemon gets a signal stack, and runs on behalf of the same service or adapter
-// as the thread that started it (runtime/sys/crash_blame.hpp). For that, threads.cpp replaces
-// pthread_create in the whole process. Builds with a sanitizer keep the sanitizer's replacement.
+// Gives every thread of the daemon a signal stack, and attributes its crashes to the same service
+// or adapter as those of the thread that started it (runtime/sys/crash_blame.hpp). To do so,
+// threads.cpp replaces pthread_create in the whole process. Sanitizer builds keep the sanitizer's
+// replacement instead.
 #pragma once
 
 namespace mainstay::daemon {
 
-// Does the same for the main thread. The call also makes the linker keep the replacement.
+// Gives the main thread a signal stack. Calling this function also makes the linker keep the
+// replacement of pthread_create.
 void watch_threads();
 
 }  // namespace mainstay::daemon

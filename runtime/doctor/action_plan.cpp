@@ -55,7 +55,7 @@ class Planner {
   Planner(const Evidence& evidence, const ClusterView& view, ActionPlan& plan)
       : evidence_{evidence}, view_{view}, plan_{plan}, node_{plan.request.member.id} {}
 
-  // Errors: those with which the action would fail.
+  // Fails with the error with which the action itself would fail.
   Result<void> run() {
     if (plan_.request.kind == ActionKind::drain) return plan_drain();
     if (plan_.request.kind == ActionKind::end_drain) return plan_end_drain();
@@ -64,7 +64,7 @@ class Planner {
   }
 
  private:
-  // The node's own view, or null.
+  // Returns the node's own view of the cluster, or null if it has reported none.
   const ClusterView* view_of(NodeId id) const {
     const NodeSeen* node = find_node(evidence_, id);
     return node != nullptr && node->view ? &*node->view : nullptr;
@@ -174,7 +174,8 @@ class Planner {
                      preferred->id.value, target->id.value));
   }
 
-  // A frozen node keeps its link for some seconds, so a link alone is no proof.
+  // Returns true if the member responds to the leader. An open link does not prove this, because a
+  // frozen node keeps its link for some seconds.
   bool answers_leader(const ClusterView& leader, const MemberView& member) const {
     if (member.id == leader.self) return true;
     if (!member.connected || member.match == 0) return false;
@@ -228,7 +229,8 @@ class Planner {
     warn_about_zones(next, joins);
   }
 
-  // A node that is not a member yet has no link to the others, so only it can tell its zone.
+  // Warns if the cluster would no longer survive the loss of a zone. A node that is not a member
+  // yet has no links to the others, so its zone comes from its own view.
   void warn_about_zones(const consensus::Membership& next, bool joins) {
     std::vector<MemberView> members = labelled_members(evidence_);
     // A cluster in a single zone is not meant to survive the loss of that zone.

@@ -1,5 +1,5 @@
 // Predicts what a drain, a leadership transfer or a membership change would do. The API's dry run
-// and the tool's --plan both use it. Pure.
+// and the tool's --plan both use it. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 namespace mainstay::doctor {
 
 struct ActionEffect {
-  std::string code;  // Stable, such as "leadership-moves".
+  std::string code;  // A stable identifier, such as "leadership-moves".
   bool is_warning = false;
   Params params;
   std::string text;
@@ -21,7 +21,7 @@ struct ActionEffect {
 
 struct ActionPlan {
   wire::AdminRequest request;
-  std::string description;       // "drain node 2 until drain --end"
+  std::string description;       // For example "drain node 2 until drain --end".
   std::optional<Error> refusal;  // The error with which the action would fail.
   NodeId leader;
   std::uint64_t voters_before = 0;

@@ -15,7 +15,7 @@ namespace mainstay::doctor {
 
 namespace {
 
-// Nodes send only these metrics to each other. A condition that reads another one must add it here.
+// Nodes send only these metrics to each other. If a condition reads another metric, add it here.
 constexpr std::string_view judged_metrics[] = {
     "mainstay_ca_certificate_expires_timestamp_seconds",
     "mainstay_certificate_expires_timestamp_seconds",
@@ -41,14 +41,15 @@ constexpr std::string_view judged_metrics[] = {
     "mainstay_writes_unknown_total",
 };
 
-// Unix seconds, or 0 if the member is absent.
+// Returns the time in Unix seconds, or 0 if the field is missing.
 std::int64_t time_at(const json::Value& object, std::string_view name) {
   const WallTime time = time_of(text_of(object, name)).value_or(WallTime{});
   return std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
 }
 
-// Reads all pages of a list. A list that was not read would look free of faults, so a failure is
-// noted. A node of an earlier release may not know the list.
+// Reads all pages of a list. A failure is added to `unseen`, because an unread list would otherwise
+// appear to have no faults. `not_found` is ignored, because a node of an earlier release may not
+// have the list.
 template <class Parse>
 auto read_list(const Fetch& fetch, const std::string& path, std::string_view member, Parse parse,
                std::vector<Unseen>& unseen) {
@@ -69,7 +70,8 @@ auto read_list(const Fetch& fetch, const std::string& path, std::string_view mem
   }
 }
 
-// Adds an item of GET /v1/adapters or /v1/services. A kind of actor counts once for all its shards.
+// Records an item of GET /v1/adapters or /v1/services as stopped. An actor kind is recorded once
+// for all its shards.
 void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
   using Cause = StoppedWork::Cause;
   StoppedWork work{type, placement::definition_name(text_of(row, type)), Cause::failed,
@@ -77,7 +79,8 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
   if (work.detail.empty()) work.detail = text_of(row, "state");
   if (flag_at(row, "paused")) work.cause = Cause::paused;
   if (items_at(row, "candidates").empty() && items_at(row, "mistakes").empty()) {
-    if (number_at(row, "node") == 0 && number_at(row, "epoch") != 0) return;  // It was forgotten.
+    // An operator has had the cluster forget it.
+    if (number_at(row, "node") == 0 && number_at(row, "epoch") != 0) return;
     work.cause = Cause::removed;
   }
   if (text_of(row, "paused_by") == "restore") work.cause = Cause::restored;
@@ -85,7 +88,7 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
     evidence.stopped.push_back(std::move(work));
 }
 
-// A service that is stuck or quarantined has a condition of its own.
+// A stuck or quarantined service is not recorded as stopped, because it has its own condition.
 void collect_services(const Fetch& fetch, Evidence& evidence) {
   const auto noting_stops = [&evidence](const json::Value& row) {
     const std::string state = text_of(row, "state");
@@ -96,7 +99,8 @@ void collect_services(const Fetch& fetch, Evidence& evidence) {
   evidence.services = read_list(fetch, "/v1/services", "services", noting_stops, evidence.unseen);
 }
 
-// The rows of a standby or of an outdated node grow old while the adapter works elsewhere.
+// On a standby or a stale node, the checks on age are disabled. The rows there grow old even though
+// the adapter works elsewhere.
 void collect_adapters(const Fetch& fetch, Evidence& evidence) {
   const auto with_reconciliations = [&](const json::Value& row) {
     AdapterSeen adapter = adapter_of(row);
@@ -128,7 +132,7 @@ void collect_backups(const Fetch& fetch, Evidence& evidence) {
   };
   evidence.reported =
       Evidence::Reported{names_in(cluster::backups::states), names_in(cluster::backups::drills)};
-  // Backups and drills have conditions of their own.
+  // Backup and drill services have their own conditions, so they are not reported as stopped.
   for (const auto* names : {&evidence.reported->backups, &evidence.reported->drills})
     std::erase_if(evidence.stopped, [names](const StoppedWork& work) {
       return work.type == "service" && std::ranges::count(*names, work.name) != 0;
@@ -223,14 +227,14 @@ AdapterSeen adapter_of(const json::Value& adapter) {
     for (const json::Value& notice : items_at(*notices, "first"))
       seen.first_notices.emplace_back(text_of(notice, "document"), text_of(notice, "detail"));
   }
-  // The rest changes without an operator, so an outdated copy proves nothing.
+  // The remaining fields change without any operator action, so their stale values are not used.
   if (text_of(adapter, "state") == "unknown") return seen;
   if (const json::Value* doubt = adapter.find("doubt")) {
     seen.doubt_since = time_at(*doubt, "since");
     seen.doubt_waits_for = text_of(*doubt, "waits_for");
     seen.doubt_needs_operator = flag_at(*doubt, "needs_operator");
   }
-  // A node of release 0.7 reports only the hash of the whole files.
+  // A node of release 0.7 reports only `hash`, which covers the complete files.
   const json::Array& candidates = items_at(adapter, "candidates");
   const auto has_content = [](const json::Value& one) { return one.find("content_hash"); };
   const char* hash = std::ranges::all_of(candidates, has_content) ? "content_hash" : "hash";
@@ -258,7 +262,8 @@ ServiceSeen service_of(const json::Value& service) {
   ServiceSeen seen{text_of(service, "service"),       text_of(service, "quarantine"),
                    text_of(service, "stuck"),         text_of(service, "last_rejection"),
                    number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
-  // All shards of a kind have the same files, and backups have a condition of their own.
+  // The content is not compared for single shards, which all have the files of their kind, or for
+  // backups, which have their own condition.
   if (placement::definition_name(seen.name) != seen.name ||
       text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
     return seen;
