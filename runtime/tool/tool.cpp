@@ -53,7 +53,8 @@ void add_context_options(CLI::App& app, Run& run) {
   app.add_option("--note", run.note,
                  "Store this text with the author of each change, such as the reason for it.")
       ->check([](const std::string& given) -> std::string {
-        // An import would otherwise blame each of its rows for the note.
+        // The note is validated early, because an import would otherwise report this error for each
+        // row.
         const auto valid = record::check_note(given);
         return valid ? "" : valid.error().message;
       });
@@ -93,11 +94,12 @@ void define_tool(CLI::App& app, Run& run) {
 }
 
 int run_parsed(CLI::App& app, Run& run, const std::vector<std::string>& arguments) {
-  std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};  // as CLI11 takes them
+  // CLI11 expects the arguments in reverse order.
+  std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};
   try {
     app.parse(reversed);
   } catch (const CLI::ParseError& error) {
-    // Where the parser stopped, --json may still have been before it.
+    // The parser may have stopped before it reached --json.
     run.json = std::find(arguments.begin(), arguments.end(), "--json") != arguments.end();
     if (error.get_exit_code() == 0) return app.exit(error, run.world.out, run.world.err);
     return report(run, {Errc::invalid_argument, usage_error(app, arguments, error.what())});
@@ -106,8 +108,8 @@ int run_parsed(CLI::App& app, Run& run, const std::vector<std::string>& argument
   return done ? *done : report(run, done.error());
 }
 
-// Output that did not arrive is a failure, however well the rest went. Quiet for a reader that has
-// seen enough: `mainstay list … | head`.
+// Reports a failure to write the output, which is an error even if the command succeeded. A closed
+// pipe, as in `mainstay list … | head`, gives the exit code without a message.
 int report_unwritten(const Run& run, int why) {
   if (why == EPIPE) return exit_code_of(Errc::io_error);
   return report(
@@ -125,7 +127,7 @@ int run(const std::vector<std::string>& arguments, const World& world, const std
   Run run{world, version};
   define_tool(app, run);
   try {
-    // From the moment at which it fails nothing more is asked for, nor printed.
+    // A failed write throws, so that the command stops sending requests and printing at once.
     world.out.exceptions(std::ios::badbit);
     const int code = run_parsed(app, run, arguments);
     world.out.flush();

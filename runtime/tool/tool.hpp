@@ -1,5 +1,5 @@
-// The command-line tool `mainstay`: looks at a cluster, reads and writes records and ledgers,
-// changes members, tokens and certificates, finds out what is wrong.
+// The entry point of the command-line tool `mainstay`. The tool inspects and diagnoses a cluster,
+// reads and writes records and ledgers, and manages members, tokens and certificates.
 #pragma once
 
 #include <functional>
@@ -13,28 +13,29 @@
 
 namespace mainstay::tool {
 
-// Lets this much time pass; the one place of the tool that does.
+// Sleeps for `time`. It is the default of World::pause, through which the commands wait.
 void wait_for(Millis time);
 
-// What the tool touches of the world; a test gives its own.
+// The tool's access to its environment. Tests substitute their own streams, clock and random
+// numbers.
 struct World {
   std::istream& in;
-  std::ostream& out;  // results
-  std::ostream& err;  // what went wrong, and progress
+  std::ostream& out;  // The stream for results.
+  std::ostream& err;  // The stream for errors, notices and progress.
   const config::Settings environment;
   const sys::Clock& clock;
-  Random& random;             // for operation ids and tokens
-  bool terminal = false;      // `out` is one: `status --watch` clears it
-  bool err_terminal = false;  // `err` is one: progress is a bar
+  Random& random;             // Used for idempotency keys and tokens.
+  bool terminal = false;      // True if `out` is a terminal, which `status --watch` then clears.
+  bool err_terminal = false;  // True if `err` is a terminal, so that progress is shown as a bar.
   std::function<void(Millis)> pause = wait_for;
 };
 
-// `arguments` without the program's name. Returns the exit code: 0, or the one of the Errc
-// (docs/errors.md).
+// Runs the tool. `arguments` excludes the program's name. Returns 0 on success, and otherwise the
+// exit code of the error's Errc (docs/errors.md).
 int run(const std::vector<std::string>& arguments, const World& world, const std::string& version);
 
-// Parses `arguments` without running anything. Returns the command that they name: "backup run".
-// Errors: invalid_argument.
+// Parses `arguments` without running anything, and returns the command that they name, such as
+// "backup run". Fails with `invalid_argument`.
 Result<std::string> parse_command(const std::vector<std::string>& arguments, const World& world);
 
 }  // namespace mainstay::tool

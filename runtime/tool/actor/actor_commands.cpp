@@ -13,7 +13,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// A kind or method that was just deployed appears within this time.
+// A newly deployed kind or method becomes available within this time, so calls retry `not_found`
+// for that long.
 constexpr Millis deployed_within{3'000}, deployed_look_every{250};
 constexpr int deletion_attempts_max = 10;
 
@@ -88,7 +89,8 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   return print(run, actor, table);
 }
 
-// One row for each node that has the kind's files. `shards` counts the shards by node.
+// Adds one row for each node that has the files of this kind of actors. `shards` holds the number
+// of shards on each node.
 void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& shards,
                    json::Array& rows) {
   using json::Value;
@@ -113,7 +115,7 @@ void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& sha
 Result<int> list_actor_kinds(Run& run) {
   json::Array kinds, rows;
   std::map<std::string, std::map<std::uint64_t, int>> shards;
-  std::map<std::string, json::Value> troubled;  // A shard that is not running, by kind.
+  std::map<std::string, json::Value> troubled;  // For each kind, one shard that is not running.
   TRY(each_item(run, "/v1/services", "services", "", [&](const json::Value& service) {
     const std::string name = text_of(service, "service"), kind = text_of(service, "kind");
     ++shards[placement::definition_name(name)][number_at(service, "node")];
@@ -128,7 +130,8 @@ Result<int> list_actor_kinds(Run& run) {
     if (const auto shard = troubled.find(name); shard != troubled.end())
       for (const char* field : {"state", "detail"})
         service.set(field, text(text_of(shard->second, field)));
-    // Without a valid definition, only its mail shows that a service is a kind of actors.
+    // A service with an invalid definition has no known kind. Its stored actor messages are then
+    // the only sign that it is a kind of actors.
     if (!text_of(service, "kind").empty() || run.get("/v1/actors/" + percent_encode(name) + "/-"))
       add_kind_rows(service, shards[name], rows);
   }
@@ -142,7 +145,8 @@ Result<int> list_actor_kinds(Run& run) {
                      {"PROBLEM", "problem"}});
 }
 
-// A page is rejected if a turn has changed its rows meanwhile.
+// Deletes one page of an actor's data. The node rejects the request if a run of the actor's handler
+// has changed those rows meanwhile, so the request is retried.
 Result<json::Value> delete_actor_page(Run& run, const std::string& target) {
   for (int attempts = 1;; ++attempts) {
     const auto reply = send_write(run, {http::Method::remove, target});

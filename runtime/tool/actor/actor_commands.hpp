@@ -1,4 +1,5 @@
-// `mainstay actor`, which creates projects for durable actors, calls actors and shows them.
+// The `mainstay actor` commands, which create projects for durable actors, and call, show and
+// delete actors.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

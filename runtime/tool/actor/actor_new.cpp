@@ -1,4 +1,5 @@
-// actor new: copies one of the projects in clients/actor, and gives it the name of the new kind.
+// Implements `mainstay actor new`, which copies a template project from clients/actor and renames
+// it for the chosen kind of actors.
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -18,7 +19,8 @@ struct ProjectOptions {
   std::string kind, language = "python", directory;
 };
 
-// The templates say my-kind for the kind, and my_kind where a name cannot contain '-'.
+// Replaces the templates' placeholders with the kind. The placeholder is my-kind, or my_kind where
+// a name cannot contain '-'.
 std::string with_kind(std::string source, const std::string& kind) {
   std::string identifier = kind;
   std::ranges::replace(identifier, '-', '_');

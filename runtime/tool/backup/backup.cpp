@@ -1,4 +1,6 @@
-// backup: recovery keys, and backups of what a stopped node holds. Needs no cluster.
+// Implements `mainstay backup keygen`, `rescue`, `list` and `verify`, and registers the other
+// backup commands. These four commands need no running cluster. In the code, a "set" is one full or
+// differential backup.
 #include <algorithm>
 #include <filesystem>
 
@@ -35,7 +37,8 @@ Result<int> make_recovery_key(const Run& run, const BackupOptions& options) {
                recipient);
 }
 
-// Opening the records would write what a start of the node writes: from outside only.
+// The dry run of `backup rescue`. It does not open the original store, because that would write to
+// the data directory as a start of the node does.
 Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
   const doctor::DirectorySeen seen = doctor::look_at_directory(options.data);
   if (!seen.denied.empty()) return fail(Errc::forbidden, seen.denied);
@@ -133,7 +136,7 @@ Result<int> list_backups(const Run& run, const BackupOptions& options) {
   return closed.empty() ? 0 : exit_code_of(Errc::unauthorized);
 }
 
-// The number of its records.
+// Verifies one backup against its state hash, and returns its number of records.
 Result<std::uint64_t> verify_set(const Run& run, backup::Place& repository,
                                  const backup::SetName& name,
                                  const std::vector<backup::SecretKey>& keys) {
@@ -151,7 +154,8 @@ Result<std::uint64_t> verify_set(const Run& run, backup::Place& repository,
                                  hex_of(counters.hash));
 }
 
-// A cluster's folder without a complete backup holds nothing that can be restored.
+// Reports each cluster that has a folder in the repository but no complete backup, because it
+// cannot be restored.
 Result<int> verify_folders(const Run& run, backup::Place& repository,
                            const std::vector<backup::SetName>& sets,
                            const std::vector<ClusterId>& closed) {
@@ -162,7 +166,7 @@ Result<int> verify_folders(const Run& run, backup::Place& repository,
         std::any_of(sets.begin(), sets.end(),
                     [cluster](const backup::SetName& set) { return set.cluster == cluster; }))
       continue;
-    // Pruning leaves the drill reports of a former cluster.
+    // Pruning keeps the drill reports of a former cluster, so a folder with only these is no error.
     TRY_ASSIGN(const auto left, repository.list(to_string(cluster)));
     TRY_ASSIGN(const auto seen, backup::survey_cluster(repository, cluster));
     if (seen.is_retired || (left.size() == 1 && left.front().name == "evidence")) continue;
@@ -175,7 +179,7 @@ Result<int> verify_folders(const Run& run, backup::Place& repository,
   return exit_code;
 }
 
-// All of them, whatever is wrong with one.
+// Verifies all selected backups, and continues after a failure.
 Result<int> verify(const Run& run, const BackupOptions& options) {
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.place.identity));
   TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));

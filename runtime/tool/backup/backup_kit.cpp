@@ -1,4 +1,5 @@
-// backup kit: everything that a restore needs on the worst day, on a page.
+// Implements `mainstay backup kit`, which collects everything that a restore after the loss of a
+// site needs, and prints it as one page.
 #include <algorithm>
 #include <filesystem>
 #include <set>
@@ -31,7 +32,7 @@ struct KitOptions {
 
 // --- the files that a node needs ---
 
-// Every file that a definition names, whatever the member is called.
+// Adds every existing file that a string in the definition names, regardless of the field's name.
 void add_named(const json::Value& value, const fs::path& folder, std::set<fs::path>& files) {
   std::error_code error;
   if (value.is(json::Type::string) && !value.text().empty() &&
@@ -48,7 +49,8 @@ struct NamedDefinition {
   json::Value content;
 };
 
-// The definitions of a folder, and all files that they need. Errors: io_error, invalid_argument.
+// Returns the definitions in a folder, and adds all files that they need to `files`. Fails with
+// `io_error` or `invalid_argument`.
 Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
                                                     std::set<fs::path>& files) {
   std::vector<NamedDefinition> found;
@@ -73,6 +75,8 @@ Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
 
 // --- the backups ---
 
+// Fills in the repository's newest backup and its latest restorable time. If `cluster` is empty, it
+// is set to that backup's cluster.
 Result<void> look_at(KitRepository& one, std::string& cluster) {
   TRY_ASSIGN(const auto place, backup::open_place(one.place));
   std::vector<ClusterId> closed;
@@ -90,7 +94,7 @@ Result<void> look_at(KitRepository& one, std::string& cluster) {
   return {};
 }
 
-// The recipients whose keys the drills on this node have.
+// Returns the public keys whose private keys this node's drill services have.
 std::vector<KitKey> keys_of_drills(const std::vector<NamedDefinition>& services) {
   std::vector<KitKey> known;
   for (const NamedDefinition& service : services) {
@@ -126,7 +130,7 @@ KitRepository repository_of(const NamedDefinition& service, const std::vector<Ki
   return one;
 }
 
-// --- all of it ---
+// --- assembling the kit ---
 
 std::vector<config::Peer> nodes_of(const config::Config& config) {
   if (!config.cluster_peers.empty()) return config.cluster_peers;

@@ -34,7 +34,7 @@ class LogVerifier {
 
   int exit_code() const { return exit_code_; }
 
-  // Leaves only the readable segments in `archive`.
+  // Verifies one cluster's archived log. Afterwards, `archive` lists only the readable segments.
   Result<void> verify(ClusterId cluster, Archive& archive) {
     const int before = std::exchange(exit_code_, 0);
     std::vector<SegmentName> locked;
@@ -42,7 +42,8 @@ class LogVerifier {
     if (const auto fork = backup::find_fork(archive, points)) {
       problem({Errc::corrupt, fork->text()});
     } else {
-      // A file for other keys has been reported already, and is no gap.
+      // A segment that is encrypted for other keys has already been reported, and does not count as
+      // a gap.
       Archive present = archive;
       present.segments.insert(present.segments.end(), locked.begin(), locked.end());
       backup::sort(present.segments);
@@ -53,7 +54,8 @@ class LogVerifier {
     for (const SetName& orphan : listing.orphans)
       problem({Errc::corrupt, orphan.text() + ": the full backup that it is based on is missing"});
     if (exit_code_ == 0 && !archive.segments.empty()) tell_whole(cluster, archive.segments);
-    // Only the head from the catalogue is in `lost`.
+    // Here, `lost` can hold only the end of the log that the catalogue records. If it is empty, the
+    // repository has no such record.
     if (archive.lost.empty() && !archive.segments.empty())
       tell_notice(run_, fmt::format("the repository does not record where the log of cluster {} "
                                     "ends, as is usual for release 0.5. If its last files were "
@@ -70,7 +72,8 @@ class LogVerifier {
   }
 
  private:
-  // Returns the entries at which a new term begins. `locked` gets the files for other keys.
+  // Reads all segments, and returns the entries at which a term begins. Segments that `keys_`
+  // cannot decrypt are added to `locked`.
   std::vector<backup::LogPoint> read_segments(Archive& archive, std::vector<SegmentName>& locked) {
     Progress progress{run_.world.err, run_.world.err_terminal, "log files",
                       archive.segments.size()};
@@ -133,7 +136,7 @@ Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
 Result<int> verify_logs(const Run& run, backup::Place& repository, const std::vector<SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age) {
   TRY_ASSIGN(auto archives, archives_of(repository, sets));
-  // Without the other clusters, each one counts as current, which is the stricter check.
+  // If the survey fails, every cluster counts as current, which makes the age check stricter.
   const auto clusters = backup::survey_clusters(repository).value_or(backup::Clusters{});
   LogVerifier verifier{run, repository, keys};
   for (auto& [cluster, archive] : archives) {

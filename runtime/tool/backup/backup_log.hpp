@@ -1,4 +1,5 @@
-// What the archived logs in a repository are good for: moments between the backups.
+// The backup commands that work on a repository's archived log, which allows restores to points in
+// time between backups.
 #pragma once
 
 #include <vector>
@@ -8,12 +9,12 @@
 
 namespace mainstay::tool {
 
-// For each of the sets until when any moment from there on can be restored.
+// Returns, for each backup in `sets`, the latest point in the log up to which it can be restored.
 Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
                                                const std::vector<backup::SetName>& sets);
 
-// Opens every segment, and asks the planner for gaps and forks. Returns the exit code, 0 when all
-// is well; tells of each problem. `max_age` may be empty.
+// Reads every segment of the archived logs, and checks for gaps and forks. Prints each problem and
+// returns the exit code, which is 0 if there is none. `max_age` may be empty.
 Result<int> verify_logs(const Run& run, backup::Place& repository,
                         const std::vector<backup::SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age);

@@ -1,4 +1,5 @@
-// backup prune: what no moment of a window needs any more.
+// Implements `mainstay backup prune`, which deletes the backups and log files that no point in time
+// within the retention period needs.
 #include <algorithm>
 #include <utility>
 
@@ -25,8 +26,9 @@ Result<std::chrono::days> window_of(const std::string& keep) {
               "--keep '" + keep + "' is not valid. Give a number of days, such as 35d");
 }
 
-// This machine's clock may be ahead, so the repository must confirm that the time has passed. Even
-// an idle cluster archives every hour.
+// Returns the time from which the retention period is counted back. This machine's clock may be
+// ahead, so the result is at most one hour after the repository's last write. Even an idle cluster
+// writes to the repository every hour.
 WallTime end_of_window(const Run& run, backup::Place& repository,
                        const std::vector<ClusterId>& clusters) {
   const WallTime now = run.world.clock.wall();
@@ -64,14 +66,15 @@ Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, Cl
   return backup::plan_pruning(repository, cluster, listing.sets, now, window);
 }
 
-// A problem with one cluster does not keep the others from being pruned. It sets `exit_code`.
+// Plans the pruning of all clusters. A problem with one cluster sets `exit_code`, but does not
+// prevent the others from being pruned.
 Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository,
                                        std::chrono::days window, int& exit_code) {
   const auto problem = [&run, &exit_code](const Error& error) {
     tell_problem(run, error);
     exit_code = exit_code_of(error.code);
   };
-  TRY(backup::dispensable({}, {}, window));  // checks the window
+  TRY(backup::dispensable({}, {}, window));  // This call only validates `window`.
   TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
   if (clusters.empty())
     tell_notice(run,

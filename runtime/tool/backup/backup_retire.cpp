@@ -1,4 +1,5 @@
-// backup retire: records that a cluster in a repository is not the production cluster.
+// Implements `mainstay backup retire`, which records that a cluster in a repository is not the
+// production cluster.
 #include <algorithm>
 #include <memory>
 #include <string>

@@ -1,4 +1,5 @@
-// backup status and backup run: what the cluster's backup services do.
+// Implements `mainstay backup status`, `run` and `forget`, which inspect and control the cluster's
+// backup services.
 #include <algorithm>
 #include <ostream>
 
@@ -16,9 +17,11 @@ namespace {
 
 namespace backups = cluster::backups;
 
-// A short backup is noticed soon, and a long one is asked about rarely.
+// The polling interval grows between these limits, so that a short backup is noticed quickly and a
+// long one is polled rarely.
 constexpr Millis set_poll_min{50}, set_poll_max{500};
-// A service that moves to another node runs again sooner.
+// The wait fails if the service is down for longer than this. Moving a service to another node
+// takes less time.
 constexpr Millis down_max{15'000};
 
 struct RunOptions {
@@ -26,7 +29,7 @@ struct RunOptions {
   bool full = false, increment = false, wait = false, new_repository = false;
 };
 
-// "backups", "drills"
+// Fetches all items of /v1/<what>, such as "backups" or "drills".
 Result<json::Array> list_of(Run& run, const std::string& what) {
   json::Array all;
   TRY(each_item(run, "/v1/" + what, what, "", [&all](const json::Value& one) {
@@ -36,7 +39,7 @@ Result<json::Array> list_of(Run& run, const std::string& what) {
   return all;
 }
 
-// With the times of its sets as cells.
+// Converts a backup service's status to a table row, in which each backup is shown by its time.
 json::Value as_row(json::Value backup) {
   for (const char* set : {"full", "increment"})
     if (const json::Value* known = backup.find(set)) backup.set(set, text(text_of(*known, "at")));
@@ -68,7 +71,8 @@ Result<int> show_drills(Run& run) {
                      {"RESULT", "result"}});
 }
 
-// An invalid definition has no known kind, so any of them may be that of a backup service.
+// Warns about all invalid service definitions. Their kind is unknown, so any of them may define a
+// backup service.
 void tell_invalid_definitions(Run& run) {
   const auto services = list_of(run, "services");
   if (!services) return;
@@ -79,7 +83,8 @@ void tell_invalid_definitions(Run& run) {
                                    text_of(mistakes.front(), "mistake")));
 }
 
-// Release 0.5 cannot tell.
+// Prints the `exposure` text of /v1/recovery. Errors are ignored, because release 0.5 does not
+// provide it.
 void tell_exposure(Run& run) {
   const auto recovery = run.get("/v1/recovery");
   if (const json::Value* exposure = recovery ? recovery->find("exposure") : nullptr)
@@ -123,7 +128,8 @@ Result<std::string> only_service(Run& run) {
                     "`mainstay backup status`");
 }
 
-// As GET /v1/backups shows it; of one that no node has, the state.
+// Returns the service as GET /v1/backups shows it. If no node has the service, returns only the
+// state "not defined".
 Result<json::Value> service_named(Run& run, const std::string& name) {
   TRY_ASSIGN(const json::Array all, list_of(run, "backups"));
   for (const json::Value& one : all)
@@ -131,7 +137,7 @@ Result<json::Value> service_named(Run& run, const std::string& name) {
   return json::Value::object({{"state", text("not defined")}});
 }
 
-// Until the service has answered this request.
+// Waits until the service has finished or failed the backup request `operation`.
 Result<int> wait_for_set(Run& run, const std::string& name, const std::string& operation,
                          Millis longest) {
   Millis down{}, look_every{};

@@ -1,4 +1,5 @@
-// The backup that a command means, and reading it.
+// Helpers that select and read the backups that a command refers to. In the code, a "set" is one
+// full or differential backup.
 #pragma once
 
 #include <functional>
@@ -11,14 +12,15 @@
 
 namespace mainstay::tool {
 
-// Where it is, and who can open it.
+// The options that locate a backup and the key that decrypts it.
 struct BackupPlace {
   backup::PlaceOptions repository;
-  std::string identity;  // file with the key
-  std::string set;       // "": not named
-  std::string cluster;   // likewise
+  std::string identity;  // The file with the private key.
+  std::string set;       // The name of one backup, or "" if none was given.
+  std::string cluster;   // The id of one cluster, or "" if none was given.
 };
-// `name`: the option or argument that says where it is; and what it needs on other hosts.
+// Adds the option or argument `name` for the repository's location, and the SFTP and S3 options for
+// a remote repository.
 void add_repository(CLI::App* command, const char* name, BackupPlace& place);
 void add_identity(CLI::App* command, BackupPlace& place);
 void add_set(CLI::App* command, BackupPlace& place, const char* help);
@@ -26,25 +28,28 @@ void add_set(CLI::App* command, BackupPlace& place, const char* help);
 void add_cluster(CLI::App* command, BackupPlace& place);
 void add_max_age(CLI::App* command, std::string& max_age);
 
-// The named one, or all that are finished, newest first; only those of the named cluster. If
-// `closed` is given, it receives the clusters that this user may not read. Errors: not_found: there
-// is none.
+// Returns the named backup, or else all complete backups, newest first. If a cluster is named, only
+// its backups count. If `closed` is given, it receives the clusters that this user may not read.
+// Fails with `not_found` if there is no such backup.
 Result<std::vector<backup::SetName>> find_sets(backup::Place& repository, const BackupPlace& place,
                                                std::vector<ClusterId>* closed = nullptr);
-// What to append to an error about missing files; may be empty.
+// Returns a hint to append to an error about missing files. It may be empty.
 std::string hint_of(backup::Place& repository);
 Error closed_folder(const backup::Place& repository, ClusterId cluster);
-// Errors: corrupt: `until` is longer ago than `max_age`, which may be empty; invalid_argument.
+// Fails with `precondition_failed` if `until` is longer ago than `max_age`. An empty `max_age`
+// disables the check, and a malformed one causes `invalid_argument`.
 Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                        const std::string& max_age);
-// Errors: as SetReader::open(); wrong_version: its rows are of another release's form.
+// Opens a backup. In addition to the errors of SetReader::open(), fails with `wrong_version` if
+// this release does not support the format of its rows.
 Result<backup::SetReader> open_set(backup::Place& repository, const backup::SetName& name,
                                    const std::vector<backup::SecretKey>& keys);
-// Every row, while progress is shown. Errors: those of the set and of `take`.
+// Passes every row of the backup to `take`, and shows the progress. Errors of the reader and of
+// `take` are passed on.
 Result<void> read_rows(const Run& run, backup::SetReader& set,
                        const std::function<Result<void>(const store::StoredRow&)>& take);
 
-// Of the disk on which the path is, or will be.
+// Returns the free space of the disk that holds `path`, or that will hold it once it is created.
 Result<std::uint64_t> free_bytes_at(std::filesystem::path path);
 
 }  // namespace mainstay::tool

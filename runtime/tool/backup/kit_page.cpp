@@ -15,7 +15,8 @@ constexpr std::size_t page_columns = 96;
 constexpr const char* indent = "       ";
 constexpr const char* kept_at = "kept at: ______________________________";
 
-// Who has only this page has copied the files to where they were.
+// Returns the options for accessing the repository. They use this node's paths, because the page
+// instructs the reader to copy the files to their original paths.
 std::string flags_of(const backup::PlaceOptions& place) {
   std::string words;
   for (const auto& [option, value] : {std::pair{"--sftp-key", &place.key_file},
@@ -31,18 +32,18 @@ std::string flags_of(const backup::PlaceOptions& place) {
   return words;
 }
 
-// Of the word that begins at `at` or behind the space there.
+// Returns the end of the shell word that begins at `at`, or after a space at `at`.
 std::size_t end_of_word(const std::string& command, std::size_t at) {
   bool quoted = false;
   std::size_t end = command[at] == ' ' ? at + 1 : at;
   for (; end < command.size() && (quoted || command[end] != ' '); ++end) {
     if (command[end] == '\'') quoted = !quoted;
-    if (!quoted && command[end] == '\\') ++end;  // what follows stands for itself
+    if (!quoted && command[end] == '\\') ++end;  // Skip the escaped character.
   }
   return std::min(end, command.size());
 }
 
-// On lines that fit on paper, as a shell takes them.
+// Breaks a shell command into lines that fit the page, with backslash continuations.
 std::string folded(const std::string& command) {
   const std::string next = std::string{indent} + " ";
   std::string text = indent;

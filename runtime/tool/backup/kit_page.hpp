@@ -1,4 +1,5 @@
-// The page that people hold in their hands when the site is gone. Pure.
+// Formats the recovery kit, a printable page with the instructions for a restore after the loss of
+// a site. The code does no I/O.
 #pragma once
 
 #include <string>
@@ -9,33 +10,37 @@
 
 namespace mainstay::tool {
 
-// A recipient of backups, and the file that opens them, where it is known here.
+// A public key with which backups are encrypted, and the file with its private key if this node has
+// one.
 struct KitKey {
   std::string recipient, file;
 };
 
-// What a service `backup` writes into.
+// The repository to which one backup service writes.
 struct KitRepository {
   std::string service;
   backup::PlaceOptions place;
   std::vector<KitKey> keys;
-  std::string newest_set, any_moment_until;  // "": unknown
-  std::string problem;                       // why it could not be looked at, or is no definition
+  // The newest backup and its latest restorable time, or "" if they are unknown.
+  std::string newest_set, any_moment_until;
+  // The error if the repository could not be read or the service's settings are invalid.
+  std::string problem;
 };
 
 struct Kit {
   std::string made_at, release, cluster_name;
-  std::string cluster;  // its id; "": unknown
+  std::string cluster;  // The cluster's id, or "" if it is unknown.
   std::uint64_t node = 0;
   std::vector<config::Peer> nodes;
   std::string configuration, data_directory;
   std::vector<KitRepository> repositories;
-  std::vector<std::string> files;  // of this node: what is not in the backups
+  // The files that this node needs but that backups do not contain.
+  std::vector<std::string> files;
 };
 
 std::string page_of(const Kit& kit);
 
-// The text as one word of a shell's command.
+// Quotes the text, if necessary, so that a shell reads it as one word.
 std::string shell_word(const std::string& text);
 
 }  // namespace mainstay::tool

@@ -12,11 +12,13 @@ namespace {
 
 struct ValueName {
   std::string_view name;
-  std::string_view options;        // separated by spaces
-  std::string_view commands = {};  // only for commands whose path starts with this
+  std::string_view options;  // A space-separated list.
+  // The entry applies only to commands whose path starts with this prefix.
+  std::string_view commands = {};
 };
 
-// The first match counts. Without a match, a number is N and a text is named after its option.
+// The placeholders for option values in the help. The first matching entry is used. Without a
+// match, a number is shown as N, and a text as the option's name in capitals.
 constexpr ValueName value_names[] = {
     {"REPOSITORY", "--to", "backup"},
     {"REPOSITORY", "--from", "restore"},
@@ -94,7 +96,8 @@ std::string value_name_of(const CLI::App& command, const CLI::Option& option) {
   return option.get_type_name().starts_with("TEXT") ? in_capitals(name) : "N";
 }
 
-// From the option's type: "UINT:INT in [1 - 1000]". The limit of an integer type is not shown.
+// Describes the option's range, which it parses from a CLI11 type name such as "UINT:INT in [1 -
+// 1000]". A maximum that is only the limit of the integer type is omitted.
 std::string range_of(const CLI::Option& option) {
   constexpr std::size_t unlimited_digits = 19;
   const std::string type = option.get_type_name();
@@ -164,7 +167,7 @@ bool takes_value(const CLI::Option& option) {
   return option.get_items_expected_max() > 0;
 }
 
-// From the option's type: "TEXT:{linearizable,local}".
+// The choices are parsed from a CLI11 type name such as "TEXT:{linearizable,local}".
 std::vector<std::string> choices_of(const CLI::Option& option) {
   const std::string type = option.get_type_name();
   const std::size_t open = type.find('{'), close = type.rfind('}');

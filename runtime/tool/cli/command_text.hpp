@@ -1,4 +1,5 @@
-// How commands and options are described, in the help and in the reference alike. Pure.
+// Produces the descriptions of commands and options that the help and the reference share. The
+// functions do no I/O.
 #pragma once
 
 #include <string>
@@ -11,28 +12,32 @@ class Option;
 
 namespace mainstay::tool {
 
-// The visible ones. Commands and options without a group are for tests and for the build.
+// These two functions return only the visible commands and options. Commands and options without a
+// group are hidden, and exist for tests and for the build.
 std::vector<const CLI::App*> children_of(const CLI::App& command);
 std::vector<const CLI::Option*> options_of(const CLI::App& command);
 
-// The command that the parser has reached.
+// Returns the innermost command that the parser has reached.
 const CLI::App& chosen_in(const CLI::App& app);
 
-std::string path_of(const CLI::App& command);     // "backup run"; "" for the program itself
+// For example "backup run", or "" for the program itself.
+std::string path_of(const CLI::App& command);
 std::string name_of(const CLI::App& command);     // "mainstay backup run"
 std::string usage_of(const CLI::App& command);    // "mainstay backup run [OPTIONS] [SERVICE]"
-std::string summary_of(const CLI::App& command);  // the first sentence of its description
-// The whole description, and the command's alias if it has one.
+std::string summary_of(const CLI::App& command);  // The first sentence of the description.
+// Returns the whole description, followed by the command's aliases.
 std::string description_of(const CLI::App& command);
 
 bool takes_value(const CLI::Option& option);
-std::vector<std::string> choices_of(const CLI::Option& option);  // empty: any value
-// "--file FILE" for an option, "KEY" for an argument.
+std::vector<std::string> choices_of(const CLI::Option& option);  // Empty if any value is allowed.
+// Returns a label such as "--file FILE" for an option, or "KEY" for an argument.
 std::string label_of(const CLI::App& command, const CLI::Option& option);
-// With its choices or range, its default, whether it is required, and its alias.
+// Returns the option's description, followed by its choices or range, its default, whether it is
+// required, and its aliases.
 std::string description_of(const CLI::Option& option);
 
-// Breaks `text` at spaces. It starts at column `indent`, and so does each further line.
+// Wraps `text` at spaces to a width of `columns`. The first line is assumed to start at column
+// `indent`, and further lines are indented to that column.
 std::string wrapped(const std::string& text, std::size_t indent, std::size_t columns);
 
 }  // namespace mainstay::tool

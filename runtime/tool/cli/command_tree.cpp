@@ -13,8 +13,8 @@ namespace {
 
 using Visit = std::function<void(const CLI::App& command, const std::string& path)>;
 
-// Depth first; `path` is "/collection/list", "" for the program itself. A command with an alias is
-// visited under both names.
+// Visits the commands depth first. `path` has the form "/collection/list", and is "" for the
+// program itself. A command with an alias is visited under both names.
 void walk(const CLI::App& app, const std::string& path, const Visit& visit) {
   visit(app, path);
   for (const CLI::App* child : children_of(app)) {
@@ -37,7 +37,7 @@ std::vector<std::string> flags_of(const CLI::App& command) {
   return flags;
 }
 
-// What a shell offers at one command.
+// Returns the subcommands and options that the shell offers after this command.
 std::string words_at(const CLI::App& command, const CLI::App& app) {
   std::vector<std::string> words;
   for (const CLI::App* child : children_of(command)) words.push_back(child->get_name());
@@ -48,11 +48,13 @@ std::string words_at(const CLI::App& command, const CLI::App& app) {
   return joined(words);
 }
 
+// The parts of the completion script's `case` statements.
 struct Tables {
-  std::string paths;    // "/a|/a/b"
-  std::string offers;   // lines: '/a/b') words="…" ;;
-  std::string choices;  // lines: '/a/b --level') words="…" ;;
-  std::string valued;   // patterns of options that take a value: "* --file"
+  std::string paths;   // A pattern that matches all command paths, such as "/a|/a/b".
+  std::string offers;  // One line for each command, such as '/a/b') words="…" ;;
+  // One line for each option with a value, such as '/a/b --level') words="…" ;;
+  std::string choices;
+  std::string valued;  // Patterns for the options that take a value, such as "* --file".
 };
 
 Tables tables_of(const CLI::App& app) {
@@ -100,7 +102,7 @@ std::string bash_completion(const CLI::App& app) {
 
 std::string zsh_completion(const CLI::App& app) {
   Tables tables = tables_of(app);
-  // `words` is the shell's own there.
+  // The variable is renamed, because zsh reserves `words` for the command line.
   for (std::string* table : {&tables.offers, &tables.choices})
     for (std::size_t at = 0; (at = table->find(" words='", at)) != std::string::npos;)
       table->replace(at, 8, " offer='");

@@ -1,4 +1,4 @@
-// What is made from the tree of commands itself: completions for shells. Pure.
+// Generates shell completion scripts from the tree of commands. The functions do no I/O.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// completion, and the reference that docs/tool.md is made of.
+// Implements `mainstay completion`, and the hidden command `reference`, from whose output
+// docs/tool.md is generated.
 #include <ostream>
 
 #include "runtime/tool/cli/command_tree.hpp"

@@ -8,7 +8,7 @@
 
 namespace mainstay::tool {
 
-// Whole command lines. `path` names the command: "backup run".
+// Returns complete command lines for the command `path`, such as "backup run".
 std::vector<std::string> examples_of(std::string_view path);
 
 }  // namespace mainstay::tool

@@ -21,7 +21,7 @@ constexpr int shared_commands_min = 3;
 
 struct Task {
   const char* title;
-  const char* commands;  // separated by spaces
+  const char* commands;  // A space-separated list.
 };
 
 // A test checks that each top-level command is listed here.
@@ -47,7 +47,8 @@ constexpr const char* exit_codes =
     "outcome unknown, 7 access denied or rejected, 1 any other error.";
 
 using CommandList = std::vector<const CLI::App*>;
-using Rows = std::vector<std::pair<std::string, std::string>>;  // label and description
+// Each row has a label and a description.
+using Rows = std::vector<std::pair<std::string, std::string>>;
 
 CommandList commands_of(const CLI::App& app, const Task& task) {
   CommandList commands;
@@ -76,7 +77,8 @@ Rows rows_of(const CommandList& commands) {
   return rows;
 }
 
-// The arguments or the options. Only the program itself lists --help.
+// Returns the rows for the command's arguments if `positional` is true, and otherwise for its
+// options. Only the top-level help lists --help.
 Rows rows_of(const CLI::App& command, bool positional) {
   Rows rows;
   for (const CLI::Option* option : options_of(command))
@@ -98,7 +100,7 @@ std::string overview_of(const CLI::App& app) {
          "\n\nRun `mainstay help COMMAND` to see the options and examples of a command.\n";
 }
 
-// Of a command with subcommands: the first example of each.
+// Returns the command's own examples, followed by the first example of each subcommand.
 std::string examples_section(const CLI::App& command) {
   std::vector<std::string> examples = examples_of(path_of(command));
   for (const CLI::App* child : children_of(command))
@@ -137,15 +139,15 @@ std::string bullets_of(const Rows& rows) {
   return text;
 }
 
-// The arguments, followed by the options.
+// Returns the rows for the arguments, followed by the rows for the options.
 Rows parameters_of(const CLI::App& command) {
   Rows rows = rows_of(command, true);
   for (const auto& row : rows_of(command, false)) rows.push_back(row);
   return rows;
 }
 
-// The parameters that several commands describe in the same words. Each label occurs only once,
-// with its most frequent description.
+// Returns the parameters that several commands describe in the same words. Each label occurs only
+// once, with its most frequent description.
 Rows shared_parameters_of(const CommandList& commands) {
   std::map<Rows::value_type, int> uses;
   for (const CLI::App* command : commands)
@@ -161,7 +163,7 @@ Rows shared_parameters_of(const CommandList& commands) {
   return shared;
 }
 
-// The command's own parameters, followed by the names of its shared options.
+// Formats the command's own parameters, followed by the names of its shared options.
 std::string parameters_section(const CLI::App& command, const Rows& shared) {
   Rows own;
   std::string names;
@@ -185,7 +187,7 @@ std::string entry_of(const CLI::App& command, const Rows& shared) {
   return text + parameters_section(command, shared);
 }
 
-// The commands that can be run: those without subcommands.
+// Returns the runnable commands, which are the commands without subcommands.
 CommandList leaves_of(const CommandList& commands) {
   CommandList leaves;
   for (const CLI::App* command : commands) {

@@ -1,4 +1,5 @@
-// The help of a command, and the reference of all commands in docs/tool.md. Pure.
+// Generates the help of a command, and the reference of all commands in docs/tool.md. The functions
+// do no I/O.
 #pragma once
 
 #include <string>
@@ -11,7 +12,7 @@ namespace mainstay::tool {
 
 std::string help_of(const CLI::App& command);
 
-// Markdown. release/debian/commands.sed makes the manual page of it.
+// Returns the reference as Markdown. release/debian/commands.sed converts it to the manual page.
 std::string reference_of(const CLI::App& app);
 
 }  // namespace mainstay::tool

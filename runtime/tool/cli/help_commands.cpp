@@ -1,4 +1,4 @@
-// help, version: the same as --help and --version.
+// Implements `mainstay help` and `mainstay version`, which are equivalent to --help and --version.
 #include <ostream>
 
 #include "runtime/tool/cli/help.hpp"

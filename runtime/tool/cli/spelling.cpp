@@ -11,14 +11,15 @@ namespace mainstay::tool {
 
 namespace {
 
-// A short word has a near one by chance.
+// Short words are allowed fewer edits, because they often resemble another word by chance.
 bool is_near(const std::string& word, const std::string& known) {
   const std::size_t edits_max = word.size() < 4 ? 1 : 2;
   return config::edit_distance(word, known) <= edits_max ||
          (word.size() >= 3 && known.starts_with(word));
 }
 
-// ". Did you mean 'status'?", with `before` in front of the word; "" where none is near.
+// Returns a suggestion such as ". Did you mean 'status'?", with `before` in front of the suggested
+// word. Returns "" if no known word is similar.
 std::string meant(const std::string& word, const std::vector<std::string>& known,
                   const std::string& before) {
   const auto distance = [&word](const std::string& a, const std::string& b) {
@@ -31,7 +32,8 @@ std::string meant(const std::string& word, const std::vector<std::string>& known
   return best == near.end() ? "" : ". Did you mean '" + before + *best + "'?";
 }
 
-// For a command that was typed without its group: ". Did you mean 'upgrade rollback'?".
+// Returns a suggestion for a command that was typed without its group, such as ". Did you mean
+// 'upgrade rollback'?".
 std::string meant_below(const CLI::App& command, const std::string& word) {
   std::string found;
   for (const CLI::App* group : children_of(command))
@@ -41,7 +43,7 @@ std::string meant_below(const CLI::App& command, const std::string& word) {
   return found.empty() ? "" : found + "?";
 }
 
-// Where a command line has come to: the commands it has named.
+// Tracks the position in the command tree while a command line is scanned.
 class Place {
  public:
   explicit Place(const CLI::App& app) : chain_{&app} {}
@@ -59,7 +61,7 @@ class Place {
     return false;
   }
 
-  // Options of the commands above are known here, too.
+  // Finds an option of the current command or of one of its parents.
   const CLI::Option* option(const std::string& name) const {
     for (const CLI::App* command : chain_)
       if (const CLI::Option* found = command->get_option_no_throw(name); found != nullptr)
@@ -95,7 +97,7 @@ class Place {
   }
 
   std::vector<const CLI::App*> chain_;
-  std::string path_;  // "collection "
+  std::string path_;  // The commands so far, each followed by a space.
 };
 
 }  // namespace
@@ -110,7 +112,8 @@ std::string unknown_word(const CLI::App& app, const std::vector<std::string>& ar
       const std::string name = word.substr(0, equals);
       const CLI::Option* option = place.option(name);
       if (option == nullptr) return place.no_option(name);
-      if (equals == std::string::npos && option->get_items_expected_max() > 0) ++i;  // its value
+      // Skip the option's value.
+      if (equals == std::string::npos && option->get_items_expected_max() > 0) ++i;
     } else if (!word.starts_with("-") && place.has_commands() && !place.enter(word)) {
       return place.no_command(word);
     }

@@ -1,4 +1,5 @@
-// Which word of a command line is unknown, and which one was probably meant. Pure.
+// Finds a misspelled command or option on the command line, and suggests a correction. The
+// functions do no I/O.
 #pragma once
 
 #include <string>
@@ -10,11 +11,11 @@ class App;
 
 namespace mainstay::tool {
 
-// "unknown command 'stauts'. Did you mean 'status'?", of the first word that is neither a command
-// nor an option where it stands; "": all are known, something else is wrong.
+// Returns a message for the first word that is not a valid command or option at its position, such
+// as "unknown command 'stauts'. Did you mean 'status'?". Returns "" if all words are known.
 std::string unknown_word(const CLI::App& app, const std::vector<std::string>& arguments);
 
-// The command that the leading words name; the program itself if they name none.
+// Returns the command that the leading words name, or the program itself if they name none.
 const CLI::App& command_named(const CLI::App& app, const std::vector<std::string>& words);
 
 }  // namespace mainstay::tool

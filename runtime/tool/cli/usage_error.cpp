@@ -54,7 +54,7 @@ std::string without_trailing_zeros(std::string text) {
 std::string usage_error(const CLI::App& app, const std::vector<std::string>& arguments,
                         std::string reported) {
   if (std::string unknown = unknown_word(app, arguments); !unknown.empty()) return unknown;
-  // "--limit: 1 required UINT:UINT in [1 - 1000] missing"
+  // Shorten a message such as "--limit: 1 required UINT:UINT in [1 - 1000] missing".
   if (const std::size_t at = reported.find(": 1 required ");
       at != std::string::npos && reported.ends_with(" missing"))
     reported = reported.substr(0, at) + " needs a value";

@@ -1,4 +1,4 @@
-// The message for a command line that does not parse. Pure.
+// Builds the error message for a command line that does not parse. It does no I/O.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ class App;
 
 namespace mainstay::tool {
 
-// `app` is as the parser left it, and `reported` is the parser's own message.
+// `app` must be in the state in which the parser left it. `reported` is the parser's own message.
 std::string usage_error(const CLI::App& app, const std::vector<std::string>& arguments,
                         std::string reported);
 

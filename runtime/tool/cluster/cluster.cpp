@@ -1,4 +1,5 @@
-// member, transfer, drain.
+// Implements `mainstay member`, `transfer` and `drain`, which change the cluster's members and its
+// leader.
 #include <algorithm>
 
 #include "runtime/tool/cluster/member_plan.hpp"
@@ -14,7 +15,7 @@ namespace {
 struct ClusterOptions {
   std::uint64_t node = 0;
   std::string peer_address, api_address, incarnation;
-  bool end = false;  // of the drain
+  bool end = false;  // True for `drain --end`.
 };
 using ClusterOptionsPtr = std::shared_ptr<ClusterOptions>;
 
@@ -27,7 +28,7 @@ std::string members_now(const cluster::ClusterView& view) {
   return text + ", leader " + (view.leader ? to_string(view.leader) : "-");
 }
 
-// What the new node itself says of its data directory.
+// Queries the node that is being added for its incarnation, which identifies its data directory.
 Result<Incarnation> incarnation_at(Run& run, const std::string& address, NodeId node, Millis wait) {
   TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(address));
   TRY_ASSIGN(client::Session * session, run.session());
@@ -45,7 +46,8 @@ Result<Incarnation> incarnation_at(Run& run, const std::string& address, NodeId 
   return view.incarnation;
 }
 
-// Only for a current member does the plan depend on the data directory. Zero: it is not known.
+// Returns the incarnation for the dry run of `member add`, or zero if it is unknown. The plan
+// depends on it only if the node is already a member, so other nodes are not queried.
 Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& view,
                                         const ClusterOptions& options) {
   if (!options.incarnation.empty()) {
@@ -75,7 +77,8 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
       TRY(fail_if_rejected(run, incarnation.error()));
   }
   const auto plan = plan_cluster_action(look(*session, run.look_wait()), request);
-  // The tool ends a drain at the node itself, which also works where forwarding is refused.
+  // The tool sends the end of a drain directly to the node, so it succeeds even if a forwarded
+  // request would be rejected.
   if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
     return Failure{*plan.refusal};
   if (kind == RequestKind::remove_member &&
@@ -88,8 +91,9 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
                    plan.description + (kind == RequestKind::end_drain ? "" : members_now(view)));
 }
 
-// A removed or isolated node has an outdated member list, and cannot tell what became of a change.
-// The session stays with the endpoint that responds here. If none is ready, the first must do.
+// Moves the session to a ready node, because a removed or isolated node has an outdated member list
+// and cannot report the outcome of a change. The session keeps using the endpoint that responds
+// here. If no node is ready, the first endpoint is used.
 Result<void> prefer_ready_node(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() > 1)
@@ -150,7 +154,7 @@ Result<int> add_member(Run& run, const ClusterOptions& options) {
   return command(run, http::Method::post, "/v1/cluster/members", body);
 }
 
-// The drain has succeeded, so a cluster that cannot be examined is no reason to fail.
+// Errors are ignored here, because the drain has already succeeded.
 void warn_if_none_is_ready(Run& run, NodeId drained) {
   const auto view = cluster_view(run);
   if (!view || view->voters == 0) return;
@@ -165,8 +169,8 @@ void warn_if_none_is_ready(Run& run, NodeId drained) {
                   to_string(drained) + " --end");
 }
 
-// The node itself is asked first, because that also works with release 0.5 and without links
-// between the nodes. If this host cannot reach it, another node forwards the request.
+// The request is sent to the drained node first, because that also works with release 0.5 and
+// without links between the nodes. If this host cannot reach it, another node forwards the request.
 Result<int> end_drain(Run& run, const ClusterOptions& options) {
   if (run.plan) return show_plan(run, RequestKind::end_drain, options);
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));

@@ -1,4 +1,5 @@
-// time: the state of the cluster time, and the recovery from wrong clocks.
+// Implements `mainstay time status` and `time reset`, which show the cluster time and recover from
+// wrong clocks.
 #include "runtime/tool/cluster/cluster_time.hpp"
 
 #include <cstdlib>
@@ -17,10 +18,11 @@ namespace mainstay::tool {
 namespace {
 
 constexpr const char* cluster_time_target = "/v1/cluster/time";
-// Nodes of release 0.5 report their clocks every five seconds, and a step back needs two reports.
+// The polling must last more than ten seconds. Nodes of release 0.5 report their clocks every five
+// seconds, and the cluster time moves back only after two reports.
 constexpr int time_looks_max = 24;
 constexpr Millis time_look_pause{500};
-// Every node reads a reset from its records within a second.
+// Every node notices a reset in its records within a second.
 constexpr Millis reset_spreads_within{1'500};
 
 struct TimeResetOptions {

@@ -1,4 +1,5 @@
-// What other commands need to know about the cluster time.
+// Gives other commands access to the state of the cluster time, which is the clock that the cluster
+// uses for timestamps.
 #pragma once
 
 #include <optional>
@@ -17,11 +18,13 @@ struct Run;
 using mainstay::doctor::clock_span_text;
 using mainstay::doctor::host_clock_error_max;
 
-// What GET /v1/cluster/time says. Nodes of release 0.5 say nothing.
+// The response of GET /v1/cluster/time. It is empty for nodes of release 0.5, which lack that
+// endpoint.
 using ClusterTime = cluster::service_levels::Clocks;
 Result<ClusterTime> read_cluster_time(Run& run);
 
-// Errors: conflict (the cluster's timestamps do not show reliably what was written before `at`).
+// Fails with `conflict` if the cluster's timestamps do not reliably show which writes happened
+// before `at`.
 Result<void> check_time_is_certain(Run& run, WallTime at);
 
 }  // namespace mainstay::tool

@@ -13,7 +13,8 @@ namespace {
 using cluster::ClusterView;
 using Endpoints = std::vector<config::Endpoint>;
 
-// Whatever stands in front of a node may answer 200, too.
+// A proxy in front of a node may also respond with 200, so a node is ready only if it returned a
+// view too.
 void read_readiness(NodeStatus& node, const http::Reply& reply) {
   const auto body = object_of(reply);
   if (!body) return;
@@ -50,7 +51,7 @@ std::string with_http_date(const http::Reply& metrics) {
          std::to_string(std::chrono::system_clock::to_time_t(*date)) + "\n";
 }
 
-// Asks each endpoint for its view and its readiness, all at once.
+// Requests the view and the readiness of all endpoints in parallel.
 std::vector<NodeStatus> ask(client::Session& session, const Endpoints& endpoints, Millis wait,
                             bool metrics) {
   std::vector<std::string> paths{"/v1/cluster", "/readyz"};
@@ -82,7 +83,8 @@ const ClusterView* newest_of(const std::vector<NodeStatus>& nodes) {
 
 using Members = std::map<NodeId, NodeStatus>;
 
-// The members that the newest view names; `more`: those of them that were not asked.
+// Returns the members that the newest view names. Adds the endpoints of those that have not been
+// queried yet to `more`.
 Members members_of(const std::vector<NodeStatus>& asked, Endpoints& more) {
   Members members;
   const ClusterView* view = newest_of(asked);
@@ -101,7 +103,8 @@ Members members_of(const std::vector<NodeStatus>& asked, Endpoints& more) {
   return members;
 }
 
-// Node ids mean something within one cluster only.
+// Returns true if the node belongs to another cluster, in which case its node id must not be
+// matched with a member.
 bool is_of_another(const NodeStatus& node, const ClusterId& cluster) {
   return node.view && node.view->formed && node.view->cluster != cluster;
 }
@@ -144,7 +147,7 @@ Look look(client::Session& session, Millis wait, bool metrics) {
       strangers.push_back(std::move(node));
       continue;
     }
-    if (at->second.view) continue;  // two endpoints of one node
+    if (at->second.view) continue;  // Two endpoints lead to the same node.
     node.role = at->second.role;
     node.id = at->second.id;
     at->second = std::move(node);

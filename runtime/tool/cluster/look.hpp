@@ -1,4 +1,5 @@
-// Looks at every node of a cluster at once: asks the given endpoints, then the members they name.
+// Collects the status of every node of a cluster. It queries the configured endpoints in parallel,
+// and then the other members that their responses name.
 #pragma once
 
 #include <optional>
@@ -11,39 +12,43 @@
 
 namespace mainstay::tool {
 
-// What became of the question for a node's view.
+// The outcome of a request for a node's view of the cluster.
 enum class Answer : std::uint8_t {
-  none,       // it cannot be reached, or did not answer in time
-  refused,    // it does not take this token
-  untrusted,  // its certificate is not to be trusted
-  foreign,    // an answer, but not a node's view
+  none,       // The node is unreachable or did not respond in time.
+  refused,    // The node rejected the token.
+  untrusted,  // The node's certificate is not trusted.
+  foreign,    // A response arrived, but it is not a cluster view.
   given,
 };
 
-// What is known of one node.
+// The collected status of one node.
 struct NodeStatus {
-  NodeId id;  // none: an endpoint that did not say
+  NodeId id;  // Zero if the endpoint did not identify itself.
   std::string address;
-  std::string role = "-";  // as a member: voter, learner
+  std::string role = "-";  // The member's role, "voter" or "learner".
   Answer answer = Answer::none;
   std::optional<cluster::ClusterView> view;
-  json::Value answered;  // the view as it came, with what only that node knows of
-  std::string problem;   // why there is no view, or why it does not count
+  // The view's original JSON, including any fields that this release does not parse.
+  json::Value answered;
+  std::string problem;  // The reason why there is no view, or why it is ignored.
   bool of_another_cluster = false;
-  bool ready = false;                  // with a view alone: who is not seen is not ready
-  std::vector<cluster::Check> checks;  // of /readyz
-  std::string metrics;                 // Prometheus text, when asked for
+  bool ready = false;                  // Always false for a node without a view.
+  std::vector<cluster::Check> checks;  // The checks from /readyz.
+  std::string metrics;  // The metrics in Prometheus text format, if they were requested.
 };
 
+// The status of all nodes at one point in time.
 struct Look {
-  std::vector<NodeStatus> nodes;  // members by id, then endpoints of nobody
+  // The members in order of their ids, followed by the endpoints that are not members.
+  std::vector<NodeStatus> nodes;
 
-  // The view with the highest term that knows a leader, else any; null without any.
+  // Returns the view with the highest term, and prefers views that have a leader. Returns null if
+  // there is no view.
   const cluster::ClusterView* newest() const;
   std::size_t ready() const;
   bool whole() const { return !nodes.empty() && ready() == nodes.size(); }
-  // Nothing is known because the nodes do not take the token, or their certificates are not to be
-  // trusted: what whoever asks has to mend.
+  // Returns true if there is no view and some node rejected the token or has an untrusted
+  // certificate. The user must then fix the tool's settings.
   bool refused() const;
 };
 

@@ -9,7 +9,8 @@ doctor::ActionPlan plan_cluster_action(const Look& seen, wire::AdminRequest requ
   std::erase_if(own.nodes, [](const NodeStatus& node) { return node.of_another_cluster; });
   doctor::Evidence evidence;
   evidence.nodes = doctor::nodes_seen(own, own);
-  // A plan is often made before the new node runs. Any new incarnation stands for its own.
+  // A plan is often made before the added node runs, so its incarnation is unknown. Any value that
+  // differs from the current member's can substitute for it.
   const cluster::ClusterView* view = own.newest();
   if (request.kind == wire::AdminRequest::Kind::add_member && !request.member.incarnation &&
       view != nullptr) {

@@ -1,4 +1,4 @@
-// The plan of a drain, a leadership transfer or a membership change, for --plan.
+// Plans a drain, a leadership transfer or a membership change for --dry-run.
 #pragma once
 
 #include "runtime/doctor/action_plan.hpp"
@@ -6,8 +6,8 @@
 
 namespace mainstay::tool {
 
-// Plans by the same rules as a node does, from what the tool has seen of each node. So it also
-// works with nodes of release 0.5.
+// Applies the same rules as a node does, to the status that the tool has collected from each node.
+// It therefore also works with nodes of release 0.5.
 mainstay::doctor::ActionPlan plan_cluster_action(const Look& seen, wire::AdminRequest request);
 
 }  // namespace mainstay::tool

@@ -1,4 +1,5 @@
-// metrics: what Prometheus and Grafana need to watch a cluster.
+// Implements `mainstay metrics`, which prints the Prometheus alert rules and the Grafana dashboard
+// for a cluster.
 #include <ostream>
 
 #include "runtime/tool/cluster/monitoring.hpp"

@@ -1,4 +1,4 @@
-// The files of config/metrics, which are part of the tool.
+// Returns the files from config/metrics, which are compiled into the tool.
 #pragma once
 
 #include <string_view>
@@ -6,7 +6,7 @@
 namespace mainstay::tool {
 
 std::string_view alerts_yaml();
-std::string_view alerts_json();  // the same: Prometheus reads both
+std::string_view alerts_json();  // The same rules as JSON, which Prometheus also accepts.
 std::string_view dashboard_json();
 
 }  // namespace mainstay::tool

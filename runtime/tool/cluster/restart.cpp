@@ -82,8 +82,8 @@ Result<RestartStep> restart_step(const Look& seen, const cluster::MemberView& me
   return RestartStep{member.id, with_placeholder(command, "{host}", host)};
 }
 
-// Nodes that do not take part come first, because their restart costs nothing and may repair them.
-// The leader comes last, so that leadership moves only once.
+// Orders the restarts. Nodes that are not ready voters come first, because their restart does not
+// affect the quorum and may repair them. The leader comes last, so that leadership moves only once.
 Result<std::vector<RestartStep>> plan_restart(const Look& seen, const RestartOptions& options) {
   const cluster::ClusterView* view = seen.newest();
   if (view == nullptr || !view->leader)
@@ -128,7 +128,8 @@ Result<void> run_restart_step(const RestartStep& step) {
                   WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), step.command));
 }
 
-// A command such as `reboot` returns while the old process still runs and is ready.
+// Readiness does not prove a restart, because a command such as `reboot` returns while the old
+// process is still running and ready.
 bool has_restarted(const NodeStatus& node, std::uint64_t boot_before,
                    std::chrono::duration<double> since_command) {
   if (boot_before != 0 || boot_of(node) != 0) return boot_of(node) != boot_before;
@@ -161,7 +162,8 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
     return fail(Errc::not_ready,
                 fmt::format("node {} stopped responding before its restart. Run `mainstay doctor`",
                             step.node.value));
-  // --accept-gap is for small clusters here. It must not let the restart run on without a leader.
+  // Here, --accept-gap applies only to small clusters. It must not let the restart continue without
+  // a leader.
   const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_spare(run, step.node, wait, options.accept_gap && small));
   tell_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));

@@ -1,4 +1,5 @@
-// `mainstay restart --rolling`: restarts the nodes one at a time, and keeps a quorum throughout.
+// Implements `mainstay restart --rolling`, which restarts the nodes one at a time and keeps a
+// quorum throughout.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

@@ -1,4 +1,5 @@
-// service: the actors that the cluster runs, where each is and how it does.
+// Implements `mainstay service`, which shows and controls the cluster's services and their dead
+// letters. The code calls a dead letter a "letter".
 #include <algorithm>
 #include <map>
 
@@ -20,7 +21,8 @@ struct ServiceOptions {
   bool all = false;
 };
 
-// What is wrong with its files stands where else the reason of a failure does.
+// Prepares the DETAIL column. A configuration error in the service's files is shown there, in place
+// of the reason for its last failure.
 json::Value with_reason(json::Value service) {
   if (const std::string last_end = text_of(service, "detail");
       !last_end.empty() && text_of(service, "state") == "running")
@@ -33,7 +35,7 @@ json::Value with_reason(json::Value service) {
   return service;
 }
 
-// The column DETAIL also shows dead letters, lag and lost writes.
+// Adds dead letters, lag and the last rejected write to the DETAIL column.
 json::Value with_problems(json::Value service) {
   std::vector<std::string> parts;
   if (const std::uint64_t letters = number_at(service, "dead_letters"))
@@ -62,7 +64,8 @@ Result<int> list_services(Run& run) {
                      {"DETAIL", "detail"}});
 }
 
-// A change of the service: told with --plan, else made under an operation id.
+// Sends the action `what` for the service with an idempotency key. With --dry-run, only prints the
+// plan.
 Result<int> change_service(Run& run, const ServiceOptions& options, const std::string& what,
                            const std::string& body, const std::string& plan,
                            const std::string& done) {
@@ -124,7 +127,8 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
   return print_rows(run, found, columns);
 }
 
-// Tells the operator why a letter stays, or that it runs out of order.
+// Returns true if `retry --all` includes this dead letter. Prints a notice if the letter is
+// skipped, or if it will run out of order.
 bool is_retried_with_all(Run& run, const json::Value& letter) {
   const std::string id = text_of(letter, "id");
   if (letter.find("method") != nullptr && text_of(letter, "method").empty()) {
@@ -147,12 +151,13 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
   return true;
 }
 
-// Returns the IDs for each commit. An actor gets its letters back together, because a timer that
-// one of them sets would otherwise fire before the next has returned.
+// Groups the IDs of dead letters, so that each group is handled in one commit. An actor's letters
+// are retried together, because a timer that one of them sets could otherwise fire before the next
+// one is delivered.
 std::vector<std::vector<std::string>> letter_groups(Run& run, const json::Array& letters,
                                                     bool is_retry) {
   std::vector<std::vector<std::string>> groups;
-  std::map<std::string, std::size_t> places;  // By actor.
+  std::map<std::string, std::size_t> places;  // Maps each actor to the index of its group.
   for (const json::Value& letter : letters) {
     if (is_retry && !is_retried_with_all(run, letter)) continue;
     const auto [place, is_new] = places.try_emplace(text_of(letter, "key"));
@@ -166,7 +171,9 @@ std::vector<std::vector<std::string>> letter_groups(Run& run, const json::Array&
   return groups;
 }
 
-// Returns false if a letter is gone, if they are too large, or if the node has release 0.7.0.
+// Retries a group of dead letters in one request. Returns false if they must be retried one by one.
+// That happens if a letter no longer exists, the group is too large, or the node runs release
+// 0.7.0.
 Result<bool> retry_letter_group(Run& run, const std::string& service,
                                 const std::vector<std::string>& ids) {
   if (ids.size() == 1) return false;

@@ -1,4 +1,5 @@
-// The command `mainstay sla`. It reads the stored spans itself, so it works with every release.
+// Implements `mainstay sla`. It computes the report itself from the stored time spans in which the
+// cluster was available, so it works with every release.
 #include "runtime/cluster/sla_report.hpp"
 #include "runtime/tool/cluster/cluster_time.hpp"
 #include "runtime/tool/commands.hpp"

@@ -10,9 +10,10 @@ namespace mainstay::tool {
 namespace {
 
 constexpr Millis spare_poll_interval{250};
-// Much longer than any election.
+// This is much longer than any election takes.
 constexpr Millis leaderless_max{30'000};
-// The nodes are asked at slightly different times, so under load their indexes always differ.
+// The tolerated lag in log entries. The nodes are queried at slightly different times, so their
+// indexes always differ under load.
 constexpr std::uint64_t entries_under_way_max = 32;
 
 const cluster::ClusterView* view_of_leader(const Look& seen) {
@@ -28,12 +29,14 @@ bool voter_takes_part(const Look& seen, const cluster::ClusterView& leader,
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
   if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
   if (leader.voters != 0) return member.takes_part;
-  // Before 0.6.0, the leader does not judge the voters, and a node is ready even when far behind.
+  // Before release 0.6.0, the leader does not report whether a voter keeps up, and a node is ready
+  // even if it lags far behind.
   return member.voter && member.connected && member.match > 0 && own != nullptr &&
          std::min(member.match, own->applied) + entries_under_way_max >= leader.commit;
 }
 
-// A leader before 0.6.0 does not report this, so the nodes' own reports count, too.
+// Returns true if the other voters with enough free disk space would not form a quorum without
+// `node`. A leader before release 0.6.0 does not report this, so the nodes' own reports count too.
 bool is_space_needed(const Look& seen, const cluster::ClusterView& leader, NodeId node) {
   std::uint64_t voters = 0, others_with_space = 0;
   for (const cluster::MemberView& member : leader.members) {
@@ -67,7 +70,8 @@ cluster::Sparing can_spare_and_rejoin(const Run& run, const Look& seen, NodeId n
   return answer;
 }
 
-// Only the node itself can check its files.
+// Also checks that the node could start again with its certificate files. Only the node itself can
+// check those files.
 Result<cluster::Sparing> can_spare_and_restart(Run& run, const Look& seen, NodeId node) {
   const cluster::Sparing answer = can_spare_and_rejoin(run, seen, node);
   const NodeStatus* own = responding_node(seen, node);
@@ -101,7 +105,8 @@ std::optional<cluster::SpareReason> reason_named(std::string_view name) {
   return std::nullopt;
 }
 
-// Asks the only endpoint about itself. This needs a token only if release 0.5.x is involved.
+// Queries the single configured endpoint whether its own node can be stopped. This needs a token
+// only if release 0.5.x is involved.
 Result<cluster::Sparing> ask_endpoint(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() != 1)

@@ -10,25 +10,29 @@
 
 namespace mainstay::tool {
 
-// The node with this ID if it has answered and belongs to this cluster, else null.
+// Returns the node with this ID if it has responded and belongs to this cluster, and otherwise
+// null.
 const NodeStatus* responding_node(const Look& seen, NodeId node);
 
-// True if the node is a voter that answers the leader, has caught up and is not draining.
+// Returns true if the node is a voter that responds to the leader, has caught up and is not
+// draining.
 bool takes_part(const Look& seen, NodeId node);
 
+// Decides whether the node is safe to stop, and gives the reason.
 cluster::Sparing can_spare(const Look& seen, NodeId node);
 
-// Looks at all nodes once. Errors: unauthorized, and those of the context.
+// Collects the status of all nodes once. Fails with `unauthorized`, or with an error of
+// find_context().
 Result<Look> look_at_cluster(Run& run, bool metrics = false);
 
 // Calls `attempt` until it returns true or fails, for at most `longest`. It is called at least
-// once, with the time that has passed. Returns the last result.
+// once, and receives the elapsed time. Returns the last result.
 Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt);
 
-// Repeats `ask` until the node can be stopped or `longest` has passed, and returns the last answer.
-// With `accept_gap`, the stop is also allowed when waiting cannot help: the cluster has fewer than
-// three members, or has had no leader for 30 seconds.
+// decide_stop() calls `ask` until the node can be stopped or `longest` has passed, and returns the
+// last result. With `accept_gap`, the stop is also allowed when waiting cannot help. That is the
+// case if the cluster has fewer than three members, or has had no leader for 30 seconds.
 struct StopDecision {
   bool allowed = false;
   cluster::Sparing answer;
@@ -36,7 +40,8 @@ struct StopDecision {
 Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
                                  const std::function<Result<cluster::Sparing>()>& ask);
 
-// Errors: not_ready, with the reason; unauthorized.
+// Waits until the node is safe to stop. Fails with `not_ready` and the reason, or with
+// `unauthorized`.
 Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept_gap);
 Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest);
 

@@ -1,4 +1,4 @@
-// status: every node of the cluster on one screen.
+// Implements `mainstay status`, which shows every node of the cluster on one screen.
 #include <algorithm>
 #include <ostream>
 
@@ -41,7 +41,7 @@ std::string state_of(const NodeStatus& node) {
   return state == cluster::NodeState::not_ready ? "not ready" : std::string{to_string(state)};
 }
 
-// The checks of its readiness that fail; "" none.
+// Returns the names of the failing readiness checks, or "" if there are none.
 std::string failing_of(const NodeStatus& node) {
   std::string failing;
   for (const cluster::Check& check : node.checks)
@@ -54,8 +54,8 @@ std::string reason_of(const NodeStatus& node) {
   return state + (state == "not ready" && !failing.empty() ? ": " + failing : "");
 }
 
-// A node without a leader compares nothing, and a node that is behind has not compared its own
-// hash.
+// Returns the cell for the state hash comparison. It is "-" if the node has no leader, or lags so
+// that it has not compared its own hash yet.
 std::string hashes_of(const NodeStatus& node) {
   const ClusterView& view = *node.view;
   if (!view.hashes_agree) return "DIFFER";
@@ -64,13 +64,14 @@ std::string hashes_of(const NodeStatus& node) {
   return view.leader && is_compared ? "agree" : "-";
 }
 
-// A node that has just started becomes ready up to a second before its first comparison.
+// A node that has just started becomes ready up to a second before it first compares its state
+// hash.
 bool awaits_first_comparison(const NodeStatus& node) {
   return node.ready && node.view && node.view->leader && hashes_of(node) == "-";
 }
 
-// True if low disks leave too few voters for a quorum. All writes but deletes then fail, although
-// the nodes are ready.
+// Returns true if too few voters have enough disk space to form a quorum. All writes except deletes
+// then fail, although the nodes are ready.
 bool is_storage_full(const Look& seen) {
   const ClusterView* newest = seen.newest();
   if (newest == nullptr) return false;
@@ -85,7 +86,7 @@ bool is_storage_full(const Look& seen) {
   return low != 0 && voters - low - down < cluster::quorum_of(voters);
 }
 
-// What fits on a screen of 80 columns; --json has the rest.
+// Returns only the columns that fit on a screen of 80 characters. --json shows the rest.
 Row row_of(const NodeStatus& node, std::uint64_t commit) {
   const std::string id = node.id ? to_string(node.id) : "?";
   if (!node.view) return {id, node.role, state_of(node), node.address, "-", "-", "-"};
@@ -100,7 +101,7 @@ Row row_of(const NodeStatus& node, std::uint64_t commit) {
           disk_measured ? size_text(view.disk_free_bytes) + (view.disk_low ? " LOW" : "") : "-"};
 }
 
-// A cluster without labels does not get these columns.
+// Adds the ZONE and PRIORITY columns, unless no member has such labels.
 void add_zone_columns(const Look& seen, std::vector<Row>& rows) {
   if (seen.newest() == nullptr) return;
   std::vector<cluster::MemberView> members = seen.newest()->members;
@@ -117,13 +118,13 @@ void add_zone_columns(const Look& seen, std::vector<Row>& rows) {
   }
 }
 
-// The beginning of its id is enough to tell clusters apart.
+// The first digits of the id are enough to distinguish clusters.
 std::string cluster_name(const ClusterView& view) {
   constexpr std::size_t digits = 8;
   return view.formed ? to_string(view.cluster).substr(0, digits) : "(not formed yet)";
 }
 
-// The actors of a node, its services among them, that do not do what they are there for.
+// Returns one line for each of the node's internal actors and services that is not working.
 std::string failing_actors_of(const NodeStatus& node) {
   std::string lines;
   if (!node.view) return lines;
@@ -134,7 +135,7 @@ std::string failing_actors_of(const NodeStatus& node) {
   return lines;
 }
 
-// A failing readiness check in words.
+// Describes a failing readiness check for the user.
 std::string cause_of(const cluster::Check& check) {
   if (check.name == "formed")
     // Release 0.5 words the detail differently.
@@ -148,7 +149,7 @@ std::string cause_of(const cluster::Check& check) {
          (check.detail.empty() ? "" : " (" + check.detail + ")");
 }
 
-// What the table has no room for: why a node is not ready.
+// Returns the text below the table that explains why a node is not ready.
 std::string remark_of(const NodeStatus& node) {
   if (!node.problem.empty()) return "\n" + node.problem;
   if (node.view && node.view->isolated_ms != 0)
@@ -159,7 +160,7 @@ std::string remark_of(const NodeStatus& node) {
   for (const cluster::Check& check : node.checks) {
     if (check.ok) continue;
     causes += (causes.empty() ? "\n  " : ", and ") + cause_of(check);
-    if (check.name == "formed") break;  // It explains the other failures.
+    if (check.name == "formed") break;  // This check explains all other failures.
   }
   return "\nnode " + to_string(node.id) + " is " + reason_of(node) +
          (causes.empty() ? "" : causes + ". Run `mainstay doctor` for details.");
@@ -208,7 +209,8 @@ json::Value document(const Look& seen) {
                               {"storage_full", json::Value::boolean(is_storage_full(seen))}});
 }
 
-// The node to ask about the whole cluster: a ready one if there is one. Null if none responds.
+// Chooses the node to query about the whole cluster, and prefers a ready one. Returns null if no
+// node responds.
 const NodeStatus* best_informed(const Look& seen) {
   const NodeStatus* asked = nullptr;
   for (const NodeStatus& node : seen.nodes)
@@ -225,7 +227,8 @@ Result<json::Value> read_from(const Run& run, client::Session& session, const No
   return object_of(reply);
 }
 
-// The state of the pair. Empty if the cluster is not paired.
+// Returns the state of the pair of regions, or nullopt if the cluster is not paired with another
+// region.
 std::optional<json::Value> paired_region_of(const Run& run, client::Session& session,
                                             const Look& seen) {
   const NodeStatus* asked = best_informed(seen);
@@ -258,7 +261,8 @@ struct StatusOptions {
   std::string interval = "1s";
 };
 
-// Such a node stays ready only until its connections to the other nodes break.
+// A node with an expired certificate stays ready only until its connections to the other nodes
+// break.
 bool has_expired_certificate(const Run& run, const NodeStatus& node) {
   return node.view && node.view->peer_certificate_expires != 0 &&
          node.view->peer_certificate_expires <=

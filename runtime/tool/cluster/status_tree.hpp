@@ -1,4 +1,4 @@
-// status --tree: the supervision tree of every node.
+// Formats the supervision tree of every node for `mainstay status --tree`.
 #pragma once
 
 #include <string>
@@ -9,7 +9,8 @@ namespace mainstay::tool {
 
 // `listed` is the response to GET /v1/nodes.
 std::string supervision_text(const json::Value& listed);
-// An array with the ID and the actors of each node. Without a current report, the actors are null.
+// Returns an array with the ID and the actors of each node. The actors are null for a node without
+// a current report.
 json::Value supervision_json(const json::Value& listed);
 
 }  // namespace mainstay::tool

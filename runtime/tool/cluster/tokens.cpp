@@ -1,4 +1,5 @@
-// token create, list, delete, bootstrap; audit.
+// Implements `mainstay token`, `whoami` and `audit`, which manage API tokens and show the audit
+// log. A "subject" is the stable identifier of a person who signs in with OpenID Connect.
 #include <algorithm>
 #include <ostream>
 #include <set>
@@ -17,8 +18,8 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t id_size = 8;       // of mst_<id>_<secret>
-constexpr std::size_t secret_size = 43;  // base64url of 32 bytes
+constexpr std::size_t id_size = 8;       // A token has the form mst_<id>_<secret>.
+constexpr std::size_t secret_size = 43;  // This is the length of 32 bytes in base64url.
 
 struct TokenOptions {
   std::string name, role = "reader", expires, id, operation, after, user;
@@ -64,7 +65,8 @@ Result<int> list(Run& run) {
   std::vector<Column> columns{{"ID", "id"},           {"NAME", "name"},
                               {"ROLE", "role"},       {"COLLECTIONS", "collections"},
                               {"CREATED", "created"}, {"EXPIRES", "expires"}};
-  // Scripts that use none of these features keep their table.
+  // These columns appear only if a token uses them, so that the table stays unchanged for existing
+  // scripts.
   for (const auto& extra : {std::pair{"READ", "read"},
                             {"AUDIT", "audit"},
                             {"SUBJECT", "subject"},
@@ -91,7 +93,8 @@ bool names_user(const std::string& name, const std::string& user) {
   return lower(name) == lower(user) || lower(name).ends_with(" (" + lower(user) + ")");
 }
 
-// The target of a sign-in is "ID (ROLE, subject SUBJECT)".
+// Returns the subjects that have signed in under this name. The audit target of a sign-in has the
+// form "ID (ROLE, subject SUBJECT)".
 Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& user) {
   const std::string lead = ", subject ";
   std::set<std::string> subjects;
@@ -106,7 +109,8 @@ Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& use
   return subjects;
 }
 
-// After a person's last session, only the audit log links the name to the subject.
+// Resolves a person's name to their subject. After the person's last session has ended, only the
+// audit log still links the two.
 Result<std::string> subject_of_user(Run& run, const json::Array& tokens, const std::string& user) {
   std::set<std::string> subjects;
   for (const json::Value& token : tokens) {
@@ -127,7 +131,8 @@ Result<std::string> subject_of_user(Run& run, const json::Array& tokens, const s
                                           fmt::join(subjects, ", ")));
 }
 
-// Nothing but its name links a token that somebody else created to the person, so it stays valid.
+// Warns about tokens that have the person's name but were created by somebody else. They are not
+// revoked, because only the name links them to the person.
 void warn_of_named_tokens(Run& run, const json::Array& tokens, const std::string& user,
                           const std::string& subject) {
   for (const json::Value& token : tokens) {
@@ -157,7 +162,7 @@ Result<int> revoke_tokens(Run& run, TokenOptions options) {
   auto found = subject_of_user(run, tokens, options.user);
   warn_of_named_tokens(run, tokens, options.user, found.value_or(""));
   TRY_ASSIGN(const std::string subject, std::move(found));
-  // The sessions go first, because they could create more tokens.
+  // The sessions are revoked first, because they could create more tokens.
   for (const char* field : {"subject", "creator_subject"}) {
     TRY_ASSIGN(const json::Array left, all_tokens(run));
     for (const json::Value& token : left) {
@@ -170,8 +175,8 @@ Result<int> revoke_tokens(Run& run, TokenOptions options) {
   return 0;
 }
 
-// `size` random characters of `alphabet`, whose own size is a power of two, so that none is
-// favoured.
+// Returns `size` random characters from `alphabet`. The alphabet's size must be a power of two, so
+// that all characters are equally likely.
 std::string draw(Random& random, std::string_view alphabet, std::size_t size) {
   std::string drawn;
   while (drawn.size() < size) drawn += alphabet[random.next() % alphabet.size()];
@@ -189,7 +194,8 @@ Result<int> bootstrap(Run& run) {
                    hash + "\"");
 }
 
-// Nodes before release 0.6.0 offer only the collection, oldest first.
+// Nodes before release 0.6.0 have no /v1/audit. They offer only the `_audit` collection, which
+// lists the oldest entry first.
 Result<json::Array> audit_from_collection(Run& run, const TokenOptions& options) {
   std::vector<json::Value> entries;
   const std::string target =

@@ -1,4 +1,5 @@
-// upgrade: the nodes go to another release, one after the other.
+// Implements `mainstay upgrade` and `mainstay downgrade`, which move the nodes to another release
+// one at a time.
 #include <ostream>
 
 #include <fmt/format.h>
@@ -16,7 +17,8 @@ namespace mainstay::tool {
 namespace {
 
 constexpr Millis look_every{500};
-// The cluster takes a moment for its version; people look for themselves what holds it up.
+// How long `upgrade finalize` waits for the cluster version to change. That normally takes only a
+// moment, so after this time the operator should investigate.
 constexpr Millis finalize_max{10'000};
 
 struct UpgradeOptions {
@@ -34,7 +36,8 @@ Result<std::vector<upgrade::Host>> hosts_in(const json::Value& answer) {
   return hosts;
 }
 
-// What the cluster's version going down rewrites, and loses.
+// Queries how many rows a change to this lower cluster version would rewrite, and how many of them
+// would lose data.
 Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) {
   TRY_ASSIGN(const json::Value change,
              run.get("/v1/cluster/version?to=" + std::to_string(version)));
@@ -51,9 +54,9 @@ void tell_plan_warnings(Run& run, const json::Value& plan) {
     if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
 }
 
-// Prints the warnings for a downgrade, and returns a node's plan for it. Only a node knows the
-// versions of the other region and of releases after this tool's. The result is empty if the token
-// may not request a plan.
+// Prints the warnings for a downgrade, and returns a node's plan for it. The plan must come from a
+// node, because the tool has no data about the other region's versions or about later releases. The
+// result is empty if this is not a downgrade, or if the token may not request a plan.
 std::string preview_downgrade(Run& run, const std::string& from, const std::string& to) {
   if (!upgrade::is_older(to, from)) return "";
   const json::Value yes = json::Value::boolean(true);
@@ -108,7 +111,8 @@ void tell_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
   last = note;
 }
 
-// `answer` is the response to GET /v1/upgrade.
+// Returns the cluster version to which `upgrade finalize` would raise the cluster outside a running
+// upgrade, if there is one. `answer` is the response to GET /v1/upgrade.
 Result<std::optional<record::ClusterVersion>> version_to_finalize(Run& run,
                                                                   const json::Value& answer) {
   std::optional<upgrade::Plan> last;
@@ -120,7 +124,8 @@ Result<std::optional<record::ClusterVersion>> version_to_finalize(Run& run,
   return upgrade::unfinalized_version(last, upgrade::facts_of(view, {}));
 }
 
-// A downgrade waits until every node has discarded the log from before the version change.
+// Prints the services that prevent the log from being discarded. A downgrade waits until every node
+// has discarded the log from before the version change.
 Result<void> tell_log_holders(Run& run) {
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   for (const auto& [holder, from] : view.log_holds)
@@ -218,7 +223,7 @@ Result<int> compare_releases(Run& run) {
                      {"IT IS", "verdict"}});
 }
 
-// Until nothing is left to do but what people decide.
+// Waits until the upgrade has ended or needs a decision by the operator.
 Result<int> wait_for_upgrade(Run& run, Millis longest) {
   std::string told, noted;
   for (Millis waited{}; waited < longest; waited += look_every) {
@@ -285,7 +290,7 @@ Result<int> run_downgrade(Run& run, const UpgradeOptions& options) {
 // Finalizes a release that the nodes got without `upgrade run`.
 Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
   if (run.plan) {
-    // The plan of a version change fails if the other region of a pair does not know the version.
+    // Planning the version change fails if the other region of a pair does not support the version.
     if (const auto change = lowering_to(run, version);
         !change && change.error().code == Errc::conflict)
       return Failure{change.error()};
@@ -312,7 +317,7 @@ void add_release(CLI::App* command, const UpgradeOptionsPtr& options) {
                     "nodes. Such a cluster is unavailable while a node restarts.");
 }
 
-// Of whatever takes the nodes to a release.
+// Adds the options that `upgrade run` and `downgrade` share.
 void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
   add_release(command, options);
   command
@@ -332,9 +337,13 @@ void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
   add_operation(run, command, options->operation);
 }
 
+// Describes a subcommand that controls a running upgrade. `what` is its help text, `plan` its
+// dry-run text, and `done` its success message. If `done` is null, the command waits for the
+// result.
 struct Steering {
   const char *name, *what, *plan, *done;
-  const char* action = name;  // in the API's path, and accepted as a name, too
+  // The action's name in the API path. It is also accepted as an alias of the command.
+  const char* action = name;
 };
 
 void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {

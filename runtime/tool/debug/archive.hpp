@@ -1,4 +1,4 @@
-// A tar archive, compressed with zstd, written file by file. Not thread-safe.
+// Writes a zstd-compressed tar archive, file by file. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ namespace mainstay::tool {
 
 class Archive {
  public:
-  // Errors: already_exists, io_error.
+  // Fails with `already_exists` or `io_error`.
   static Result<Archive> create(const std::filesystem::path& path, WallTime now);
   Archive(Archive&& other) noexcept;
   ~Archive();
 
-  // Errors: io_error; too_large above 256 MiB.
+  // Fails with `io_error`, or with `too_large` if the content exceeds 256 MiB.
   Result<void> add(const std::string& name, std::string_view content);
-  // Writes what is left; nothing is added afterwards.
+  // Writes the remaining data. No file may be added afterwards.
   Result<void> close();
 
  private:

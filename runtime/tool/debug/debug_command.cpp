@@ -1,5 +1,5 @@
-// debug bundle: everything that helps to find out afterwards, in one file, without secrets and
-// without records.
+// Implements `mainstay debug bundle`, which collects diagnostic data in one archive for later
+// analysis. The archive contains no secrets and no records.
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
@@ -61,7 +61,7 @@ class Bundle {
     return archive_.add("mainstay-debug/" + name, redacted(content));
   }
 
-  // As it is: of a form of its own, without secrets and records by its making.
+  // Adds a binary file without redaction. By design, these files contain no secrets and no records.
   Result<void> add_binary(const std::string& name, const std::string& content) {
     names_.push_back(name);
     return archive_.add("mainstay-debug/" + name, content);
@@ -122,7 +122,7 @@ class Bundle {
     return add(name, *content);
   }
 
-  // Files of /proc tell no size; the others are bounded.
+  // Reads up to a fixed limit, because files in /proc report no size.
   static Result<std::string> read_whole(const std::string& path) {
     TRY_ASSIGN(const sys::File file, sys::File::open(path, sys::File::Mode::read));
     return file.read_at(0, small_file_bytes_max);
@@ -174,8 +174,9 @@ class Bundle {
     return text;
   }
 
-  // The core's last inputs: what a dead node left, or what a running one writes when it is asked;
-  // beside it those of a crash.
+  // Adds the dumps of the consensus core's most recent inputs. A running node is signalled to write
+  // a current dump, and for a stopped node the existing file is used. A dump from a crash is added
+  // too.
   Result<void> add_inputs(const std::string& data, const doctor::DirectorySeen& seen) {
     if (const auto crash = sys::read_file(fs::path{data} / "input-ring.dump", dump_bytes_max))
       TRY(add_binary("data/input-ring.dump", *crash));
@@ -203,7 +204,7 @@ class Bundle {
     miss("inputs.dump", "the node did not write the requested diagnostic file in time");
   }
 
-  // The end of the node's log, when it runs under systemd.
+  // Adds the end of the node's log, if the node runs under systemd.
   Result<void> add_journal() {
     const std::string command =
         "timeout 3 journalctl --no-pager -n 2000 -u '" + options_.unit + "' 2>/dev/null";
@@ -238,7 +239,8 @@ class Bundle {
   std::string missing_;
 };
 
-// What was named and is not there is a typing mistake: better said than left out.
+// A path that the user gave but that does not exist is probably a typing error, so it is reported
+// rather than skipped.
 Result<void> check_named(const BundleOptions& options) {
   for (const std::string& path : {options.configuration, options.data}) {
     std::error_code error;

@@ -13,7 +13,7 @@ bool is_secret_letter(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
 }
 
-// Replaces the run of letters behind each `mark`, but for its first `keep`.
+// Masks the secret that follows each occurrence of `mark`, except for its first `keep` characters.
 void mask_behind(std::string& text, std::string_view mark, std::size_t keep) {
   for (std::size_t at = 0; (at = text.find(mark, at)) != std::string::npos;) {
     const std::size_t begin = at + mark.size();
@@ -32,7 +32,8 @@ void mask_keys(std::string& text) {
     const std::size_t begin = at + open.size();
     const std::size_t end = std::min(text.find(close, begin), text.size());
     text.replace(begin, end - begin, mask);
-    at = text.find(open, begin + mask.size() + close.size());  // behind the END line's own
+    // Skip the "PRIVATE KEY-----" of the END line.
+    at = text.find(open, begin + mask.size() + close.size());
     if (at == std::string::npos) return;
     at += open.size();
   }

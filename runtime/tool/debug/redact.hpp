@@ -1,11 +1,12 @@
-// Takes secrets out of texts that leave the host: tokens, hashes of tokens, private keys. Pure.
+// Removes tokens, token hashes and private keys from text that leaves the host. It does no I/O.
 #pragma once
 
 #include <string>
 
 namespace mainstay::tool {
 
-// "mst_abcdefgh_…" keeps its id, "sha256:…" nothing, a PEM private key only its frame.
+// A token such as "mst_abcdefgh_…" keeps only its id. The digits after "sha256:" are removed. A PEM
+// private key keeps only its BEGIN and END lines.
 std::string redacted(const std::string& text);
 
 }  // namespace mainstay::tool

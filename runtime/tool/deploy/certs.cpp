@@ -1,5 +1,6 @@
-// certs: the authority of a cluster, the certificates of its nodes and of its API. Needs no
-// cluster; a running node reads replaced files by itself.
+// Implements `mainstay certs`, which creates a cluster's certificate authority (CA) and the
+// certificates of its nodes and its API. The commands need no running cluster. A running node
+// reloads replaced files automatically.
 #include <algorithm>
 #include <filesystem>
 
@@ -22,14 +23,14 @@ struct CertsOptions {
 };
 using CertsOptionsPtr = std::shared_ptr<CertsOptions>;
 
-// The host in what people have at hand: an endpoint, or what stands in a browser's address line.
+// Extracts the host from an endpoint or a URL.
 std::string host_in(std::string text) {
   if (const std::size_t scheme = text.find("://"); scheme != std::string::npos)
     text.erase(0, scheme + 3);
   text.erase(std::min(text.find('/'), text.size()));
   if (text.starts_with('[')) return text.substr(1, std::min(text.find(']'), text.size()) - 1);
   const std::size_t colon = text.find(':');
-  // Two of them: an IPv6 address without a port.
+  // Several colons mean an IPv6 address without a port.
   if (colon != std::string::npos && text.find(':', colon + 1) == std::string::npos)
     text.erase(colon);
   return text;
@@ -82,7 +83,8 @@ Result<int> make_node(const Run& run, const CertsOptions& options) {
                            tls::node_key_file(options.directory, identity.node)});
 }
 
-// The identity and, unless others are given, the hosts of the certificate that is there.
+// Replaces a node's certificate. It keeps the old identity, and the old hosts unless others are
+// given.
 Result<int> rotate(const Run& run, const CertsOptions& options) {
   const fs::path file = tls::node_certificate_file(options.directory, NodeId{options.node});
   TRY_ASSIGN(const tls::CertificateInfo old, tls::read_certificate(file));

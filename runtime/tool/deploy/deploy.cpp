@@ -1,5 +1,5 @@
-// deploy: a cluster on hosts that are Debian and nothing else yet, or what differs from one that is
-// there.
+// Implements `mainstay deploy`, which installs a cluster on fresh hosts over SSH, or updates the
+// outdated parts of an existing installation.
 #include "runtime/tool/deploy/deploy.hpp"
 
 #include <algorithm>
@@ -21,7 +21,8 @@ struct DeployOptions {
   RebuildOptions rebuild;
 };
 
-// The other region may be lost, so only its objection counts.
+// Checks that the other region does not object to starting this one. The other region may be lost,
+// so failing to reach it is not an error.
 Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
   const auto peer = SiteClient::open(run, site.peer);
   if (!peer) return {};
@@ -36,7 +37,9 @@ Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
   return {};
 }
 
-// A restore or a wipe also changes the ID, so only a person can tell whether data is missing.
+// Warns if the hosts hold another cluster than the recorded one. It is only a warning, because a
+// restore or a deliberate wipe also changes the cluster ID, and only a person can judge whether
+// data is missing.
 void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const DeployedSite& site) {
   if (site.cluster.empty() || !site.unfinished.empty() || holds_cluster(hosts, site.cluster))
     return;
@@ -55,8 +58,8 @@ void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const Deplo
                        site.cluster);
 }
 
-// Nodes that all start without data form a new, empty cluster, whose adapters import everything
-// again.
+// Rejects a deployment to hosts that have all lost their data. Their nodes would form a new, empty
+// cluster, whose adapters would import everything again.
 Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
                                    const DeployedSite& site) {
   const bool is_new = site.cluster.empty() && site.unfinished.empty() && site.peer.empty();
@@ -81,7 +84,8 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
           ". To create an empty cluster, use another --directory");
 }
 
-// The other region gets the same definitions. Its stopped nodes may have to stay stopped.
+// Prepares a deployment of the other region, which gets the same definitions. It does not start
+// that region's stopped nodes, because they may have to stay stopped.
 Result<std::optional<Deployment>> look_at_other_region(const Run& run, const DeployedSite& site) {
   if (site.peer.empty()) return std::optional<Deployment>{};
   TRY_ASSIGN(const DeployedSite other, DeployedSite::read(site.peer));
@@ -119,7 +123,8 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   if (!other && !own.is_repair()) return Failure{other.error()};
   Deployment* peer = other && *other ? &**other : nullptr;
   if (!run.plan) {
-    // Only a later --join needs the logins, so a directory may be read-only.
+    // A failure is not fatal, so that the directory may be read-only. Only a later --join needs the
+    // saved logins.
     if (const auto saved = site.save(); !saved) tell_notice(run, saved.error().message);
     TRY(own.carry_out());
     if (peer) TRY(peer->carry_out());
@@ -160,7 +165,8 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
     tell_notice(run, "--cluster " + settings.cluster + " is ignored, because " + options.directory +
                          " already holds the files of the cluster '" + own.name() + "'");
   if (options.output.empty()) return update_site(run, own, site, settings.backup);
-  // The hosts' own checks must do, because the playbook waits for no backup.
+  // The playbook does not wait for a backup, so the shares are recorded as confirmed on the basis
+  // of the hosts' own checks.
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   for (const SiteBackup& one : shares) site.shares.insert(one.place.url);
   TRY(site.save());
@@ -193,7 +199,8 @@ Result<int> deploy(Run& run, DeployOptions options) {
                                       "token as the file `token` in each deployment directory");
 }
 
-// An unset variable in a script must not select another kind of deployment.
+// Rejects an empty value, so that an unset variable in a script cannot select another kind of
+// deployment.
 std::string require_deploy_value(const std::string& value) {
   return value.empty() ? "the value must not be empty" : "";
 }

@@ -1,4 +1,5 @@
-// `mainstay deploy --arbiter`: a cluster of one node, with a deployment directory of its own.
+// Implements `mainstay deploy --arbiter`. The arbiter is a single-node cluster at a third site,
+// which makes take-overs between two regions automatic. It has its own deployment directory.
 #pragma once
 
 #include "runtime/tool/deploy/deployment.hpp"
