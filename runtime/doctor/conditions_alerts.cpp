@@ -1,5 +1,6 @@
-// Conditions that the nodes' notifiers report: the disk forecast, faults that only the node itself
-// remembers, and faults of the alerts.
+// The checks ("conditions") of `mainstay doctor` that use the status of each node's alert notifier.
+// They cover the disk space forecast, faults that only the node itself records, and failures of the
+// alerts themselves.
 #include <array>
 #include <map>
 #include <set>
@@ -16,7 +17,7 @@ namespace mainstay::doctor {
 namespace {
 
 constexpr std::chrono::hours disk_full_soon_within{4};
-// One or two unclean starts are usually power cuts.
+// Fewer unclean starts are not reported, because one or two are usually caused by power cuts.
 constexpr std::uint64_t crashes_min = 3;
 
 std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
@@ -46,7 +47,8 @@ void disk_forecast(const Evidence& evidence, Found& found) {
   }
 }
 
-// These two describe the past, so they do not fail a script that waits for a healthy cluster.
+// The next two conditions describe past events. They set "early_warning", so that they do not fail
+// a script that waits for a healthy cluster.
 void node_crashing(const Evidence& evidence, Found& found) {
   for (const auto& [node, status] : alert_statuses(evidence))
     if (status.crashes >= crashes_min)

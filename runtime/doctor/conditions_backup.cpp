@@ -1,4 +1,5 @@
-// What concerns backups: whether the services that make them do.
+// The checks ("conditions") of `mainstay doctor` for backups and restore drills. They report
+// services that are missing, failing or overdue, and repositories that do not match the cluster.
 #include <algorithm>
 #include <array>
 
@@ -14,7 +15,9 @@ namespace {
 
 using BackupCause = cluster::backups::Cause;
 
-// Scripts rely on doctor's exit code 0 until a backup has stood still for five minutes.
+// A stalled backup is reported after one minute, but counts only as an early warning for this much
+// longer. Scripts rely on the doctor's exit code staying 0 until a backup has been stalled for five
+// minutes.
 constexpr std::chrono::minutes early_warning_for{4};
 constexpr std::int64_t overdue_seconds_max = 24 * 3600;
 constexpr std::int64_t drill_overdue_seconds_max = 2 * 3600;
@@ -24,7 +27,7 @@ std::int64_t seconds_behind(const Evidence& evidence, std::int64_t unix_seconds)
          unix_seconds;
 }
 
-// Unix seconds, or 0.
+// Returns the time in Unix seconds, or 0 if it is unset.
 std::int64_t seconds_or_zero(std::optional<WallTime> time) {
   return std::chrono::system_clock::to_time_t(time.value_or(WallTime{}));
 }
@@ -33,7 +36,7 @@ std::string name_of(const BackupSeen& backup) {
   return "backup service " + backup.name;
 }
 
-// What the service says, or how it does when it says nothing.
+// Returns the problem that the service reports, or its state if it reports none.
 std::string reason(const BackupSeen& backup) {
   if (!backup.problem.empty()) return backup.problem;
   return !backup.running.empty() ? "the service is still taking a backup"
@@ -82,7 +85,7 @@ void backup_rivals(const Evidence& evidence, Found& found) {
 
 void backup_missing(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
-    // A retry keeps the problem of the failed attempt until it succeeds.
+    // During a retry, `problem` still holds the error of the failed attempt.
     const bool is_first_attempt = !backup.running.empty() && backup.problem.empty();
     if (backup.full.at || is_first_attempt || has_other_history(backup)) continue;
     found.add(

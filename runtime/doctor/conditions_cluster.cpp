@@ -1,4 +1,5 @@
-// What concerns the cluster as a whole: quorum, leader, membership, agreement.
+// The checks ("conditions") of `mainstay doctor` for the cluster as a whole. They cover the quorum,
+// the leader, the membership and the agreement between replicas.
 #include <algorithm>
 #include <array>
 
@@ -12,13 +13,13 @@ namespace mainstay::doctor {
 
 namespace {
 
-// An election counts as two or three changes: nobody, perhaps a candidate that fails, the new
-// leader.
+// Thresholds for frequent leader changes. One election counts as two or three changes, because the
+// leader changes to none, perhaps to a candidate that fails, and then to the new leader.
 constexpr double flapping_growth_min = 6;
 constexpr double flapping_changes_min = 12;
 constexpr double flapping_per_hour = 24;
 
-// The detail of the node's readiness check with this name if that check fails, or "".
+// Returns the detail of the node's readiness check `name` if that check fails, and otherwise "".
 std::string failure_of_check(const NodeSeen* node, std::string_view name) {
   if (node == nullptr) return {};
   for (const Check& check : node->checks)
@@ -26,7 +27,8 @@ std::string failure_of_check(const NodeSeen* node, std::string_view name) {
   return {};
 }
 
-// ". It reports: ...", or "".
+// Returns ". It reports: " followed by the node's own explanation for its lag, or "" if it has
+// none.
 std::string own_reason_for_lag(const Evidence& evidence, NodeId id) {
   const std::string reason = failure_of_check(find_node(evidence, id), "applied");
   return reason.empty() ? reason : ". It reports: " + reason;
@@ -39,13 +41,15 @@ std::string unless_snapshot_lacks_space(const Evidence& evidence, NodeId id,
          ", or enlarge it. The node then fetches the snapshot again by itself";
 }
 
-// A node answers under the member's ID, but not with the member's data directory.
+// Returns true if a node responds with the member's ID, but does not have the member's data
+// directory.
 bool has_other_data(const Evidence& evidence, const MemberView& member) {
   const NodeSeen* node = find_node(evidence, member.id);
   return node != nullptr && node->view && !is_up(evidence, member);
 }
 
-// Too few voters still have their data for a quorum, even if every stopped node is started.
+// Returns true if too few voters still have their data to form a quorum, even if every stopped node
+// were started.
 bool has_lost_majority(const Evidence& evidence) {
   const ClusterView* view = newest_view(evidence);
   if (view == nullptr || view->leader || voters_of(*view) == 0) return false;
@@ -55,7 +59,8 @@ bool has_lost_majority(const Evidence& evidence) {
   return static_cast<std::uint64_t>(intact) < cluster::quorum_of(voters_of(*view));
 }
 
-// The voter runs, but at both looks the leader did not count on it. A drain has its own condition.
+// Returns true if the voter is running, but the leader reported in both of the doctor's samples
+// that it does not take part. A draining voter is excluded, because it has its own condition.
 bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr || !member.voter || !is_up(evidence, member)) return false;
@@ -96,7 +101,8 @@ Params quorum_params(const Evidence& evidence, const ClusterView& view) {
           {"down", down}};
 }
 
-// An upgrade or a rollback restarts nodes itself, and a second restart would disturb it.
+// During an upgrade or a rollback, tells the operator to wait first. These procedures restart the
+// nodes themselves, and a manual restart would disturb them.
 std::string unless_upgrade_restarts(const Evidence& evidence, const std::string& advice) {
   using upgrade::State;
   const State state = evidence.upgrade ? evidence.upgrade->state : State::ended;
@@ -108,7 +114,8 @@ std::string unless_upgrade_restarts(const Evidence& evidence, const std::string&
       state == State::returning ? "a rollback" : "an upgrade", advice);
 }
 
-// The systemd unit runs one node on a host, so it cannot be what runs several nodes on loopback.
+// Returns true if several nodes run on the loopback address. The systemd unit runs only one node
+// per host, so advice to use systemctl would not apply to them.
 bool looks_like_demo(const ClusterView& view) {
   return view.members.size() > 1 && std::ranges::all_of(view.members, [](const MemberView& member) {
            return host_of(member.peer_address) == "127.0.0.1";
@@ -120,8 +127,8 @@ std::string unless_demo_restarts(const ClusterView& view, const std::string& com
   return "mainstay demo restart   # outside the demo, start the node's mainstayd process again";
 }
 
-// The node may be running, and be part of a quorum that the observer cannot see. Unlike a restart,
-// a start leaves it alone then.
+// Advises a start instead of a restart. The node may in fact be running as part of a quorum that
+// the doctor cannot reach, and a start would not disturb it.
 std::string start_advice(const Evidence& evidence, const ClusterView& view,
                          const std::string& address) {
   std::string advice =
@@ -234,11 +241,12 @@ void leader_flapping(const Evidence& evidence, Found& found) {
               "mainstay_tick_lateness_seconds across the nodes. If the network is slow, increase "
               "raft.election_min and raft.election_max",
               {{"node", node.id}, {"changes", all}, {"hours", hours}});
-    return;  // all nodes see the same changes
+    return;  // One finding is enough, because all nodes see the same changes.
   }
 }
 
-// Only a restored node has its cluster ID while it waits for the cluster to form.
+// Returns true for a restored node that waits for its cluster to form. Only a restored node already
+// has a cluster ID while it waits.
 bool awaits_restored_cluster(const NodeSeen& node) {
   return node.view && node.view->formed && !failure_of_check(&node, "formed").empty();
 }
@@ -324,7 +332,7 @@ void not_a_member(const Evidence& evidence, Found& found) {
 
 void unreachable_node(const Evidence& evidence, Found& found) {
   const ClusterView* newest = newest_view(evidence);
-  if (newest == nullptr) return;  // nobody-answers says it
+  if (newest == nullptr) return;  // The condition nobody-answers reports this case.
   for (const NodeSeen& node : evidence.nodes) {
     if (node.view || node.barred != Barred::no || node.runs_old_release) continue;
     const auto member =

@@ -1,4 +1,5 @@
-// What concerns the integration hub: adapters, what they carry, and whether both sides agree.
+// The checks ("conditions") of `mainstay doctor` for the integration hub. They cover the adapters,
+// their messages and outbound operations, and discrepancies with the external systems.
 #include <algorithm>
 #include <array>
 
@@ -12,13 +13,15 @@ namespace mainstay::doctor {
 
 namespace {
 
-// An effect that waits longer than this is not just busy.
+// An outbound operation that has been pending for longer than this counts as stuck.
 constexpr std::int64_t effect_seconds_max = 600;
-// Sweeps and reconciliations should be through by then.
+// The verification after a restore, with its full resyncs and reconciliations, should finish within
+// this time.
 constexpr std::int64_t doubt_seconds_max = 24 * 3600;
-// A reconciliation that missed so many of its times does not run.
+// A reconciliation that has missed this many scheduled runs is reported as overdue.
 constexpr std::uint64_t runs_missed_max = 3;
-// Three heartbeats can take hours, and the adapter's state is "failing" from the first error on.
+// A path with an error is reported when its last heartbeat is this old. Waiting for three missed
+// heartbeats could take hours, although the adapter's state is "failing" from the first error on.
 constexpr std::uint64_t failing_path_age_ms_max = 60'000;
 
 std::int64_t seconds_since(const Evidence& evidence, std::int64_t unix_seconds) {
@@ -42,7 +45,7 @@ void adapter_without_node(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     if (adapter.paused) continue;
     if (adapter.node != 0 && node_is_up(evidence, adapter.node)) continue;
-    if (adapter.hash_of.empty()) continue;  // defined nowhere any more, or with mistakes only
+    if (adapter.hash_of.empty()) continue;  // No node has a valid definition of the adapter.
     std::string nodes;
     for (const auto& [node, hash] : adapter.hash_of)
       nodes += (nodes.empty() ? "" : ", ") + std::to_string(node);

@@ -1,4 +1,5 @@
-// What concerns one running node: disk, clock, certificates, queues, damage, actors.
+// The checks ("conditions") of `mainstay doctor` for a single running node. They cover its disk,
+// clock, certificates, queues, data corruption and actors.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -24,7 +25,8 @@ constexpr std::uint64_t restarts_max = 3;
 constexpr double late_ticks_share_max = 0.25;
 constexpr std::int64_t seconds_a_day = 24 * 3600;
 constexpr std::int64_t certificate_days_min = 30;
-// The same limit as in the Prometheus alert, because a new CA must reach every client.
+// The CA gets a longer notice, because its replacement must reach every client. The Prometheus
+// alert uses the same limit.
 constexpr std::int64_t ca_days_min = 90;
 
 std::string name_of(const NodeSeen& node) {
@@ -35,8 +37,9 @@ std::int64_t seconds_of(WallTime time) {
   return std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
 }
 
-// The node with which the other clocks are compared. It is the node that measured the offsets,
-// unless only another node's clock agrees with a majority.
+// Returns the node with whose clock the other clocks are compared. This is the node that measured
+// the offsets, unless its clock disagrees with the majority and another node's clock agrees with
+// it.
 MemberView reference_clock(const ClusterView& view) {
   const auto is_measured = [](const MemberView& member) {
     return member.voter && member.connected;
@@ -56,8 +59,9 @@ MemberView reference_clock(const ClusterView& view) {
   return own;
 }
 
-// Without a link, the nodes cannot compare their clocks. The Date headers of their responses can,
-// though only roughly. 0: no clear difference.
+// Estimates the clock offset in milliseconds from the Date headers of two nodes' HTTP responses.
+// This rough method is for nodes that have no link over which to compare their clocks. Returns 0 if
+// there is no clear difference.
 std::int64_t offset_by_http_date(const NodeSeen* node, const NodeSeen* reference) {
   constexpr double seconds_min = 60;
   if (node == nullptr || reference == nullptr) return 0;
@@ -88,8 +92,8 @@ void clock_skew(const Evidence& evidence, Found& found) {
   }
 }
 
-// Mean of a histogram in seconds, over the time between the two looks when something was counted
-// in it, else since the start.
+// Returns the mean of a histogram in seconds. It covers the time between the doctor's two samples
+// if any value was recorded in it, and otherwise the time since the node started.
 double mean_seconds(const NodeSeen& node, const std::string& name) {
   const double count = growth(node, name + "_count");
   if (count > 0) return growth(node, name + "_sum") / count;
@@ -102,7 +106,8 @@ void slow_disk(const Evidence& evidence, Found& found) {
     if (!node.view) continue;
     const double mean = mean_seconds(node, "mainstay_log_write_seconds") * 1000;
     const double worst = std::max(node.view->fsync_ms, node.before ? node.before->fsync_ms : 0.0);
-    // One slow flush happens to every disk; two looks in a row, or the mean, do not.
+    // Any disk has an occasional slow flush, so only two slow samples in a row or a slow mean are
+    // reported.
     const double steady = node.before ? std::min(node.view->fsync_ms, node.before->fsync_ms) : 0;
     // `worst` covers only two seconds, so it can miss the writes that raised the mean.
     const std::string up_to = worst < mean ? "" : fmt::format(" and up to {:.0f} ms", worst);
@@ -144,7 +149,7 @@ void disk_filling(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     if (!node.view || node.view->disk_low) continue;
     const std::uint64_t free = node.view->disk_free_bytes, total = node.view->disk_total_bytes;
-    if (free == 0 && total == 0) continue;  // not measured yet
+    if (free == 0 && total == 0) continue;  // The disk has not been measured yet.
     const bool small = total != 0 && free / disk_free_percent_min < total / 100;
     if (free < disk_free_min || small)
       found.add(name_of(node),
@@ -161,8 +166,8 @@ void disk_filling(const Evidence& evidence, Found& found) {
 struct Certificate {
   std::string subject, what, renew;
   std::int64_t expires = 0;
-  NodeId node = {};            // None for a file on a host.
-  std::string_view kind = {};  // "peer", "ca" or "api"
+  NodeId node = {};            // Unset for a certificate that was read from a file on a host.
+  std::string_view kind = {};  // "peer", "ca" or "api".
 };
 
 std::vector<Certificate> certificates_of(const Evidence& evidence) {
@@ -190,7 +195,8 @@ std::vector<Certificate> certificates_of(const Evidence& evidence) {
     const auto ca = static_cast<std::int64_t>(
         sample(node.metrics, "mainstay_ca_certificate_expires_timestamp_seconds"));
     all.push_back({name_of(node), "the cluster's CA certificate", replace_ca, ca, node.id, "ca"});
-    // The node reports the earliest date of its chain, and rotating does not move the CA's date.
+    // The node reports the earliest expiry date in its chain. If that is the CA's date, renewing
+    // the peer certificate would not help.
     if (peer != ca)
       all.push_back({name_of(node), "the node's peer certificate", renew, peer, node.id, "peer"});
     all.push_back({name_of(node), "the node's API certificate", renew_api,
@@ -250,7 +256,7 @@ void queue_saturated(const Evidence& evidence, Found& found) {
     const bool full =
         waiting > queue_share_max * static_cast<double>(limits::gateway_requests_max) ||
         bytes > queue_share_max * static_cast<double>(limits::gateway_buffer_bytes_max);
-    // After a minute, lasting-overload reports the rejections.
+    // After a minute, the condition lasting-overload reports the rejections instead.
     const bool is_lasting = sample(node.metrics, "mainstay_overload_seconds") >= 60;
     if (full || (refused > 0 && !is_lasting))
       found.add(name_of(node),
@@ -400,7 +406,7 @@ std::string not_ready_advice(const NodeSeen& node) {
          "journalctl -u mainstayd -n 100";
 }
 
-// What no other condition explains.
+// Reports nodes that are not ready for a reason that no other condition covers.
 void not_ready(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     if (!node.view || node.ready || node.view->draining || node.view->quarantined ||

@@ -1,4 +1,5 @@
-// The condition of a cluster that is offered more writes than it can take.
+// The check ("condition") of `mainstay doctor` for a cluster that receives more writes than it can
+// apply.
 #include <array>
 
 #include <fmt/format.h>

@@ -1,4 +1,6 @@
-// Conditions of a pair of regions. The nodes judge them, and list them in GET /v1/region.
+// The checks ("conditions") of `mainstay doctor` for a pair of regions. The nodes evaluate these
+// conditions themselves and list the problems in GET /v1/region. This file only describes the
+// conditions and turns the listed problems into findings.
 #include <array>
 #include <utility>
 

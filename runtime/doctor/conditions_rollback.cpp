@@ -1,4 +1,5 @@
-// The consequences of rolling a node back to a VM snapshot or an older copy of its data directory.
+// The checks ("conditions") of `mainstay doctor` for the consequences of rolling a node back to a
+// VM snapshot or to an older copy of its data directory.
 #include <array>
 #include <map>
 
@@ -9,7 +10,8 @@ namespace mainstay::doctor {
 
 namespace {
 
-// A running node reports its lost writes. A stopped node has a mark in its data directory.
+// A running node reports its lost writes itself. For a stopped node, they are read from a marker in
+// its data directory.
 void lost_writes(const Evidence& evidence, Found& found) {
   struct Holder {
     std::string evidence, directory;

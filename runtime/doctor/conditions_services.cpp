@@ -1,4 +1,5 @@
-// Conditions of services, and the quarantine of adapters.
+// The checks ("conditions") of `mainstay doctor` for services and durable actors, and for
+// quarantined adapters.
 #include <array>
 
 #include <fmt/format.h>
@@ -66,7 +67,8 @@ void service_writes_rejected(const Evidence& evidence, Found& found) {
                 {{"service", service.name}, {"detail", service.last_rejection}});
 }
 
-// The row of a node that is down or was removed says nothing about its files today.
+// Returns the content hashes of only those nodes that are up. The row of a node that is down or was
+// removed may not match its current files.
 std::map<std::uint64_t, placement::Content> current_contents(const Evidence& evidence,
                                                              const ServiceSeen& service) {
   auto contents = service.content_at;
@@ -101,7 +103,8 @@ void program_cannot_start(const Evidence& evidence, Found& found) {
   }
 }
 
-// If the same files fail on only some nodes, the failure is the finding.
+// Nodes that have the same files installed are not reported here, even if the files fail on some of
+// them. The condition program-cannot-start reports that case.
 void service_code_differs(const Evidence& evidence, Found& found) {
   for (const ServiceSeen& service : evidence.services) {
     const auto contents = current_contents(evidence, service);

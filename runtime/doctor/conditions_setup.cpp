@@ -1,4 +1,5 @@
-// Conditions of how the cluster is set up: its voters, hosts, releases and indexes.
+// The checks ("conditions") of `mainstay doctor` for the setup of the cluster. They cover its
+// voters, hosts, releases and indexes.
 #include <array>
 
 #include <fmt/format.h>
@@ -41,7 +42,8 @@ void shared_host(const Evidence& evidence, Found& found) {
   std::map<std::string, std::vector<std::uint64_t>> by_host;
   for (const MemberView& member : view->members) {
     const std::string host = host_of(member.peer_address);
-    // A cluster on loopback is for trying out; nobody takes it for one that survives a host.
+    // Loopback addresses are ignored. Such a cluster is for testing, and is not expected to survive
+    // a host failure.
     if (member.voter && !is_loopback(host)) by_host[host].push_back(member.id.value);
   }
   for (const auto& [host, ids] : by_host) {

@@ -1,4 +1,5 @@
-// What doctor could not look at: its silence is worth no more than what it saw.
+// The checks ("conditions") that report which nodes and data `mainstay doctor` could not examine.
+// Without them, a lack of access would be mistaken for a lack of problems.
 #include <array>
 
 #include <fmt/format.h>

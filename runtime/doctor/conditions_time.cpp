@@ -1,4 +1,5 @@
-// What concerns the cluster time. A single wrong clock is a condition of its node.
+// The checks ("conditions") of `mainstay doctor` for the cluster time. A single wrong clock is
+// reported in conditions_node.cpp.
 #include <array>
 #include <cmath>
 
@@ -19,7 +20,8 @@ Millis clock_sample(const NodeSeen& node, std::string_view metric) {
   return Millis{std::llround(sample(node.metrics, metric) * 1000)};
 }
 
-// The leader dates the writes, so its view counts. It is null if the leader runs release 0.5.
+// Returns the leader, because it assigns the timestamps of writes. Returns null if there is no
+// leader, or if it reports no cluster time, as in release 0.5.
 const NodeSeen* time_keeper(const Evidence& evidence) {
   const ClusterView* leader = leader_view(evidence);
   const NodeSeen* node = leader == nullptr ? nullptr : find_node(evidence, leader->self);
@@ -52,7 +54,7 @@ void stored_time_ahead(const Evidence& evidence, Found& found) {
             reset_command(evidence, *node), {{"ahead_ms", ahead.count()}});
 }
 
-// A node that was restarted has forgotten the jump, so every node is asked.
+// All nodes are checked, because a node that has restarted no longer remembers the jump.
 void clocks_jumped(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     const Millis jump = clock_sample(node, "mainstay_clock_jump_seconds");
@@ -79,7 +81,8 @@ void time_unconfirmed(const Evidence& evidence, Found& found) {
 }
 
 void time_differs(const Evidence& evidence, Found& found) {
-  if (evidence.observer) return;  // A node has no clock from outside the cluster.
+  // A node that runs the doctor has no independent clock to compare with.
+  if (evidence.observer) return;
   const NodeSeen* node = time_keeper(evidence);
   if (node == nullptr) return;
   const WallTime time{clock_sample(*node, "mainstay_cluster_time_seconds")};

@@ -1,4 +1,5 @@
-// Conditions of the API tokens that applications depend on.
+// The checks ("conditions") of `mainstay doctor` for API tokens that have expired or will expire
+// soon.
 #include <array>
 
 #include "runtime/doctor/findings.hpp"
@@ -9,7 +10,8 @@ namespace mainstay::doctor {
 namespace {
 
 constexpr std::chrono::days token_notice{30};
-// After this time, nobody has missed the token, and a warning would only hide other findings.
+// A token that expired longer ago than this is evidently unused, and a warning would only distract
+// from other findings.
 constexpr std::chrono::days token_missed_max{7};
 
 // Adds the tokens that expire after `from`, and no later than `until`.

@@ -1,4 +1,5 @@
-// Conditions of adapters, services and actors that do no work, although nothing may have failed.
+// The checks ("conditions") of `mainstay doctor` for adapters, services and actors that do no work,
+// for example because they are paused or no longer defined.
 #include <algorithm>
 #include <array>
 
@@ -48,7 +49,8 @@ StopWords words_of_stop(const StoppedWork& work) {
               (is_adapter ? command("status") : "mainstay service list")};
 }
 
-// The node that has watched for the longest time knows best.
+// Uses the longest duration that any node reports, because a node may not have observed the whole
+// period.
 void work_stopped(const Evidence& evidence, Found& found) {
   std::map<std::string, Millis> lasted;
   for (const NodeSeen& node : evidence.nodes)

@@ -1,4 +1,4 @@
-// Conditions of a cluster whose nodes have zone labels.
+// The checks ("conditions") of `mainstay doctor` for a cluster whose nodes have zone labels.
 #include <array>
 
 #include <fmt/format.h>
@@ -95,7 +95,8 @@ void zone_link_down(const Evidence& evidence, Found& found) {
 }
 
 void zone_link_slow(const Evidence& evidence, Found& found) {
-  std::uint64_t election_ms = 0;  // The shortest timeout of any node starts the election.
+  // The minimum over all nodes, because the shortest timeout starts the election.
+  std::uint64_t election_ms = 0;
   for (const NodeSeen& node : evidence.nodes)
     if (node.view && node.view->election_min_ms != 0 &&
         (election_ms == 0 || node.view->election_min_ms < election_ms))

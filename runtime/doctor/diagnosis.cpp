@@ -37,8 +37,9 @@ std::string summary_of(const Diagnosis& diagnosis) {
   return "The cluster is healthy.";
 }
 
-// A voter counts if the leader counts on it and the observer has no sign to the contrary. The
-// leader's report can be a second old, so it may still list a node that has just failed.
+// A voter counts as ready if the leader reports that it takes part, and the observing node's own
+// information agrees. The leader's report can be a second old, so it may still list a node that has
+// just failed.
 FaultTolerance fault_tolerance_of(const Survey& survey) {
   const ClusterView* leader = survey.leader();
   FaultTolerance tolerance;
@@ -92,14 +93,16 @@ json::Value problem_json(const Problem& problem) {
                         {"runbook", problem.runbook}});
 }
 
-// A severity of a later release must not pass for a mere note.
+// An unknown severity from a later release is treated as a warning, so that it is not mistaken for
+// a note.
 Severity severity_named(std::string_view name) {
   for (const Severity severity : {Severity::critical, Severity::note})
     if (to_string(severity) == name) return severity;
   return Severity::warning;
 }
 
-// A condition that this release does not know counts, too, because only the node can check it.
+// Returns true for a condition that only the node evaluates. This includes conditions that this
+// release does not know.
 bool is_judged_by_node(std::string_view code) {
   if (code == "index-not-ready") return true;
   for (const auto part : {rollback_conditions(), cluster_conditions(), setup_conditions(),
@@ -148,7 +151,8 @@ Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {
   for (const SurveyedNode& node : survey.nodes)
     if (auto gap = unchecked_of(survey, node)) diagnosis.unchecked.push_back(*std::move(gap));
   for (const Unseen& unseen : evidence.unseen) diagnosis.unchecked.push_back(unchecked_of(unseen));
-  // A short interruption is no finding, but the cluster is not known to be healthy meanwhile.
+  // A short interruption of a backup is not a finding, but the cluster is not known to be healthy
+  // while it lasts.
   for (const BackupSeen& backup : evidence.backups)
     if (const auto exposure = exposure_of(backup, evidence.now);
         evidence.strict && !exposure.needs_attention &&

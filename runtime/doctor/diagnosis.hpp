@@ -1,4 +1,5 @@
-// The result of doctor's checks, as GET /v1/doctor returns it and the tool reads it. Pure.
+// The result of the doctor's checks, as GET /v1/doctor returns it and the command-line tool reads
+// it. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,8 @@
 
 namespace mainstay::doctor {
 
-// A finding with the texts of its condition. It may come from a release with other conditions.
+// A finding together with the descriptions of its condition (the check that produced it). It holds
+// copies of these texts, because it may come from another release with other conditions.
 struct Problem {
   std::string code;
   Severity severity = Severity::warning;
@@ -22,10 +24,11 @@ struct Problem {
 };
 Problem problem_of(const Finding& finding);
 
-// Something that could not be judged.
+// A node or a piece of data that the doctor could not check.
 struct Unchecked {
   std::string what;
-  std::string reason;  // An UnknownReason, "no_metrics", "forbidden" or "failed".
+  // The name of an UnknownReason, or "no_metrics", "forbidden", "failed" or "backup_pending".
+  std::string reason;
   NodeId node;
   std::string detail;
 };
@@ -43,28 +46,30 @@ struct Diagnosis {
   NodeId observer;
   WallTime time;
   FaultTolerance fault_tolerance;
-  std::vector<Problem> problems;  // The worst first.
+  std::vector<Problem> problems;  // Sorted with the most severe problem first.
   std::vector<Unchecked> unchecked;
-  // The next two are for the notifier, and are not part of the document.
+  // The next two fields are for the alert notifier, and are not part of the JSON document.
   std::vector<StoppedWork> stopped = {};
   std::vector<std::string> expired_tokens =
-      {};  // Their subjects, also after the finding has ended.
+      // The finding subjects of all expired tokens, including those that are no longer reported.
+      {};
 
-  // It is `healthy` only if everything was checked, and nothing worse than a note was found.
+  // Returns `healthy` only if everything was checked and nothing worse than a note was found.
   Verdict verdict() const;
 };
 
-// `evidence` is evidence_of(survey), plus the cluster's stored state.
+// Runs all checks. `evidence` is evidence_of(survey) with the cluster's stored state added.
 Diagnosis diagnose(const Survey& survey, const Evidence& evidence);
 
 json::Value to_json(const Diagnosis& diagnosis);
-// Reads the findings of such a document. Errors: internal (it is not a diagnosis).
+// Reads the findings from a document that to_json() wrote. Fails with `internal` if the document is
+// not a diagnosis.
 Result<std::vector<Problem>> problems_in(const json::Value& document);
 
-// Combines a node's findings with those of a caller that has queried the nodes itself, but has not
-// read the stored state. What the caller saw directly counts for the nodes that answered it. The
-// node's findings count for the stored state and for all other nodes. The result is sorted by
-// severity, and then as in `order`.
+// Merges a node's findings (`from_node`) into a caller's findings (`own`). The caller has queried
+// the nodes directly, but has not read the stored state. Its own findings are used for the nodes
+// that responded to it. The node's findings are used for the stored state and for all other nodes.
+// The result is sorted by severity, and then by the position in `order`.
 std::vector<Problem> merge_problems(std::vector<Problem> own, const Evidence& seen,
                                     const std::vector<Problem>& from_node,
                                     const std::vector<const Condition*>& order);

@@ -50,7 +50,7 @@ bool stands_still(const Evidence& evidence, const ClusterView& leader, const Mem
   if (seen == nullptr || !seen->before || seen->before->role != "leader" ||
       seen->before->term != leader.term)
     return false;
-  // A member takes no entries while it receives a snapshot.
+  // A member receives no entries while it downloads a snapshot.
   if (const NodeSeen* node = find_node(evidence, member.id);
       node != nullptr && growth(*node, "mainstay_snapshot_received_bytes_total") +
                                  growth(*node, "mainstay_snapshots_installed_total") >
@@ -59,7 +59,8 @@ bool stands_still(const Evidence& evidence, const ClusterView& leader, const Mem
   const MemberView* before = member_of(*seen->before, member.id);
   if (before == nullptr || before->match != member.match || behind(leader, member) == 0)
     return false;
-  // One entry may be under way at the moment of the second look, two are not.
+  // A single new entry may still be in flight at the second sample, so it takes two new entries to
+  // prove a stall.
   return behind(*seen->before, *before) > 0 || leader.commit >= seen->before->commit + 2;
 }
 

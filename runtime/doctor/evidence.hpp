@@ -1,5 +1,5 @@
-// What doctor knows before it judges: plain values, filled in by the collectors in the
-// node and in the tool, or by a test. Nothing in here asks anybody.
+// The input of the checks of `mainstay doctor`. The structs are plain values, which a node, the
+// command-line tool or a test fills in. Nothing in this file does I/O.
 #pragma once
 
 #include <cstdint>
@@ -24,28 +24,31 @@ using cluster::Check;
 using cluster::ClusterView;
 using cluster::MemberView;
 
-// Samples of the Prometheus text by their names with labels: "mainstay_link_up{peer=\"2\"}".
+// Metric samples, keyed by name and labels as in the Prometheus text format, such as
+// `mainstay_link_up{peer="2"}`.
 using Metrics = std::map<std::string, double, std::less<>>;
 
-// Why whoever asked was not served, though somebody answers.
+// Why the doctor could not query a node that is reachable. Either the node rejected the token, or
+// the doctor does not trust the node's certificate.
 enum class Barred : std::uint8_t { no, by_token, by_certificate };
 
-// A node's API, asked twice with a pause between.
+// The state of one node. The doctor takes two samples of it, with a pause in between.
 struct NodeSeen {
   std::string address;
-  NodeId id;                        // none: an endpoint that did not say
-  std::optional<ClusterView> view;  // the later answer
-  std::string problem;              // why there is no view
+  NodeId id;                        // Unset for an endpoint that did not report its ID.
+  std::optional<ClusterView> view;  // The view from the second sample.
+  std::string problem;              // Why there is no view.
   Barred barred = Barred::no;
   bool ready = false;
   std::vector<Check> checks;
-  Metrics metrics;                         // empty: not to be had
-  std::optional<ClusterView> before = {};  // the earlier answers
+  Metrics metrics;                         // Empty if the metrics were unavailable.
+  std::optional<ClusterView> before = {};  // This field and the next hold the first sample.
   Metrics metrics_before = {};
-  // The next two are set only by a node, for a linked peer that has sent no view.
-  bool runs_old_release = false;  // It is up, but its release sends no reports.
+  // The next two fields are set only if a node collects the evidence, for a connected peer that has
+  // sent no view.
+  bool runs_old_release = false;  // The peer is up, but its release sends no reports.
   std::string release = {};
-  std::string alerts = {};  // As in cluster::NodeReport. Only a node collects it.
+  std::string alerts = {};  // As in cluster::NodeReport. Set only if a node collects the evidence.
 };
 
 struct CollectionSeen {
@@ -53,53 +56,62 @@ struct CollectionSeen {
   std::vector<std::string> unready_indexes;
 };
 
-// Of a reconciliation of an adapter.
+// The state of one reconciliation of an adapter.
 struct ReconciliationSeen {
   std::string name;
   bool passed = true;
-  std::uint64_t open = 0;     // differences that nothing explains
-  std::int64_t last_run = 0;  // Unix seconds; 0: never
+  std::uint64_t open = 0;     // The number of unexplained discrepancies.
+  std::int64_t last_run = 0;  // In Unix seconds, or 0 if it has never run.
   std::uint64_t every_ms = 0;
-  std::string detail;  // why the last run could not be made
+  std::string detail;  // Why the last run failed.
 };
 
-// An adapter of the integration hub.
-// A path of an adapter: its source, its export, a lane.
+// One data path of an adapter, which is its source, its export or a delivery worker.
 struct PathSeen {
   std::string name;
-  std::uint64_t age_ms = 0;    // of its newest heartbeat
-  std::uint64_t every_ms = 0;  // one should come so often
+  std::uint64_t age_ms = 0;    // The age of the path's newest heartbeat.
+  std::uint64_t every_ms = 0;  // The expected interval between heartbeats.
   bool overdue = false;
-  bool left_alone = false;          // its breaker is open
-  std::string trouble;              // with the counterpart
-  std::uint64_t overdue_files = 0;  // unread on the path "source", and otherwise uncollected
+  bool left_alone = false;  // The path's circuit breaker is open.
+  std::string trouble;      // The current problem with the external system, if any.
+  // Unread files for the path "source". For other paths, files that the external system has not
+  // collected.
+  std::uint64_t overdue_files = 0;
   std::string oldest_file = {};
 };
 
+// An adapter of the integration hub.
 struct AdapterSeen {
   std::string name;
-  std::uint64_t node = 0;  // where it runs; 0: nowhere
+  std::uint64_t node = 0;  // The node that runs the adapter, or 0 for none.
   bool paused = false;
-  bool rests_since_restore = false;                 // paused by it, and not by people
-  std::int64_t doubt_since = 0;                     // after a restore, Unix seconds; 0: no doubt
-  std::string doubt_waits_for;                      // what would end it
-  std::map<std::uint64_t, std::string> hash_of;     // of its definition, by candidate node
-  std::map<std::uint64_t, std::string> mistake_at;  // in its files, by node
-  std::uint64_t parked = 0;                         // in and out
-  std::uint64_t pending = 0;                        // out
-  std::int64_t oldest_pending = 0;                  // out, Unix seconds; 0: none
+  bool rests_since_restore = false;  // A restore paused the adapter, not an operator.
+  // When the verification after a restore began, in Unix seconds. 0 if none is in progress.
+  std::int64_t doubt_since = 0;
+  std::string doubt_waits_for;  // What the verification is waiting for.
+  // The hash of the adapter's definition on each node that could run it.
+  std::map<std::uint64_t, std::string> hash_of;
+  // The configuration error in the adapter's files on each node that has one.
+  std::map<std::uint64_t, std::string> mistake_at;
+  std::uint64_t parked = 0;   // The number of inbound and outbound dead letters.
+  std::uint64_t pending = 0;  // The number of pending outbound operations.
+  // The time of the oldest pending operation in Unix seconds, or 0 for none.
+  std::int64_t oldest_pending = 0;
   std::vector<PathSeen> paths;
   std::vector<ReconciliationSeen> reconciliations;
   std::string quarantine = {};  // The reason, or "" if the adapter is not quarantined.
-  bool is_renamed = false;      // It has started paused.
-  std::string detail = {};      // The reason for its state.
+  // The adapter started paused, because it seems to be a removed adapter under another name.
+  bool is_renamed = false;
+  std::string detail = {};  // The reason for the adapter's state.
   std::uint64_t notices = 0;
   bool has_more_notices = false;
-  std::vector<std::pair<std::string, std::string>> first_notices = {};  // document, detail
+  // Pairs of document and detail.
+  std::vector<std::pair<std::string, std::string>> first_notices = {};
   bool doubt_needs_operator = false;
 };
 
-// Each text gives a reason, and is empty if the service does not have that problem.
+// The state of a service. `quarantine`, `stuck` and `last_rejection` each give a reason, and are
+// empty if the service does not have that problem.
 struct ServiceSeen {
   std::string name;
   std::string quarantine;
@@ -107,13 +119,13 @@ struct ServiceSeen {
   std::string last_rejection;
   std::uint64_t lag_seconds = 0;
   std::uint64_t dead_letters = 0;
-  std::map<std::uint64_t, placement::Content> content_at = {};  // By node.
+  std::map<std::uint64_t, placement::Content> content_at = {};  // The content hashes on each node.
 };
 
 // An adapter, a service or a kind of actor that should work in this region, but does not.
 struct StoppedWork {
   enum class Cause : std::uint8_t { paused, restored, removed, failed };
-  std::string type;  // "adapter" or "service"
+  std::string type;  // "adapter" or "service".
   std::string name;
   Cause cause = Cause::failed;
   std::string detail = {};
@@ -123,10 +135,10 @@ struct StoppedWork {
 
 using BackupSeen = cluster::backups::SavedState;
 
-// A service that restores backups as a test. Times in Unix seconds; 0: none.
+// A drill service, which restores backups as a test. Times are in Unix seconds, and 0 means none.
 struct DrillSeen {
   std::string name;
-  std::string state;  // of the service
+  std::string state;  // The state of the service.
   std::int64_t next = 0;
   std::int64_t last = 0;
   bool passed = false;
@@ -144,7 +156,7 @@ struct RegionProblemSeen {
 // An API token that has an expiry time.
 struct TokenSeen {
   std::string id;
-  std::string name;  // Empty if the caller may not know it.
+  std::string name;  // Empty if the caller is not allowed to read the name.
   WallTime expires;
 
   std::string label() const { return name.empty() ? id : name + " (" + id + ")"; }
@@ -152,65 +164,71 @@ struct TokenSeen {
 
 struct FileMissing {
   std::string option, path, problem;
-  bool denied = false;  // to whoever runs doctor
+  bool denied = false;  // The user who runs the doctor has no permission to read the file.
 };
 
 struct CertificateSeen {
-  std::string option;  // "tls.certificate"
+  std::string option;  // For example "tls.certificate".
   std::string path;
-  std::int64_t expires = 0;  // Unix seconds
+  std::int64_t expires = 0;  // In Unix seconds.
 };
 
 struct PortTaken {
   std::string option, address;
-  std::string holder;  // "pid 17 (nginx)", "" unknown
+  // The process that holds the port, such as "pid 17 (nginx)", or "" if unknown.
+  std::string holder;
 };
 
-// The data directory, looked at without changing it.
+// The result of a read-only inspection of the data directory.
 struct DirectorySeen {
   std::string path;
   bool exists = false;
-  std::string denied;        // what whoever runs doctor may not look into; "" nothing
-  std::string damage;        // what is wrong with it; "" nothing that was found
-  std::uint64_t node = 0;    // of identity.json; 0: there is none
-  std::string cluster;       // 32 hexadecimal digits; "" there is none, or not formed
-  bool locked = false;       // a process holds its lock file
-  std::uint64_t holder = 0;  // the process that holds it, as it wrote itself; 0 unknown
-  std::string holder_name;   // its program
-  bool evidence = false;     // it keeps what a former life of the node differed in
-  std::string lost_writes;   // what its lost-writes.txt says; "" it has none
-  std::string network_disk;  // "nfs" and the like; "" local
+  std::string denied;      // What the user who runs the doctor has no permission to read, or "".
+  std::string damage;      // A description of the damage that was found, or "".
+  std::uint64_t node = 0;  // The node ID in identity.json, or 0 if there is none.
+  // The cluster ID as 32 hexadecimal digits, or "" if the node has not joined a cluster.
+  std::string cluster;
+  bool locked = false;       // A process holds the directory's lock file.
+  std::uint64_t holder = 0;  // The process ID that is written in the lock file, or 0 if unknown.
+  std::string holder_name;   // The program name of that process.
+  // The directory keeps diverged data from an earlier incarnation of the node.
+  bool evidence = false;
+  std::string lost_writes;  // The content of lost-writes.txt, or "" if there is no such file.
+  // The type of network file system, such as "nfs", or "" for a local disk.
+  std::string network_disk;
   std::uint64_t free_bytes = 0, total_bytes = 0;
-  std::uint64_t device = 0;  // of the file system
+  std::uint64_t device = 0;  // The device ID of the file system.
 };
 
-// One node as its host shows it: its configuration file and what that names.
+// The result of inspecting one node's configuration file on its host, and the files that it refers
+// to.
 struct HostSeen {
-  std::string file;                      // of the configuration
-  std::vector<std::string> problems;     // what is wrong with it, a line each
-  std::string denied;                    // why it may not be read by whoever runs doctor
-  std::optional<config::Config> config;  // when there are no problems
+  std::string file;                   // The configuration file.
+  std::vector<std::string> problems;  // One line for each configuration error.
+  std::string denied;  // Why the user who runs the doctor cannot read the file, or "".
+  std::optional<config::Config> config;  // Set if there are no problems.
   std::vector<FileMissing> missing;
   std::vector<CertificateSeen> certificates;
-  std::string identity_problem;  // certificates that do not belong to this node or to each other
+  // Set if the certificates do not belong to this node, or do not match each other.
+  std::string identity_problem;
   std::optional<DirectorySeen> directory;
   std::vector<PortTaken> taken;
-  std::uint64_t files_max = 0;  // open files allowed; 0 unknown
-  // Who answers at the API address: a node id; 0: nobody.
+  std::uint64_t files_max = 0;  // The limit of open files, or 0 if unknown.
+  // The ID of the node that responds at the API address, or 0 if none does.
   std::uint64_t answers = 0;
   std::vector<std::string> repositories_on_data_disk = {};
 };
 
-// What doctor asked for and did not get.
+// Data that the doctor requested but did not get.
 struct Unseen {
   std::string what, why;
-  bool forbidden = false;  // to this token, which is enough for the rest
+  bool forbidden = false;  // The token is valid, but has no permission to read this data.
 };
 
 struct Evidence {
   WallTime now;
-  bool has_token = true;        // whether doctor was given an API token
-  std::vector<NodeSeen> nodes;  // the members, then endpoints of nobody
+  bool has_token = true;        // Whether the doctor was given an API token.
+  std::vector<NodeSeen> nodes;  // The members, followed by endpoints that belong to no member.
   std::vector<Unseen> unseen;
   std::vector<CollectionSeen> collections;
   std::vector<AdapterSeen> adapters;
@@ -218,39 +236,43 @@ struct Evidence {
   std::vector<BackupSeen> backups;
   std::vector<DrillSeen> drills;
   std::vector<RegionProblemSeen> region_problems = {};
-  // The services that have ever reported to the cluster. Empty if the lists above are incomplete.
+  // The backup and drill services that have ever reported to the cluster. `reported` is empty if
+  // the lists above are incomplete.
   struct Reported {
     std::vector<std::string> backups, drills;
   };
   std::optional<Reported> reported;
-  bool strict = false;                   // a cluster must have a backup and a drill
-  std::optional<upgrade::Plan> upgrade;  // the last one
+  bool strict = false;  // Require the cluster to have a backup service and a drill service.
+  std::optional<upgrade::Plan> upgrade;  // The most recent upgrade.
   std::vector<HostSeen> hosts;
-  NodeId observer = {};  // The node that collected this evidence. None if the tool collected it.
+  NodeId observer = {};  // The node that collected this evidence. Unset if the tool collected it.
   std::vector<TokenSeen> tokens = {};  // Only a node collects these.
   std::vector<StoppedWork> stopped = {};
 };
 
-// The view with the highest term that knows a leader, else any; null when no node answered.
+// Returns the view with the highest term, preferring views that have a leader. Returns null if no
+// node responded.
 const ClusterView* newest_view(const Evidence& evidence);
-// The leader's own view, else null.
+// Returns the leader's own view, or null.
 const ClusterView* leader_view(const Evidence& evidence);
 const NodeSeen* find_node(const Evidence& evidence, NodeId id);
 const MemberView* member_of(const ClusterView& view, NodeId id);
-// Nobody gave a view, and somebody would have to another token or with another authority.
+// Returns true if no node returned a view, and at least one failed only because of the token or an
+// untrusted certificate.
 bool is_barred(const Evidence& evidence);
-// What the leader holds and `member` does not, as the leader tells in its `view`.
+// Returns how many committed entries `member` lacks, according to the leader's `view`.
 std::uint64_t behind(const ClusterView& view, const MemberView& member);
-// `member` lacks entries of the leader and took none between the two looks at it.
+// Returns true if `member` lacks entries of the leader, and received none between the two samples.
 bool stands_still(const Evidence& evidence, const ClusterView& leader, const MemberView& member);
-// Reached from here, or by the leader, with entries going through.
+// Returns true if the member responded to the doctor with its expected incarnation, or if it is
+// connected to the leader and its replication is not stuck.
 bool is_up(const Evidence& evidence, const MemberView& member);
 std::size_t voters_of(const ClusterView& view);
 std::size_t voters_up(const Evidence& evidence, const ClusterView& view);
 
-// 0 when there is no such sample.
+// Returns the value of a metric, or 0 if there is no such sample.
 double sample(const Metrics& metrics, std::string_view name);
-// How much a counter grew between the two times the node was asked.
+// Returns how much a counter grew between the two samples of the node.
 double growth(const NodeSeen& node, std::string_view name);
 
 bool is_loopback(std::string_view host);

@@ -1,5 +1,5 @@
-// What doctor finds: a pure function from evidence to findings. Each condition is one entry of a
-// table; docs/doctor.md is made from it.
+// Turns evidence into the findings of `mainstay doctor`, without any I/O. A Condition is one check,
+// and is defined as an entry in a table. docs/doctor.md is generated from these tables.
 #pragma once
 
 #include <concepts>
@@ -15,9 +15,9 @@
 namespace mainstay::doctor {
 
 enum class Severity : std::uint8_t {
-  critical,  // the cluster does not serve, or data is at stake
-  warning,   // the next failure, or more time, makes it critical
-  note,      // works as configured, but should be known
+  critical,  // The cluster does not serve requests, or data is at risk.
+  warning,   // Another failure, or the passing of time, would make it critical.
+  note,      // The cluster works as configured, but the operator should know.
 };
 std::string_view to_string(Severity severity);
 
@@ -29,8 +29,8 @@ struct Param {
   Param(const char* key, const char* text) : Param{key, std::string_view{text}} {}
   Param(const char* key, bool flag) : Param{key, json::Value::boolean(flag)} {}
   Param(const char* key, std::integral auto number) : Param{key, json::Value::number(number)} {}
-  Param(const char* key, double number);  // It is rounded to one decimal place.
-  Param(const char* key, NodeId node);    // No node is null.
+  Param(const char* key, double number);  // The number is rounded to one decimal place.
+  Param(const char* key, NodeId node);    // An unset ID becomes null.
   Param(const char* key, const std::vector<std::uint64_t>& numbers);
   Param(const char* key, const std::vector<std::string>& texts);
 
@@ -40,7 +40,8 @@ struct Param {
 using Params = std::vector<Param>;
 json::Value to_json(const Params& params);
 
-// Takes what a condition found: whom it concerns, what was seen, the command that mends it.
+// Collects the findings of one condition. `subject` is the affected component, `evidence` describes
+// the observation, and `mend` is the advice or command that fixes the problem.
 class Found {
  public:
   struct Item {
@@ -57,7 +58,7 @@ class Found {
 };
 
 struct Condition {
-  std::string_view name;  // "one-failure-from-no-quorum": stable
+  std::string_view name;  // A stable identifier, such as "one-failure-from-no-quorum".
   Severity severity;
   std::string_view means;
   std::string_view risk;
@@ -79,12 +80,14 @@ std::span<const Condition> region_conditions();
 std::span<const Condition> token_conditions();
 std::span<const Condition> alert_conditions();
 std::span<const Condition> sight_conditions();
-// Every condition, in the order in which findings are listed. The tool adds those of a host.
+// Returns every condition, in the order in which findings are listed. The tool passes its checks of
+// the local host as `host`.
 std::vector<const Condition*> catalogue(std::span<const Condition> host = {});
 
-// The section of the manual that explains how to respond, such as "docs/runbooks.md#mainstaydown".
+// Returns the section of the manual that explains how to respond, such as
+// "docs/runbooks.md#mainstaydown".
 std::string runbook_of(std::string_view condition);
-// The same for one finding, whose parameters may select a more specific section.
+// Returns the section for one finding, whose parameters may select a more specific section.
 std::string runbook_of(std::string_view condition, const json::Value& params);
 
 struct Finding {

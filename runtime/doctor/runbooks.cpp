@@ -1,5 +1,5 @@
-// The page of the manual that explains how to respond to each condition. If an alert reports the
-// same problem, the condition shares that alert's runbook.
+// Maps each condition of `mainstay doctor` to the page of the manual that explains how to respond.
+// If an alert reports the same problem, the condition uses that alert's runbook.
 #include <utility>
 
 #include "runtime/doctor/findings.hpp"

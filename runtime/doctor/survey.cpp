@@ -27,7 +27,7 @@ SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports&
   return node;
 }
 
-// The observer's view and checks are read directly. Only the rest comes from its last report.
+// The observer's view and checks are read directly. Its other data comes from its last report.
 SurveyedNode surveyed_self(ClusterView own, std::vector<Check> checks,
                            const cluster::NodeReports& reports, MonotonicTime now) {
   SurveyedNode node;
@@ -95,7 +95,7 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
 cluster::Sparing Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();
-  // A follower cannot decide for another node, but its view tells why no leader has reported.
+  // A follower's view cannot decide for another node, but it explains why no leader has reported.
   if (view == nullptr && own().leader != observer) view = &own();
   return cluster::can_spare(view == nullptr ? ClusterView{} : *view, node.member.id);
 }

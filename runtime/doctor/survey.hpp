@@ -1,4 +1,5 @@
-// What one node knows about all nodes, from its own state and the reports of its peers. Pure.
+// Combines one node's own state with the reports of its peers into a survey of all nodes. The node
+// that does this is called the observer. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace mainstay::doctor {
 
-// Why the present state of a node is not known.
+// Why the current state of a node is unknown.
 enum class UnknownReason : std::uint8_t {
   no_link,
   silent,       // The link is up, but no recent report has arrived.
@@ -23,38 +24,39 @@ enum class UnknownReason : std::uint8_t {
 std::string_view to_string(UnknownReason reason);
 
 struct SurveyedNode {
-  MemberView member;  // As the observer lists it.
+  MemberView member;  // The node's entry in the observer's member list.
   bool is_member = true;
   std::optional<UnknownReason> unknown;
   // The last report, which is out of date if `unknown` is set. Null if there is none.
   std::shared_ptr<const cluster::NodeReport> report;
-  Millis age{};  // of `report`
+  Millis age{};  // The age of `report`.
   std::shared_ptr<const cluster::NodeReport> earlier;
 
-  // Null unless the view is recent.
+  // Returns the node's view, or null if it has no recent report.
   const ClusterView* view() const { return unknown ? nullptr : &report->view; }
   cluster::NodeState state() const;
 };
 
 struct Survey {
   NodeId observer;
-  std::vector<SurveyedNode> nodes;  // The members, and the observer even if it is no member.
+  std::vector<SurveyedNode> nodes;  // All members, and the observer even if it is not a member.
 
   const ClusterView& own() const;
-  // The view of the node that leads in the highest term that any node reports, or null.
+  // Returns the view of the leader of the highest term that any node reports, or null.
   const ClusterView* leader() const;
-  // The committed entries that the node has not applied. Empty if that cannot be known.
+  // Returns how many committed entries the node has not applied, or nullopt if that is unknown.
   std::optional<std::uint64_t> lag_of(const SurveyedNode& node) const;
   cluster::Sparing can_stop(const SurveyedNode& node) const;
-  // A sentence on why the state of the node is unknown. REQUIRES: node.unknown.
+  // Returns a sentence that explains why the state of the node is unknown.
+  // REQUIRES: node.unknown is set.
   std::string why_unknown(const SurveyedNode& node) const;
 };
 
-// `own` and `checks` are the observer's present view and readiness.
+// Builds the survey. `own` and `checks` are the observer's current view and readiness checks.
 Survey survey_of(ClusterView own, std::vector<Check> checks, const cluster::NodeReports& reports,
                  MonotonicTime now);
 
-// The evidence about the nodes. A report that is out of date is no evidence.
+// Converts the survey to evidence about the nodes. Outdated reports are left out.
 Evidence evidence_of(const Survey& survey, WallTime now);
 
 }  // namespace mainstay::doctor

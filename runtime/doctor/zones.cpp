@@ -22,7 +22,8 @@ bool is_linked(const ClusterView& view, NodeId id) {
   return member != nullptr && member->connected;
 }
 
-// A node behind a cut link is still seen by the nodes of a third zone.
+// All views are checked, because the nodes of a third zone can still reach a node whose link to one
+// zone is cut.
 bool is_seen_running(const Evidence& evidence, NodeId id) {
   return std::ranges::any_of(evidence.nodes, [id](const NodeSeen& node) {
     return node.view && (node.id == id || is_linked(*node.view, id));
@@ -38,7 +39,7 @@ bool is_ready_voter(const Evidence& evidence, NodeId id) {
   return member != nullptr && member->takes_part;
 }
 
-// True if one of the remaining voters could be elected and accept writes.
+// Returns true if one of the voters outside `zone` could be elected and accept writes.
 bool has_quorum_without(const Evidence& evidence, const std::vector<MemberView>& members,
                         const cluster::ZoneLayout& layout, const std::string& zone) {
   std::vector<const ClusterView*> remaining;
@@ -97,7 +98,7 @@ Failure unknown_zone(const cluster::ZoneLayout& layout, std::string_view zone) {
                                 : fmt::format("The zones are: {}", fmt::join(names, ", "))));
 }
 
-// The reason against the isolation, or "".
+// Returns the reason why the zone must not be isolated, or "".
 std::string obstacle_to_isolation(const Evidence& evidence, const ZoneReport& report,
                                   const ZoneSeen& seen) {
   if (!report.layout.unlabelled.empty())

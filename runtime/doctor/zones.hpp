@@ -1,4 +1,5 @@
-// The state of each zone and of the links between zones, as far as the evidence shows it. Pure.
+// Derives the state of each zone, and of the links between zones, from the doctor's evidence. The
+// functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +14,10 @@
 namespace mainstay::doctor {
 
 enum class ZoneState : std::uint8_t {
-  ready,     // All of its voters are ready.
-  degraded,  // A node of it runs, but not all of its voters are ready.
-  down,      // None of its nodes is known to run.
-  isolated,  // A drill has cut it off.
+  ready,     // All voters of the zone are ready.
+  degraded,  // At least one node runs, but not all voters are ready.
+  down,      // No node of the zone is known to run.
+  isolated,  // A zone drill has cut the zone off.
 };
 std::string_view to_string(ZoneState state);
 
@@ -27,28 +28,30 @@ struct ZoneSeen {
   std::uint64_t isolated_ms = 0;
   bool has_leader = false;
   bool layout_survives_loss = false;
-  // The voters outside the zone are ready, reach each other and have disk space for a quorum.
+  // Whether a quorum of voters outside the zone is ready, connected to each other and not low on
+  // disk space.
   bool survives_loss_now = false;
 };
 
 struct ZoneLink {
   std::string zone, other_zone;
-  // Both count the running nodes of one zone as each reporting node of the other zone sees them.
+  // A pair is a reporting node in one zone and a running node in the other zone. Both directions
+  // are counted.
   std::uint64_t pairs = 0;
   std::uint64_t pairs_connected = 0;
-  std::uint64_t rtt_us = 0;  // Of the slowest connected pair, or 0 if it is unknown.
+  std::uint64_t rtt_us = 0;  // The round-trip time of the slowest connected pair, or 0 if unknown.
 };
 
 struct ZoneReport {
   cluster::ZoneLayout layout;
   NodeId leader;
   std::vector<ZoneSeen> zones;  // In the order of `layout.zones`.
-  std::vector<ZoneLink> links;  // One for each two zones.
+  std::vector<ZoneLink> links;  // One for each pair of zones.
 
   const ZoneSeen* find(std::string_view name) const;
 };
 
-// The members of the newest view, with every label that any node knows.
+// Returns the members of the newest view, completed with the labels from all other views.
 std::vector<MemberView> labelled_members(const Evidence& evidence);
 
 ZoneReport zones_of(const Evidence& evidence);
@@ -57,7 +60,8 @@ ZoneReport zones_of(const Evidence& evidence);
 // Errors: not_found, conflict.
 Result<cluster::Zone> check_isolation(const Evidence& evidence, std::string_view zone);
 
-// "zone east holds 2 of the 3 voters, so the cluster loses its quorum if that zone fails"
+// Returns a sentence such as "zone east holds 2 of the 3 voters, so the cluster loses its quorum if
+// that zone fails".
 std::string majority_text(const cluster::ZoneLayout& layout, const cluster::Zone& zone);
 std::vector<std::uint64_t> numbers_of(const std::vector<NodeId>& nodes);
 

@@ -46,7 +46,8 @@ void ClusterWatch::watch_leader(const cluster::ClusterView& view) {
             {"previous", Value::number(leader_.value)},
             {"term", Value::number(view.term)}},
            fmt::format("Node {} became the leader", leader));
-  else if (!leader_ || reported_leaderless_)  // It may have been the leader for a long time.
+  // This is not reported as a change, because that node may have been the leader for a long time.
+  else if (!leader_ || reported_leaderless_)
     report("leader_found", Severity::info,
            {{"node", Value::number(leader)}, {"term", Value::number(view.term)}},
            fmt::format("Node {} is the leader", leader));
@@ -98,7 +99,8 @@ void ClusterWatch::watch_member(const cluster::MemberView& member, std::optional
                      member.release));
 }
 
-// A node that is catching up passes through versions that the cluster had long ago.
+// Reports nothing while this node is catching up, because it then passes through versions that the
+// cluster had long ago.
 void ClusterWatch::watch_version(const cluster::ClusterView& view) {
   if (!view.leader || view.applied == 0 || view.behind_leader != 0) return;
   const std::uint32_t before = std::exchange(version_, view.cluster_version);

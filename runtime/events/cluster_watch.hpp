@@ -1,5 +1,5 @@
-// Finds the events of nodes and leaders by comparing successive views of one node. It needs no
-// quorum. Pure.
+// Detects events of nodes and leaders by comparing successive cluster views of one node. It needs
+// no quorum and does no I/O.
 #pragma once
 
 #include <map>
@@ -13,12 +13,14 @@ namespace mainstay::events {
 
 class ClusterWatch {
  public:
-  // An election that ends sooner is only a change of the leader.
+  // The cluster is reported as leaderless after this time. A shorter election is reported only as a
+  // leader change.
   static constexpr Millis leaderless_after{2'000};
-  // The time in which this node expects its first connection to a member.
+  // A member that was never connected is reported as unreachable only after this time.
   static constexpr Millis first_contact_within{5'000};
 
-  // `draining` says for the other nodes, as far as they have reported it, whether they drain.
+  // Returns the events since the last call. `draining` holds the drain state of each other node
+  // that has reported it.
   Events observe(const cluster::ClusterView& view, const std::map<NodeId, bool>& draining,
                  WallTime now);
 
@@ -41,7 +43,7 @@ class ClusterWatch {
   WallTime now_;
   Events found_;
   bool started_ = false;
-  NodeId leader_;  // The last one that was known.
+  NodeId leader_;  // The last known leader.
   std::uint64_t term_ = 0;
   std::optional<WallTime> leaderless_since_;
   bool reported_leaderless_ = false;

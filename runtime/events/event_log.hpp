@@ -28,7 +28,7 @@ struct Event {
 };
 using Events = std::vector<Event>;
 
-// Orders events by their time, and then by their arrival.
+// The sort key of an event, which is its time followed by its order of arrival.
 struct Position {
   std::uint64_t millis = 0;
   std::uint64_t id = 0;
@@ -36,19 +36,19 @@ struct Position {
   auto operator<=>(const Position&) const = default;
 };
 
-// Thread-safe.
+// All member functions are thread-safe.
 class EventLog {
  public:
   static constexpr std::size_t events_max = 1'000;
 
-  // Drops the oldest events if there are too many.
+  // Adds the events, and drops the oldest ones if there are too many.
   void add(Events events);
 
   // Visits the events before `before`, newest first, until `visit` returns false.
   using Visitor = std::function<bool(const Position&, const Event&)>;
   void scan(Position before, const Visitor& visit) const;
 
-  // The time of the newest event that was dropped, or the epoch if none was.
+  // Returns the time of the newest event that was dropped, or the Unix epoch if none was.
   WallTime dropped_until() const;
 
  private:

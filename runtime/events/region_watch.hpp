@@ -1,4 +1,4 @@
-// Finds the events of a pair of regions by comparing successive states of the pair.
+// Detects the events of a pair of regions by comparing successive states of the pair.
 #pragma once
 
 #include <optional>
@@ -8,13 +8,14 @@
 
 namespace mainstay::events {
 
-// Used by one thread.
+// Only one thread may use this class.
 class RegionWatch {
  public:
-  // Further conflicts are summed up for this long.
+  // New conflicts are reported together, at most once per this interval.
   static constexpr Millis conflicts_reported_every{30'000};
 
-  // `taken` is record::last_take_over(). The first call yields nothing.
+  // Returns the events since the last call. The first call returns none. `taken` is the result of
+  // record::last_take_over().
   Events observe(region::Status status, const record::TakeOver& taken, WallTime now);
 
  private:

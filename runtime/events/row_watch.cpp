@@ -30,7 +30,7 @@ const char* letters_collection(const placement::Tables& tables) {
   return holds_adapters(tables) ? integration::hub::letters : cluster::dead_letters::collection;
 }
 
-// The code is "adapter_" or "service_", followed by `change`.
+// Builds an event whose code is "adapter_" or "service_", followed by `change`.
 Event worker_event(const placement::Tables& tables, const std::string& name, WallTime time,
                    const char* change, const std::string& what) {
   return {time,
@@ -51,7 +51,7 @@ Event upgrade_event(const upgrade::Plan& plan, WallTime time, const char* code,
           upgrade::rows};
 }
 
-// The step that the upgrade has reached.
+// Returns the event for the step that the upgrade has reached.
 Event upgrade_step(const upgrade::Plan& plan, WallTime time) {
   const bool ended = plan.state == upgrade::State::ended;
   if (upgrade::health_of(plan, {}, plan.since).state == upgrade::Health::State::done)
@@ -128,8 +128,8 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
   }
 }
 
-// Counting an adapter's letters reads every commit since the last count. The collection's totals
-// show at no cost whether that is needed.
+// Compares the collection's totals, which is cheap. This avoids needless counting of an adapter's
+// letters, which reads every commit since the last count.
 bool RowWatch::have_letters_changed(const record::StateReader& view, const char* collection) {
   const std::optional<record::Collection> totals = view.find_collection(collection);
   return std::exchange(letter_totals_[collection], totals) != totals;
@@ -202,7 +202,7 @@ void RowWatch::watch_backup(const std::string& name, const backups::SavedState& 
     event.severity = Severity::error;
     event.parameters.emplace_back("problem", Value::string(problem));
   }
-  // A service that has just started reports no problem yet, which proves nothing.
+  // Recovery also needs progress, because a service that has just started reports no problem yet.
   if (problem.empty() && known.failing_since && saved.restorable_until > known.failing_since) {
     known.failing_since.reset();
     report(now_, "backup_recovered", "is backing up again");

@@ -1,6 +1,6 @@
-// Finds the events of services, adapters, dead letters, backups, drills, upgrades and regions by
-// comparing successive views of the records. The first view yields those events whose time is
-// stored.
+// Detects the events of services, adapters, dead letters, backups, drills, upgrades and regions by
+// comparing successive views of the records. The first view yields only the past events whose time
+// is stored in the records.
 #pragma once
 
 #include <map>
@@ -17,14 +17,15 @@
 
 namespace mainstay::events {
 
-// Used by one thread.
+// Only one thread may use this class.
 class RowWatch {
  public:
-  // Further dead letters of one adapter or service are summed up for this long.
+  // New dead letters of one adapter or service are reported together, at most once per this
+  // interval.
   static constexpr Millis letters_reported_every{30'000};
 
   Events observe(const record::StateReader& view, WallTime now);
-  // The open dead letters of each adapter in the last view.
+  // Returns the number of open dead letters of each adapter in the last view.
   std::map<std::string, std::size_t> adapter_letters() const;
 
  private:
@@ -37,7 +38,7 @@ class RowWatch {
   };
   using Workers = std::map<std::string, Worker>;
   struct Backup {
-    std::map<std::string, std::string> sets;  // The name of the latest one, by type.
+    std::map<std::string, std::string> sets;  // The name of the latest backup of each type.
     std::optional<WallTime> failing_since;
   };
 
@@ -58,9 +59,9 @@ class RowWatch {
   bool is_first_ = true;
   Workers services_, adapters_;
   integration::LetterCounter letter_counter_;
-  std::map<std::string, std::optional<record::Collection>> letter_totals_;  // By collection.
+  std::map<std::string, std::optional<record::Collection>> letter_totals_;  // Keyed by collection.
   std::map<std::string, Backup> backups_;
-  std::map<std::string, std::string> drills_;  // The time of the latest one, by service.
+  std::map<std::string, std::string> drills_;  // The time of the latest drill of each service.
   std::optional<upgrade::Plan> upgrade_;
   RegionWatch region_;
 };

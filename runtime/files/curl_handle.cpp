@@ -10,9 +10,11 @@ namespace mainstay::files {
 
 namespace {
 
-// A shared line can be this many times slower than a caller's time for a MiB expects.
+// The safety factor on the caller's expected time per MiB, because a shared network link can be
+// much slower.
 constexpr Millis::rep slowness_max = 8;
-// The end of an upload waits in the socket's buffer, where libcurl sees no progress.
+// The end of an upload waits in the socket's buffer, where libcurl sees no progress. These two
+// constants estimate how long that buffer may take to drain.
 constexpr curl_off_t socket_buffer_bytes_max = 4'194'304;
 constexpr curl_off_t slow_line_bytes_per_ms = 64;
 
@@ -71,7 +73,8 @@ void CurlHandle::receive(std::size_t bytes_max) {
   set(CURLOPT_WRITEDATA, static_cast<void*>(this));
 }
 
-// libcurl's own speed limit does not apply while it lists or opens files over SFTP.
+// The progress callback, which aborts a stalled transfer. libcurl's own speed limit does not apply
+// while it lists or opens files over SFTP.
 int CurlHandle::watch(void* self, curl_off_t, curl_off_t down, curl_off_t up_total, curl_off_t up) {
   auto& handle = *static_cast<CurlHandle*>(self);
   const std::uint64_t moved = static_cast<std::uint64_t>(down + up) + handle.received_.size();
@@ -87,7 +90,7 @@ void CurlHandle::limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max
       more_for_a_mib * slowness_max * static_cast<Millis::rep>(bytes_max >> 10) / 1024;
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call.count()));
   set(CURLOPT_TIMEOUT_MS, static_cast<long>((call + more).count()));
-  stall_max_ = 3 * call;  // A server also pauses while it stores what it received.
+  stall_max_ = 3 * call;  // A server may also pause while it stores the received data.
   set(CURLOPT_XFERINFOFUNCTION, &CurlHandle::watch);
   set(CURLOPT_XFERINFODATA, static_cast<void*>(this));
   set(CURLOPT_NOPROGRESS, 0L);

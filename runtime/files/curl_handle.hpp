@@ -1,5 +1,5 @@
-// A handle of libcurl with its connection. Private to runtime/files, runtime/alerts and
-// actors/adapters/web. One thread.
+// Wraps a libcurl easy handle and its connection. This header is private to runtime/files,
+// runtime/alerts and actors/adapters/web. Only one thread may use a handle.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,8 @@ class CurlHandle {
   CurlHandle(const CurlHandle&) = delete;
   CurlHandle& operator=(const CurlHandle&) = delete;
 
-  // If libcurl rejects the option, such as a protocol that it lacks, perform() fails until reset().
+  // Sets an option. If libcurl rejects it, for example because it lacks a protocol, perform() fails
+  // until reset() is called.
   template <class Value>
   void set(CURLoption option, Value value) const {
     check(option, curl_easy_setopt(curl_, option, value));
@@ -33,19 +34,21 @@ class CurlHandle {
     curl_easy_getinfo(curl_, info, value);
   }
 
-  // Lines of the next transfer, for the option that takes lines(): headers or commands.
+  // Adds a header or an SFTP command for the next transfer. Pass lines() to the corresponding
+  // libcurl option.
   void add(const std::string& line) { lines_ = curl_slist_append(lines_, line.c_str()); }
   curl_slist* lines() const { return lines_; }
 
-  // The content that the next transfer sends. It must stay until then.
+  // Sets the content that the next transfer uploads. It must stay valid until that transfer ends.
   void send(std::string_view content);
-  // The next transfer's answer is kept, if it has no more bytes; else the transfer fails with
-  // CURLE_WRITE_ERROR.
+  // Collects the response of the next transfer for take_received(). If it exceeds `bytes_max`, the
+  // transfer fails with CURLE_WRITE_ERROR.
   void receive(std::size_t bytes_max);
   std::string take_received() { return std::move(received_); }
 
-  // How long the next transfer may take: `call`, and more for each MiB of `bytes_max`. It also
-  // fails with CURLE_OPERATION_TIMEDOUT if no byte moves for three times `call`.
+  // Sets the timeout of the next transfer to `call`, plus a multiple of `more_for_a_mib` for each
+  // MiB of `bytes_max`. The transfer also fails with CURLE_OPERATION_TIMEDOUT if no data moves for
+  // three times `call`.
   void limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max);
 
   struct Done {
@@ -53,9 +56,9 @@ class CurlHandle {
     std::string why;
   };
   Done perform();
-  // A header of the last HTTP response, or "".
+  // Returns a header of the last HTTP response, or "".
   std::string header(const char* name) const;
-  // Forgets everything that was set; the connection stays.
+  // Clears all options, but keeps the connection open.
   void reset();
 
  private:

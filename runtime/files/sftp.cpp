@@ -16,10 +16,11 @@ namespace mainstay::files {
 namespace {
 
 constexpr std::size_t listing_bytes_max = 256U << 20;
-constexpr std::size_t folders_max = 64;  // in each other
+constexpr std::size_t folders_max = 64;  // The limit on the depth of nested folders.
 constexpr std::size_t key_file_bytes_max = 16U << 20;
-// Version 3 of SFTP has no status for a full disk. A broken connection fails a write in the same
-// way, but not at the same size each time.
+// A disk counts as full after this many uploads have failed at the same size. Version 3 of SFTP has
+// no status for a full disk. A broken connection fails a write in the same way, but not at the same
+// size each time.
 constexpr int equal_failures_when_full = 3;
 
 Errc code_of(CURLcode code) {
@@ -44,7 +45,7 @@ Errc code_of(CURLcode code) {
   }
 }
 
-// Takes the last word off a line, with the spaces before and behind it.
+// Removes the last word and the spaces around it from `line`, and returns that word.
 std::string_view last_word(std::string_view& line) {
   const auto trim = [&line] {
     while (line.ends_with(' ')) line.remove_suffix(1);
@@ -68,8 +69,9 @@ std::vector<std::string_view> lines_in(std::string_view text) {
   return lines;
 }
 
-// What stands before the name: "-rw-r--r--    1 user  group      1234 Nov 28 07:12". Owners may
-// have spaces, so it is read from its end; what looks otherwise is a stamp as it stands.
+// Parses the text before the name in a listing line, such as "-rw-r--r-- 1 user group 1234 Nov 28
+// 07:12". It is read from the end, because owner names may contain spaces. Text in another format
+// is used unchanged as the stamp.
 SftpFile file_of(std::string_view name, std::string_view before) {
   std::string_view rest = before;
   std::string time;
@@ -83,7 +85,7 @@ SftpFile file_of(std::string_view name, std::string_view before) {
           starts_with_month && (is_folder || before.starts_with('-'))};
 }
 
-// Whether one of the lines describes `name` as one of these types of `ls -l`.
+// Returns true if one of the lines lists `name` with one of the `ls -l` type letters in `types`.
 bool has_type(const std::vector<std::string_view>& lines, std::string_view name,
               std::string_view types) {
   const std::string end = " " + std::string{name};
@@ -93,13 +95,14 @@ bool has_type(const std::vector<std::string_view>& lines, std::string_view name,
   });
 }
 
-// Whether the server answered with SSH_FX_FAILURE, which libcurl reports like a lost connection.
-// Only libcurl's own name for that status tells them apart. The rest of the message has a path.
+// Returns true if the server responded with SSH_FX_FAILURE. libcurl gives that status the same code
+// as a lost connection, so only its message distinguishes them. Only the end of the message is
+// compared, because the rest contains a path.
 bool is_refusal(const Error& error) {
   return error.message.ends_with(": Operation failed");
 }
 
-// A path as commands take it: those below the user's home are relative.
+// Quotes a path for an SFTP command. A path below the user's home becomes relative.
 std::string quoted_path(std::string_view path) {
   if (path.starts_with("/~/")) path.remove_prefix(3);
   std::string out = "\"";
@@ -133,7 +136,8 @@ std::vector<SftpFile> files_of(std::string_view lines, std::string_view names) {
   std::vector<SftpFile> files;
   for (const std::string_view line : lines_in(lines)) {
     if (std::string_view{"lbcps"}.find(line.front()) != std::string_view::npos) continue;
-    // The first end of the line that is a name: a shorter one may be a name, too.
+    // Use the longest suffix of the line that is a known name. Names can contain spaces, so a
+    // shorter suffix may be a name too.
     for (std::size_t at = line.find(' '); at != std::string_view::npos; at = line.find(' ', at)) {
       const std::string_view name = line.substr(++at);
       if (!known.contains(name)) continue;
@@ -147,7 +151,7 @@ std::vector<SftpFile> files_of(std::string_view lines, std::string_view names) {
 }
 
 struct Sftp::KnownHosts {
-  std::string text;  // Of the configured file, when `selected` was made.
+  std::string text;  // The content of the configured file at the time when `selected` was built.
   HostKeys keys;
   std::unique_ptr<sys::MemoryFile> selected;
 };
@@ -250,7 +254,8 @@ Result<SftpFile> Sftp::inspect(const std::string& directory, const std::string& 
   const std::string path = directory.empty() ? name : directory + "/" + name;
   const auto below = listing(path, true);
   if (below) return SftpFile{name, 0, "", true};
-  // Servers differ in how they refuse to list a file, but a folder must never pass for a file.
+  // Servers use different errors when a listing is requested for a file. Any other error fails the
+  // call, because a folder must never be mistaken for a file.
   if (below.error().code != Errc::not_found && !is_refusal(below.error()))
     return Failure{below.error()};
   TRY_ASSIGN(const std::uint64_t bytes, size(path));
@@ -258,8 +263,9 @@ Result<SftpFile> Sftp::inspect(const std::string& directory, const std::string& 
   return SftpFile{name, bytes, std::to_string(bytes) + "-" + std::to_string(time), false};
 }
 
-// Names first: a file that comes in between is found the next time. No standard defines the long
-// format, so the server is asked about each name that it does not account for.
+// The names are listed first, so a file that is created between the two listings is left for the
+// next call. The long format is not standardized, so each name that it does not describe is queried
+// separately.
 Result<std::vector<SftpFile>> Sftp::list(const std::string& directory, bool exactly,
                                          std::vector<std::string>* others) {
   TRY_ASSIGN(const std::string names, listing(directory, true));
@@ -355,11 +361,11 @@ Result<void> Sftp::write(const std::string& path, std::string_view content,
   handle_->set(CURLOPT_POSTQUOTE, handle_->lines());
   auto done = perform("write '" + path + "'", content.size());
   if (done) failed_write_ = {};
-  // There is no part to remove, or the server would not answer now.
+  // Skip the cleanup if there is no temporary file, or if the server would not respond.
   if (done || done.error().code == Errc::not_found || done.error().code == Errc::unauthorized ||
       done.error().code == Errc::deadline_exceeded)
     return done;
-  // SFTP does not rename onto a file that is there.
+  // SFTP does not rename onto an existing file, so that may be the cause.
   const auto is_there = exists(path);
   if (!is_there) return done;
   const bool is_full =
@@ -400,7 +406,8 @@ Result<void> Sftp::make_all(const std::string& path, std::size_t begin) {
   for (std::size_t count = 0, end = begin; end != std::string::npos && count < folders_max;
        ++count) {
     end = path.find('/', end + 1);
-    // The first question also tells whether the server can be asked at all.
+    // The "*" makes libcurl ignore a failed mkdir. The command still fails if the server is
+    // unreachable.
     TRY(command("*mkdir " + quoted_path(path.substr(0, end))));
   }
   return {};

@@ -29,7 +29,7 @@ struct KnownKey {
   std::string_view key;
 };
 
-// Omits empty parts.
+// Splits `text` at any of the separators, and omits empty parts.
 std::vector<std::string_view> split_at(std::string_view text, std::string_view separators) {
   std::vector<std::string_view> parts;
   while (!text.empty()) {
@@ -40,7 +40,7 @@ std::vector<std::string_view> split_at(std::string_view text, std::string_view s
   return parts;
 }
 
-// A hashed name is "|1|SALT|HMAC-SHA1(SALT, name)", both in base64.
+// A hashed name has the form "|1|SALT|HMAC-SHA1(SALT, name)". The salt and the hash are in base64.
 bool matches_hash(std::string_view hashed, const std::string& name) {
   const std::vector<std::string_view> parts = split_at(hashed, "|");
   if (parts.size() != 3) return false;
@@ -75,7 +75,7 @@ bool names_host(std::string_view patterns, const std::string& name) {
   return found;
 }
 
-// The host alone, and the name under which known_hosts lists it.
+// Returns the bare host, and the name under which known_hosts lists the host with its port.
 std::pair<std::string, std::string> known_names_of(std::string_view address) {
   const std::size_t colon = address.ends_with(']') ? address.npos : address.rfind(':');
   const std::string host{trimmed(address.substr(0, colon), "[]")};
@@ -134,7 +134,8 @@ std::string private_key_problem(std::string_view key) {
   const bool is_openssh = start.starts_with("openssh-key-v1");
   if (is_openssh ? start.find("none") == start.npos : key.find("ENCRYPTED") != key.npos)
     return "The key has a passphrase, which is not supported. " + create;
-  const std::string_view rsa_oid = "\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01";  // In PKCS #8.
+  // The object identifier of RSA in a PKCS #8 key.
+  const std::string_view rsa_oid = "\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01";
   if (start.find(is_openssh ? "ssh-rsa" : rsa_oid) != start.npos ||
       key.find("BEGIN RSA") != key.npos)
     return "The key is an RSA key. With RSA keys, the SSH library (libssh2 before 1.11) can make "

@@ -1,4 +1,5 @@
-// Reads SSH key files to work around the limits of libssh2, and to explain a failed login. Pure.
+// Parses SSH key files, in order to work around the limits of libssh2 and to explain a failed
+// login. The functions do no I/O.
 #pragma once
 
 #include <string>
@@ -7,8 +8,8 @@
 namespace mainstay::files {
 
 struct HostKeys {
-  // The server's keys in known_hosts format, with plain host names. libcurl negotiates only the
-  // type of the first key, so RSA comes last: libssh2 1.10 verifies RSA only with SHA-1, which
+  // The server's keys in known_hosts format, with unhashed host names. libcurl negotiates only the
+  // type of the first key. RSA comes last, because libssh2 1.10 verifies RSA only with SHA-1, which
   // OpenSSH 8.8 and later does not offer.
   std::string lines;
   bool only_rsa = false;
@@ -18,8 +19,8 @@ struct HostKeys {
 // "host:port" or "[IPv6]:port". Supports hashed names, wildcards and @revoked.
 HostKeys host_keys_of(std::string_view known_hosts, std::string_view address);
 
-// Why a server may reject this private key, as sentences for an operator. Empty if the content of
-// the file shows no reason.
+// Explains to an operator why a server may reject this private key. Returns "" if the content of
+// the key file shows no reason.
 std::string private_key_problem(std::string_view key);
 
 }  // namespace mainstay::files

@@ -56,13 +56,15 @@ Result<WebAnswer> Web::call(const WebCall& call) {
   if (call.method == "HEAD") h.set(CURLOPT_NOBODY, 1L);
   h.set(CURLOPT_CUSTOMREQUEST, call.method.c_str());
   for (const std::string& header : call.headers) h.add(header);
-  h.add("Expect:");  // which would cost a round for each file
+  // Disables "Expect: 100-continue", which would cost a round trip for each file.
+  h.add("Expect:");
   h.set(CURLOPT_HTTPHEADER, h.lines());
   h.receive(call.answer_bytes_max);
   const CurlHandle::Done done = h.perform();
   long status = 0;
   h.get(CURLINFO_HTTP_CONNECTCODE, &status);
-  // A proxy that refuses a tunnel is reported in the same way as one that refuses a plain request.
+  // A proxy's demand for a login is returned as status 407, both for a tunnel and for a plain
+  // request.
   if (status == 407) return WebAnswer{407, ""};
   if (done.code != CURLE_OK)
     return fail(web_error(done.code),

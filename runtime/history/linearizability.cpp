@@ -12,8 +12,8 @@ namespace mainstay::history {
 
 namespace {
 
-// The record as the model knows it: version counts writes, deletions included; value 0 means it
-// does not exist.
+// The model of the record. `version` counts the writes, including deletions. A `value` of 0 means
+// that the record does not exist.
 struct Cell {
   std::uint64_t version = 0;
   std::uint64_t value = 0;
@@ -35,11 +35,11 @@ bool demand_holds(const Call& call, const Cell& cell) {
 
 Cell written(const Call& call, const Cell& cell) {
   if (call.kind == Call::Kind::put) return {cell.version + 1, call.value};
-  // Removing what is not there changes nothing.
+  // Removing an absent record changes nothing.
   return cell.value == 0 ? cell : Cell{cell.version + 1, 0};
 }
 
-// The record after the call, or nothing if the call cannot have had this answer in this state.
+// Returns the record after the call, or nullopt if the call's response is impossible in this state.
 std::optional<Cell> after(const Call& call, const Cell& cell) {
   if (call.kind == Call::Kind::read) {
     if (call.answer == Call::Answer::none) return cell;
@@ -79,7 +79,8 @@ class Search {
   }
 
  private:
-  // Depth-first over the orders; true when all answered calls have a place.
+  // Searches the possible orders depth-first. Returns true if all calls that have a response can be
+  // ordered.
   bool explain(Cell cell, std::size_t first) {
     if (open_ == 0) return true;
     if (left_ == 0 || !visit(cell)) return false;
@@ -113,7 +114,8 @@ class Search {
     if (calls_[i].answer != Call::Answer::none) ++open_;
   }
 
-  // Whatever comes next must have been called before the earliest answer still unexplained.
+  // Returns the earliest response time among the calls that are not ordered yet. The next call in
+  // the order must have started by then.
   std::uint64_t earliest_answer(std::size_t first) const {
     std::uint64_t earliest = never;
     for (std::size_t i = first; i < calls_.size() && calls_[i].called <= earliest; ++i)
@@ -155,7 +157,7 @@ class Search {
   std::vector<Call> calls_;
   std::uint64_t left_;
   std::vector<char> taken_;
-  std::size_t open_ = 0;  // answered calls without a place
+  std::size_t open_ = 0;  // The number of calls that have a response and are not ordered yet.
   std::vector<std::size_t> order_, best_;
   std::set<Hash128> visited_;
 };

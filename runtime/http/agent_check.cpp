@@ -14,17 +14,18 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr std::size_t connections_max = 32;  // of load balancers that ask at the same moment
+constexpr std::size_t connections_max = 32;  // The limit on concurrent agent checks.
 constexpr Millis connection_time{1'000};
 constexpr Millis accept_pause{100};
 
-// From here on a node is asked for less: about two heartbeats of work, and what disks of the kind
-// that is meant for this never need.
+// Above these values, the weight is reduced. The lag corresponds to about two heartbeat intervals
+// of work. Suitable disks never need this long for a write.
 constexpr double lag_fine = 2'000;
 constexpr double disk_write_fine_ms = 20;
 
-// One question: the line, its end, and what the other side says is read and dropped, so that the
-// kernel does not reset the connection before the line is read.
+// One agent-check connection. It writes the line and shuts down its sending side. It then reads and
+// discards all input, so that the kernel does not reset the connection before the client has read
+// the line.
 class Question : public std::enable_shared_from_this<Question> {
  public:
   Question(tcp::socket socket, std::string line, std::function<void(Question*)> closed)
@@ -109,7 +110,7 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
     error_code ignored;
     acceptor_.close(ignored);
     pause_.cancel();
-    const auto all = open_;  // close() changes the set
+    const auto all = open_;  // The set is copied, because close() removes entries from it.
     for (const auto& question : all) question->close();
   }
 
@@ -123,7 +124,7 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
     });
   }
 
-  // Out of file descriptors, most likely.
+  // Retries after a pause. The most likely cause of a failed accept is a lack of file descriptors.
   void accept_later() {
     pause_.expires_after(accept_pause);
     pause_.async_wait([self = shared_from_this()](error_code error) {

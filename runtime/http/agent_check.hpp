@@ -1,11 +1,14 @@
-// HAProxy's agent-check: a port that tells in one line how much this node can take, so that a load
-// balancer in front of the nodes sends each its share, and nothing to one that drains. Each
-// connection gets the line and is closed.
-//   up 75%    serves; three quarters of its weight
-//   up 0%     finishes what it has, takes nothing new
-//   down      does not serve
-// Never "ready", "drain" or "maint": these set the state that belongs to the operator, and "ready"
-// would take a "maint" back. "up" is said each time because HAProxy keeps "down" until then.
+// Serves HAProxy's agent-check on a separate port. A load balancer uses it to weight the nodes by
+// their free capacity, and to send no traffic to a draining node. Each connection receives one line
+// and is then closed:
+//
+//   up 75%    The node serves, at three quarters of its weight.
+//   up 0%     The node finishes its current requests, but should get no new ones.
+//   down      The node does not serve.
+//
+// The words "ready", "drain" and "maint" are never sent, because they set the administrative state,
+// which belongs to the operator. For example, "ready" would undo an operator's "maint". "up" is
+// sent every time, because HAProxy keeps a node down until it receives "up".
 #pragma once
 
 #include <functional>
@@ -21,26 +24,28 @@ namespace mainstay::http {
 struct AgentReport {
   enum class State { ready, drain, down };
   State state = State::ready;
-  unsigned weight_percent = 100;  // ready: 1 to 100
+  unsigned weight_percent = 100;  // From 1 to 100. Used only in the state `ready`.
 };
 
-// Called on an HTTP thread for each question; must not block.
+// Called on an HTTP thread for each agent check. It must not block.
 using AgentCheck = std::function<AgentReport()>;
 
-std::string agent_line(const AgentReport& report);  // with its end
+std::string agent_line(const AgentReport& report);  // The result includes the line terminator.
 
-// What a node has on its hands.
+// The current load of a node.
 struct AgentLoad {
-  double queue_used = 0;  // 0 to 1: of the requests that may wait
-  std::uint64_t lag = 0;  // entries committed, but not applied here
-  Millis disk_write{0};   // how long a durable write takes
+  double queue_used = 0;  // The used fraction of the request queue, from 0 to 1.
+  std::uint64_t lag = 0;  // Entries that are committed, but not applied on this node.
+  Millis disk_write{0};   // The duration of a durable write.
 };
-// The worst of the three decides; never below 1, for 0 means drain.
+// Returns the weight according to the worst of the three measures. It is at least 1, because 0
+// means drain.
 unsigned weight_percent_of(const AgentLoad& load);
 
 class IoThread;
 
-// Belongs to the Server; on its thread, but for start().
+// Accepts agent-check connections. The Server owns it. All functions except start() must be called
+// on the given thread.
 class AgentListener {
  public:
   AgentListener(std::shared_ptr<IoThread> thread, AgentCheck check);
@@ -48,7 +53,7 @@ class AgentListener {
   AgentListener(const AgentListener&) = delete;
   AgentListener& operator=(const AgentListener&) = delete;
 
-  // Before the thread runs. Errors: invalid_argument, unavailable.
+  // Starts listening. Call it before the thread runs. Errors: invalid_argument, unavailable.
   Result<config::Endpoint> start(const config::Endpoint& listen);
   void close();
 

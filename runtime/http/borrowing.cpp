@@ -1,4 +1,6 @@
-// The part of Connection that moves between its HTTP thread and the borrowed loop.
+// The part of Connection that moves a connection between two threads. "Home" is its own HTTP
+// thread. The "borrowed" loop is the node's network thread, which can serve small ("brief")
+// requests in its idle time.
 #include <utility>
 
 #include "runtime/http/connection.hpp"
@@ -9,14 +11,16 @@ namespace mainstay::http {
 namespace {
 
 constexpr std::uint64_t brief_body_bytes_max = 16 * limits::kib;
-// A move costs system calls and a wake-up: who mixes other requests in stays at home.
+// A connection moves only after this many brief requests in a row. Each move costs system calls and
+// a wake-up, so a client with mixed requests stays on its HTTP thread.
 constexpr unsigned brief_in_a_row_min = 4;
 
 }  // namespace
 
-// Where the request is served whose header has just been read.
+// Returns the thread that should serve the request whose header has just been read.
 IoThread& Connection::choose_thread() {
-  // What is left of a stream may still speak to this connection, on the thread that it knew.
+  // A connection that has served a stream stays home, because the stream's source may still call it
+  // on that thread.
   if (!borrowed_ || pulls_ > 0 || shared_.stopping) return *home_;
   const auto body_bytes = reader_->body_bytes();
   const bool is_brief = body_bytes && *body_bytes <= brief_body_bytes_max &&
@@ -27,7 +31,8 @@ IoThread& Connection::choose_thread() {
   return is_away() || shared_.share.take_seat() ? *borrowed_ : *home_;
 }
 
-// Goes on with `then` there. REQUIRES: nothing is being read or written.
+// Moves the connection to the thread `other`, and runs `then` there.
+// REQUIRES: no read or write is in progress.
 void Connection::move_to(IoThread& other, std::function<void()> then) {
   const auto self = shared_from_this();
   thread_->connections().erase(self);
@@ -43,7 +48,7 @@ void Connection::move_to(IoThread& other, std::function<void()> then) {
   });
 }
 
-// A large answer is sent from home.
+// Sends the response. A large response is sent from the connection's own HTTP thread.
 void Connection::deliver(Response response) {
   if (!is_away() || state_ != State::handling || response.body.size() <= brief_body_bytes_max)
     return send(std::move(response));

@@ -1,4 +1,5 @@
-// Limits the memory that all connections together hold for slow clients; internal to runtime/http.
+// Limits the total memory that all connections hold for slow clients. This header is internal to
+// runtime/http.
 #pragma once
 
 #include <algorithm>
@@ -10,8 +11,9 @@
 
 namespace mainstay::http {
 
-// A buffer may take at most an eighth of the free space. Large buffers are therefore refused first,
-// and clients that stall on large pages leave room for single records and metrics. Thread-safe.
+// A buffer may take at most an eighth of the free space. Large buffers are therefore rejected
+// first, so clients that stall on large pages leave room for single records and metrics. The class
+// is thread-safe.
 class BufferBudget {
  public:
   // Buffers up to this size are not counted, because the limit on connections bounds their sum.
@@ -24,8 +26,8 @@ class BufferBudget {
  private:
   friend class BufferLease;
 
-  // `others` is the space that all other buffers use. A buffer of any size fits into a budget that
-  // is half empty, so no valid response is refused for good.
+  // `others` is the space that all other buffers use. A buffer of any size fits while the budget is
+  // at least half empty, so no valid response is rejected permanently.
   bool fits(std::size_t bytes, std::size_t others) const {
     return others + std::min(8 * bytes, capacity_ / 2) <= capacity_;
   }
@@ -50,7 +52,7 @@ class BufferLease {
     return false;
   }
 
-  // Sets the size of a buffer that cannot be refused.
+  // Sets the size of a buffer without checking the budget.
   void hold(std::size_t bytes) {
     release();
     if (bytes <= BufferBudget::uncounted_bytes_max) return;

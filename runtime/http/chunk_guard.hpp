@@ -1,16 +1,16 @@
-// A mistake of Boost.Beast 1.81 that anybody on the network could end the process with: its parser
-// asserts that at least five bytes of the last chunk ("0", CRLF, CRLF) are there when it is called
-// again with more of it, but a body without any chunk before may come in smaller pieces. Internal
-// to runtime/http. Corrected upstream in 2024 (boostorg/beast, pull request 2861), not in
-// Debian 12.
+// Works around a bug in Boost.Beast 1.81 with which any client could crash the process. When the
+// parser is called again for the last chunk ("0", CRLF, CRLF), it asserts that at least five bytes
+// are available. However, a body without any earlier chunk may arrive in smaller pieces. The bug
+// was fixed upstream in 2024 (boostorg/beast, pull request 2861), but not in Debian 12. This header
+// is internal to runtime/http.
 #pragma once
 
 #include <cstddef>
 
 namespace mainstay::http {
 
-// True while bytes must be kept back until there are more of them: no chunked message ends with
-// fewer than these, wherever in its body they are.
+// Returns true if the buffered `bytes` must not be passed to the parser until more have arrived.
+// Waiting is safe, because at least five bytes always remain in an unfinished chunked body.
 template <class Parser>
 bool must_wait_for_more(const Parser& parser, std::size_t bytes) {
   constexpr std::size_t last_chunk_bytes = 5;

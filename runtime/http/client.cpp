@@ -35,11 +35,12 @@ namespace {
 
 constexpr std::size_t read_bytes = 16 * limits::kib;
 
+// One connection to a server, with its read buffer.
 struct Line {
   explicit Line(asio::io_context& context) : transport{tcp::socket{context}} {}
   Transport transport;
   boost::beast::flat_buffer buffer;
-  bool used = false;  // has carried a call before
+  bool used = false;  // The connection has already carried a call.
   MonotonicTime idle_since{};
 };
 
@@ -62,7 +63,7 @@ std::string head_of(const config::Endpoint& endpoint, const Call& call) {
 
 }  // namespace
 
-// All state belongs to the client's thread.
+// All state is accessed only on the client's thread.
 class Client::Core {
  public:
   explicit Core(const ClientOptions& options) : options_{options} {
@@ -79,20 +80,20 @@ class Client::Core {
   class Exchange;
   void start(const std::shared_ptr<Exchange>& exchange);
   void close();
-  // A kept connection that is still good; null: there is none.
+  // Removes and returns an idle connection that is still usable, or null if there is none.
   std::shared_ptr<Line> take_idle(const std::string& name);
 
   const ClientOptions options_;
   asio::io_context context_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{context_.get_executor()};
   tcp::resolver resolver_{context_};
-  std::map<std::string, std::vector<std::shared_ptr<Line>>> idle_;  // by "host:port"
+  std::map<std::string, std::vector<std::shared_ptr<Line>>> idle_;  // Keyed by "host:port".
   std::set<std::shared_ptr<Exchange>> open_;
   bool closed_ = false;
   std::thread thread_;
 };
 
-// One call: connect or reuse, write, read, done.
+// Performs one call. It opens or reuses a connection, writes the request and reads the response.
 class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
  public:
   Exchange(Core& core, config::Endpoint endpoint, Call call, MonotonicTime deadline, Taking taking,
@@ -109,7 +110,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   void start() {
     set_timer(deadline_);
     line_ = core_.take_idle(name_);
-    // What must not be repeated goes over a new connection, which takes the place of the kept one.
+    // A request that must not be repeated uses a new connection, which replaces the idle one.
     if (line_ && is_repeatable(call_))
       write();
     else
@@ -120,7 +121,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     if (!done_) return;
     timer_.cancel();
     if (line_) {
-      line_->transport.close();  // the operations under way keep the line until they are cancelled
+      line_->transport.close();  // Pending operations keep the Line alive until they are cancelled.
       line_.reset();
     }
     core_.open_.erase(shared_from_this());
@@ -151,7 +152,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     line_ = std::make_shared<Line>(core_.context_);
     error_code not_numeric;
     const auto address = asio::ip::make_address(endpoint_.host, not_numeric);
-    if (!not_numeric) {  // no round through the resolver's thread
+    if (!not_numeric) {  // A numeric address does not need the resolver's thread.
       line_->transport.socket().async_connect(
           {address, endpoint_.port},
           [self = shared_from_this()](error_code error) { self->on_connected(error); });
@@ -209,8 +210,8 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     line_->transport.write(
         {asio::buffer(head_), asio::buffer(call_.body.view().data(), call_.body.size())},
         [self = shared_from_this(), line = line_](error_code error) {
-          // A server that refuses a large body answers before it has read it: look for the answer
-          // anyway.
+          // Read the response even after a write error. A server that rejects a large body responds
+          // before it has read that body.
           if (!self->over()) self->read(error);
         });
   }
@@ -225,7 +226,8 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     parser_.emplace();
     parser_->eager(true);
     if (taking_.take)
-      parser_->body_limit(boost::none);  // pieces do not pile up
+      // A streamed body does not accumulate, so it needs no limit.
+      parser_->body_limit(boost::none);
     else
       parser_->body_limit(core_.options_.body_bytes_max);
     if (call_.method == Method::head) parser_->skip(true);
@@ -272,7 +274,8 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     return {};
   }
 
-  // The answer itself follows one with 1xx (RFC 9110, 15.2). True: look for it.
+  // Skips an interim response with status 1xx (RFC 9110, section 15.2). Returns true if the caller
+  // must parse the next response.
   bool pass_over_interim() {
     if (!parser_->is_done() || parser_->get().result_int() >= 200) return false;
     if (parser_->get().result() == beast_http::status::switching_protocols) {
@@ -283,10 +286,10 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     return true;
   }
 
-  // The connection ended: that may be the answer's proper end.
+  // Handles the end of the connection, which may be the regular end of the response.
   void on_end(error_code error) {
     if (line_->used && !answered_ && is_repeatable(call_)) {
-      connect();  // the server had closed the kept connection
+      connect();  // The server had closed the idle connection, so retry on a new one.
       return;
     }
     error_code bad;
@@ -318,7 +321,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     return taking_.take && parser_->is_header_done() && parser_->get().result_int() < 300;
   }
 
-  // False when the call is over.
+  // Passes the received part of the body to `taking_`. Returns false if the call has finished.
   bool hand_over() {
     if (taking_.begin) std::exchange(taking_.begin, nullptr)(head());
     std::string piece = std::exchange(parser_->get().body(), {});
@@ -326,7 +329,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
       finish(head());
       return false;
     }
-    if (over()) return false;  // the client was closed by what took it
+    if (over()) return false;  // The callback closed the client.
     set_timer(sys::system_clock().monotonic() + taking_.quiet_max);
     return true;
   }
@@ -380,7 +383,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   std::optional<beast_http::response_parser<beast_http::string_body>> parser_;
   error_code write_error_;
   bool connected_ = false;
-  bool answered_ = false;  // anything came
+  bool answered_ = false;  // At least one byte of a response has arrived.
 };
 
 std::shared_ptr<Line> Client::Core::take_idle(const std::string& name) {

@@ -1,5 +1,6 @@
-// An HTTP/1.1 client with kept-alive connections, for the tool, tests and benchmarks. One thread of
-// its own. An answer is taken whole, or piece by piece as it comes (feeds, exports).
+// An HTTP/1.1 client with keep-alive connections, for the command-line tool, tests and benchmarks.
+// It runs its own thread. A response is delivered either complete, or in pieces as they arrive (for
+// change feeds and exports).
 #pragma once
 
 #include <functional>
@@ -19,10 +20,10 @@ namespace mainstay::http {
 
 struct Call {
   Method method = Method::get;
-  std::string target;  // percent-encoded path and query
+  std::string target;  // The percent-encoded path and query.
   std::vector<std::pair<std::string, std::string>> headers = {};
   Bytes body = {};
-  // Nothing happens twice if it is sent twice, though it is a POST or PATCH: it only reads, say.
+  // Marks a POST or PATCH as safe to send twice, for example because it only reads.
   bool repeatable = false;
 };
 
@@ -32,50 +33,57 @@ struct Reply {
   std::string body;
 };
 
-// How an answer is taken piece by piece.
+// The callbacks for receiving a response body as a stream.
 struct Taking {
-  // Gets what has come of the body, never empty; false: enough, the connection is closed. On the
-  // client's thread; must not block for long, for it holds up the client's other calls.
+  // Receives each piece of the body, which is never empty. It returns false to stop and close the
+  // connection. It runs on the client's thread and must not block for long, because that delays all
+  // other calls.
   std::function<bool(std::string_view piece)> take;
-  // Called before the first piece; may be null.
+  // Called before the first piece. May be null.
   std::function<void(const Reply& head)> begin = nullptr;
-  Millis quiet_max{15'000};  // a server that sends nothing for this long counts as gone
+  Millis quiet_max{15'000};  // The call fails if the server sends nothing for this long.
 };
 
 struct ClientOptions {
   std::size_t connections_max =
-      4096;  // over all endpoints; more calls at once are refused with busy
-  std::size_t body_bytes_max = 64U << 20;  // of a reply, unpacked
-  // Kept connections are used again no later than this after their last answer. Common servers
-  // close after five seconds.
+      4096;  // The limit over all endpoints. Further concurrent calls fail with `busy`.
+  std::size_t body_bytes_max = 64U << 20;  // The size limit of a reply after decompression.
+  // An idle connection is reused only within this time after its last response. Common servers
+  // close idle connections after five seconds.
   Millis idle_max{4'000};
-  // What to trust (tls::ClientContext::load); null: plain HTTP.
+  // The trusted certificates (tls::ClientContext::load), or null for plain HTTP.
   std::shared_ptr<const tls::ClientContext> tls = nullptr;
-  // How a server is refused whose certificate is not trusted: nothing was sent, and trying again
-  // does not help.
+  // The error code for a server whose certificate is not trusted. In that case nothing was sent,
+  // and a retry does not help.
   Errc distrusted = Errc::unavailable;
 };
 
-// Thread-safe. Errors of a call: unavailable (no connection: nothing was sent), deadline_exceeded
-// and io_error (sent, perhaps carried out), busy. A call that finds its kept connection closed
-// before any answer is sent once more; one that must not be repeated (POST, PATCH) gets a new
-// connection, so that an old one cannot break under it. Interim answers (1xx) are passed over. What
-// comes packed (gzip, deflate) though the call has no Accept-Encoding is unpacked.
+// All member functions are thread-safe. A call can fail with `busy`, or with `unavailable` if there
+// was no connection and nothing was sent. After `deadline_exceeded` or `io_error`, the request may
+// have been carried out.
+//
+// If a reused connection closes before any response, the request is sent once more. A request that
+// must not be repeated (POST, PATCH) therefore always uses a new connection. Interim responses
+// (1xx) are skipped. A compressed body (gzip, deflate) is decompressed, unless the call has an
+// Accept-Encoding header.
 class Client {
  public:
   explicit Client(const ClientOptions& options = {});
-  ~Client();  // cancels what is under way: its callers get unavailable or io_error
+  ~Client();  // Cancels the running calls, which fail with `unavailable` or `io_error`.
 
   using Done = std::function<void(Result<Reply>)>;
-  // `done` runs on the client's thread and must not block or call().
+  // Starts a call. `done` runs on the client's thread, and must not block or use call().
   void send(const config::Endpoint& endpoint, Call call, MonotonicTime deadline, Done done);
-  // Blocks until the answer or the deadline.
+  // Blocks until the response arrives or the deadline passes.
   Result<Reply> call(const config::Endpoint& endpoint, Call call, MonotonicTime deadline);
 
-  // As send and call, but the body of an answer below 300 goes to `taking`, and the reply has none.
-  // `deadline` is for the answer's head; from then on quiet_max counts. The end: ok when the server
-  // ended the answer properly or `take` had enough; else deadline_exceeded (quiet) or io_error
-  // (broken off).
+  // Like send() and call() above, but the body of a response with a status below 300 is streamed to
+  // `taking`, and the Reply has no body. `deadline` applies until the header has arrived, and
+  // Taking::quiet_max afterwards.
+  //
+  // The call succeeds if the server ends the response properly or `take` returns false. It fails
+  // with `deadline_exceeded` if the server stays silent, and with `io_error` if the connection
+  // breaks.
   void send(const config::Endpoint& endpoint, Call call, MonotonicTime deadline, Taking taking,
             Done done);
   Result<Reply> call(const config::Endpoint& endpoint, Call call, MonotonicTime deadline,
