@@ -83,7 +83,8 @@ Result<json::Array> choose_recipients(const fs::path& folder, const fs::path& pe
   return recipients;
 }
 
-// The path below services/ if the hosts get this file anyway, or else "". The file may be a link.
+// Returns the file's path relative to services/ if the file is deployed to the hosts anyway, and
+// otherwise "". The file may be a symbolic link.
 std::string deployed_name_of(const fs::path& file, const fs::path& folder) {
   std::error_code error;
   const fs::path below =
@@ -106,8 +107,8 @@ Result<void> check_backup_service_runs(Run& run, const std::string& service) {
   return fail(Errc::not_ready, "service " + service + " takes no backups: " + problem);
 }
 
-// The service's state may be older than its files, whether it is good or bad. Only a new backup,
-// which opens a new connection, shows that the current files work.
+// The service's reported state, good or bad, may predate its current files. Only a new backup,
+// which opens a new connection, proves that these files work.
 Result<void> take_new_backup(const Run& run, const SiteClient& client, const std::string& service) {
   const auto wait_until_healthy = [&] {
     return retry_for(run, backup_start_max,
@@ -122,8 +123,9 @@ Result<void> take_new_backup(const Run& run, const SiteClient& client, const std
   return Failure{healthy ? taken.error() : healthy.error()};
 }
 
-// A cluster that started empty must not become the one that --restore selects, unless the
-// directory's previous cluster has been retired.
+// Returns true if the directory must keep the ID of its previous cluster. A cluster that started
+// empty must not become the one that --restore selects, unless the previous cluster has been
+// retired.
 bool keeps_previous_cluster(const DeployedSite& site, backup::Place& repository,
                             ClusterId running) {
   if (site.cluster.empty() || site.cluster == to_string(running) || !site.unfinished.empty())
@@ -246,7 +248,8 @@ Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site, const fs
   return shares;
 }
 
-// Another process looks, because a dead share may never respond.
+// The directory is listed by a child process with a timeout, because a dead share may block
+// forever.
 std::string share_mark_of(const SiteBackup& backup) {
   if (!backup.place.url.starts_with('/')) return {};
   const auto ran = sys::run_program(

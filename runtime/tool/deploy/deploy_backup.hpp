@@ -1,4 +1,6 @@
-// `mainstay deploy --backup`: the backup service of a deployment directory, and its keys.
+// Implements `mainstay deploy --backup`, which defines the backup service in a deployment directory
+// and manages its keys. A "share" is a backup repository in a directory that all hosts and this
+// machine have mounted.
 #pragma once
 
 #include <string>
@@ -11,26 +13,29 @@ namespace mainstay::tool {
 
 struct SiteBackup {
   std::string service;
-  backup::PlaceOptions place;  // with the paths of this machine
+  backup::PlaceOptions place;  // The repository, with file paths as this machine sees them.
   json::Array recipients;
 };
-// The service that writes to `preferred` comes first, or else the one named "backup". Errors:
-// not_found if the directory defines no backup service.
+// Returns the backup services that the deployment directory defines. The service that writes to
+// `preferred` comes first, or else the service named "backup". Fails with `not_found` if there is
+// none.
 Result<std::vector<SiteBackup>> backups_in(const std::filesystem::path& folder,
                                            const backup::PlaceOptions& preferred = {});
-// The first of them.
+// Returns the first service of backups_in().
 Result<SiteBackup> backup_in(const std::filesystem::path& folder,
                              const backup::PlaceOptions& preferred = {});
 
-// Another repository could be meant as an addition or as a replacement. Only a rebuild may move a
-// site's only repository. Errors: conflict.
+// Fails with `conflict` if `place` is not one of the site's repositories, because it could be meant
+// as either an addition or a replacement. As an exception, a rebuild may replace a site's only
+// repository.
 Result<void> check_repository_is_kept(const Run& run, const std::filesystem::path& folder,
                                       const backup::PlaceOptions& place, bool is_rebuilt);
 
-// Defines the service in `folder`, and keeps its other settings. A new service gets the public keys
-// of the directory `peer`, or else two new keys. Credential files are copied to its services/,
-// unless they are already there, or in the directory `original` of which `folder` is a draft.
-// Returns the files that were written.
+// Defines the backup service in `folder`, and keeps its other settings. A new service gets the
+// public keys of the deployment directory `peer`, or else two new keys. Credential files are copied
+// to services/ unless they are already there. If `folder` is a temporary copy for a dry run,
+// `original` names the real directory, which is used for that check. Returns the files that were
+// written.
 Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
                                                const std::filesystem::path& folder,
                                                const std::filesystem::path& peer,
@@ -39,24 +44,27 @@ Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place
 // Checks that this machine can read the repository, which every restore needs.
 Result<void> check_repository(const backup::PlaceOptions& place);
 
-// The repositories in `folder` that are directories, and that no deployment has checked yet.
-// Errors: conflict if this machine lacks one of them.
+// Returns the shares that `folder` defines and that no deployment has checked yet. Fails with
+// `conflict` if one of them does not exist on this machine.
 Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site,
                                               const std::filesystem::path& folder);
 
-// The path of the file that identifies a repository on a share, or "" if this machine sees none.
+// Returns the path of the marker file that identifies a repository on a share, or "" if this
+// machine sees none.
 std::string share_mark_of(const SiteBackup& backup);
 
-// Returns `given`, or a key file in the pair's directories that can decrypt these backups.
+// Returns `given` if it is not empty. Otherwise searches the deployment directories of this site
+// and its peer region for a key file that can decrypt these backups.
 Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
                                       const SiteBackup& backup);
 
-// Whether a key of the site opens a backup in a repository that `folder` defines. The site has then
-// had a cluster, even if this copy of its directory does not know it.
+// Returns true if one of the site's keys decrypts a backup in a repository that `folder` defines.
+// That proves that the site has had a cluster, even if this copy of its directory does not record
+// one.
 Result<bool> has_own_backup(const DeployedSite& site, const std::filesystem::path& folder);
 
-// Has the running cluster take a backup, checks that this machine sees it, and saves the cluster's
-// ID.
+// Makes the running cluster take a backup, checks that this machine can read it, and saves the
+// cluster's ID.
 Result<void> confirm_backup(const Run& run, DeployedSite& site,
                             const backup::PlaceOptions& preferred = {});
 

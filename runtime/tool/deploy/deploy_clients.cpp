@@ -19,7 +19,7 @@ bool names_file_in(const Run& run, const json::Value& context, const char* setti
   return !file.empty() && is_same_directory(fs::path{file}.parent_path(), folder);
 }
 
-// Returns the name of the context.
+// Writes the cluster's context to the context file, and returns the context's name.
 Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
   TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   const std::string& name = node.cluster_name;
@@ -33,7 +33,8 @@ Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
   TRY_ASSIGN(const json::Value contexts, read_toml_file(file));
   const json::Value ca = text(fs::absolute(flags.ca).string());
   json::Object options;
-  // A copy of the directory has the same CA, but may describe a test cluster.
+  // An existing context is matched by its file paths. A copy of the directory has the same CA, but
+  // may describe a test cluster.
   if (const json::Value* known = contexts.find(name); known == nullptr) {
     options = {{"token_file", text(flags.token_file)}, {"ca", ca}};
   } else if (names_file_in(run, *known, "ca", folder)) {

@@ -85,7 +85,7 @@ Result<void> check_clocks_and_ports(const HostSurveys& hosts) {
 }
 
 Result<void> set_data_aside(const Run& run, const HostSurvey& host) {
-  // A host that was empty at the survey may have started a node since.
+  // A host that had no data during the survey may have started a node since, so it is stopped too.
   TRY_ASSIGN(const auto lines,
              run_data_script(host.host, {host.has_data ? "set-aside" : "stop", host.directory}));
   for (const std::string& line : lines) tell_notice(run, host.host.login + ": " + line);
@@ -96,7 +96,7 @@ Result<void> restore_to_host(
     const Run& run, const RestoreSource& source, const HostSurvey& host,
     const fs::path& definitions,
     const std::function<Result<void>(const std::string&)>& before_sending) {
-  const HeldSignals signals;  // The decrypted records must not stay behind.
+  const HeldSignals signals;  // An interruption must not leave the decrypted records on disk.
   TRY_ASSIGN(const fs::path path, make_own_directory(""));
   const Scratch scratch{path};
   config::Config local = host.node;

@@ -1,5 +1,5 @@
-// The data directories of the hosts, through config/deploy/data.sh. The errors are those of
-// set_up() in deploy_host.hpp.
+// Inspects and changes the data directories of the hosts by running config/deploy/data.sh over SSH.
+// The errors are those of set_up() in deploy_host.hpp.
 #pragma once
 
 #include <map>
@@ -15,29 +15,31 @@ struct HostSurvey {
   DeployHost host;
   config::Config node;
   bool has_data = false, is_running = false;
-  std::string cluster = {};  // the ID in the data directory
-  std::string release = {};  // empty if Mainstay is not installed
-  // Where the data is. It differs from the setting in `node` while that setting changes.
+  std::string cluster = {};  // The cluster ID in the data directory.
+  std::string release = {};  // Empty if Mainstay is not installed.
+  // The current data directory. It differs from the setting in `node` while a deployment changes
+  // that setting.
   std::string directory = {};
-  // How far the host's clock is ahead of this machine's, at least and at most.
+  // The lower and upper bound of how far the host's clock is ahead of this machine's.
   Millis ahead_min{}, ahead_max{};
-  std::map<std::string, std::string> ports = {};  // "open", "closed" or "blocked", by address
+  // Maps each tested address to "open", "closed" or "blocked".
+  std::map<std::string, std::string> ports = {};
 };
 using HostSurveys = std::vector<HostSurvey>;
 
-// Changes nothing. The host tries to connect to each of `addresses`.
+// Inspects a host without changing it. The host tries to connect to each of `addresses`.
 Result<HostSurvey> survey_host(const Run& run, const DeployHost& host, const config::Config& node,
                                const std::vector<std::string>& addresses);
 bool holds_cluster(const HostSurveys& hosts, const std::string& cluster);
-// Errors: conflict, with a line for each wrong clock, used port and blocked connection.
+// Fails with `conflict` and lists each wrong clock, occupied port and blocked connection.
 Result<void> check_clocks_and_ports(const HostSurveys& hosts);
 
 // Stops and disables the node, and moves its data to a subdirectory of the data directory.
 Result<void> set_data_aside(const Run& run, const HostSurvey& host);
 
-// Restores a node's data directory on this machine, so that the private key never leaves it. Calls
-// `before_sending` with the new cluster's ID, and then streams the directory to the host.
-// `definitions` has the directories services/ and adapters/.
+// Restores a node's data directory on this machine, so that the private key never leaves this
+// machine. Calls `before_sending` with the new cluster's ID, and then streams the directory to the
+// host. `definitions` contains the directories services/ and adapters/.
 Result<void> restore_to_host(const Run& run, const RestoreSource& source, const HostSurvey& host,
                              const std::filesystem::path& definitions,
                              const std::function<Result<void>(const std::string&)>& before_sending);

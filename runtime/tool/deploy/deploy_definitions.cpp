@@ -62,7 +62,7 @@ Result<void> gather_definitions(const fs::path& own, const fs::path& shared, con
   std::map<fs::path, json::Value> merged;
   for (const fs::path& file : files) {
     if (!fs::exists(own / file)) continue;
-    TRY(sys::remove_durably(to / file));  // It may be read-only.
+    TRY(sys::remove_durably(to / file));  // The copy is removed first, because it may be read-only.
     if (file.extension() != ".toml") continue;
     TRY_ASSIGN(merged[file], read_toml_file(shared / file));
     TRY_ASSIGN(const json::Value differences, read_toml_file(own / file));

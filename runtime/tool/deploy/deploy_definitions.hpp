@@ -1,6 +1,7 @@
-// Both regions of a pair get their definitions from one directory. The other directory has only
-// what differs at its site: its files replace the shared ones, and a .toml file replaces only the
-// settings that it contains.
+// Merges the service and adapter definitions of two paired regions. One deployment directory holds
+// the shared definitions, and the other holds only the differences of its site. A site's file
+// replaces the shared file of the same name, but a .toml file replaces only the settings that it
+// contains.
 #pragma once
 
 #include <filesystem>
@@ -11,13 +12,14 @@
 
 namespace mainstay::tool {
 
-// Writes services/ and adapters/ of the site in `own` to `to`. `shared` may be empty. The backup,
-// drill and region services of `shared` are left out, with the files that only they name.
+// Writes the merged services/ and adapters/ of the deployment directory `own` to `to`. `shared` may
+// be empty. The backup, drill and region services of `shared` are omitted, and so are the files
+// that only those services refer to.
 Result<void> gather_definitions(const std::filesystem::path& own,
                                 const std::filesystem::path& shared,
                                 const std::filesystem::path& to);
 
-// The paths below /etc/mainstay that the gathered definitions name.
+// Returns the paths below /etc/mainstay to which the merged definitions refer.
 std::set<std::string> paths_named_in(const std::filesystem::path& definitions);
 
 }  // namespace mainstay::tool

@@ -1,4 +1,4 @@
-// The files of config/deploy, which are part of the tool.
+// Returns the files from config/deploy, which are compiled into the tool.
 #pragma once
 
 #include <string_view>
@@ -9,6 +9,6 @@ std::string_view host_script();
 std::string_view edits_script();
 std::string_view playbook();
 std::string_view data_script();
-std::string_view balancer_example();  // config/examples/haproxy-regions.cfg
+std::string_view balancer_example();  // Returns config/examples/haproxy-regions.cfg.
 
 }  // namespace mainstay::tool

@@ -78,8 +78,9 @@ std::string configuration_name(NodeId node) {
   return "node-" + to_string(node) + ".toml";
 }
 
-// A further node gets the settings on which the others agree. That includes the bootstrap token or
-// its absence, because the file `token` may now hold a token that must stay revocable.
+// Copies the settings on which the existing nodes agree to the configuration of an added node. That
+// includes the bootstrap token's hash or its absence. The hash is not derived from the file
+// `token`, because that file may hold a later token that must stay revocable.
 Result<void> inherit_settings(const fs::path& file, const std::vector<json::Value>& others) {
   if (others.empty()) return {};
   for (const json::Member& section : others.front().members()) {
@@ -101,7 +102,8 @@ Result<void> inherit_settings(const fs::path& file, const std::vector<json::Valu
   return {};
 }
 
-// Ports and all else may have been changed by people.
+// Returns true if the configuration lists exactly these nodes and hosts. Ports and other settings
+// are ignored, because the administrator may have changed them.
 bool is_for(const config::Config& configuration, const std::vector<DeployHost>& hosts) {
   return std::equal(configuration.cluster_peers.begin(), configuration.cluster_peers.end(),
                     hosts.begin(), hosts.end(),
@@ -124,7 +126,7 @@ Result<void> copy_file_to(const fs::path& from, const fs::path& to) {
   return {};
 }
 
-// One line "ID API-ADDRESS" for each other node.
+// Returns one line "ID API-ADDRESS" for each other node.
 Result<std::string> peers_text(const fs::path& folder, NodeId own) {
   TRY_ASSIGN(const config::Config configuration, configuration_in(folder, own));
   std::string text;
@@ -136,7 +138,8 @@ Result<std::string> peers_text(const fs::path& folder, NodeId own) {
   return text;
 }
 
-// Replaces the host in each quoted "host:port" in one pass, because hosts may have changed places.
+// Replaces the host in each quoted "host:port". It uses a single pass, because two nodes may have
+// swapped their hosts.
 std::string with_new_hosts(std::string toml, const config::Config& old,
                            const std::vector<DeployHost>& hosts) {
   const auto host_part = [](const std::string& at) { return at.substr(0, at.rfind(':') + 1); };
@@ -151,11 +154,12 @@ std::string with_new_hosts(std::string toml, const config::Config& old,
 }
 
 struct DefinitionDirectory {
-  std::string name;  // in the administrator's folder, and of the configuration's section
-  fs::path target;   // relative to /etc/mainstay; empty if the setting names no directory there
+  std::string name;  // The name of both the subdirectory and the configuration's section.
+  // The path relative to /etc/mainstay, or empty if the setting names no directory below it.
+  fs::path target;
 };
 
-// Those that the administrator's folder has.
+// Returns the directories of definitions that exist in the deployment directory.
 std::vector<DefinitionDirectory> definition_directories(const fs::path& folder,
                                                         const config::Config& configuration) {
   std::vector<DefinitionDirectory> found;

@@ -1,14 +1,17 @@
-// What the nodes of a cluster are set up with, in a folder that its administrator keeps:
+// Manages a cluster's deployment directory, which the administrator keeps and from which the nodes
+// are set up. It contains:
 //
-//   ca.pem, ca.key          the authority
-//   api.pem, api.key        the API's certificate, the same on every node
-//   node-N.pem, node-N.key  a node's certificate
-//   node-N.toml             a node's configuration, which people may change here
-//   token                   the first token
-//   services/, adapters/    optional definitions, with the files that they refer to
-//   unit.conf               optional settings for the systemd unit
-//   recovery.key, spare.key the private keys of the backups, which no host gets
-//   deployment.json         see deployed_site.hpp
+//   ca.pem, ca.key           the certificate authority
+//   api.pem, api.key         the API's certificate, which is the same on every node
+//   node-N.pem, node-N.key   a node's certificate
+//   node-N.toml              a node's configuration, which the administrator may edit
+//   token                    the first admin token
+//   services/, adapters/     optional definitions, with the files that they refer to
+//   unit.conf                optional settings for the systemd unit
+//   recovery.key, spare.key  the private keys of the backups, which are never sent to a host
+//   deployment.json          see deployed_site.hpp
+//
+// A "parcel" is the directory of files that is sent to one host.
 #pragma once
 
 #include <filesystem>
@@ -21,15 +24,16 @@ namespace mainstay::tool {
 
 struct DeployHost {
   NodeId node;
-  std::string login;    // as ssh takes it: [user@]host
-  std::string address;  // where nodes and clients reach it
+  std::string login;    // The SSH destination, in the form [user@]host.
+  std::string address;  // The address at which nodes and clients reach the host.
 };
-// Node 1, 2, … in this order. Errors: invalid_argument.
+// Parses the logins, and assigns the node IDs 1, 2, … in this order. Fails with `invalid_argument`.
 Result<std::vector<DeployHost>> hosts_of(const std::vector<std::string>& logins);
 Result<DeployHost> host_of(const std::string& login, NodeId node);
 
-// Makes what is missing, and keeps what is there. Returns the files that were made. Errors:
-// invalid_argument; conflict when a configuration is for other hosts; those of certificates.
+// Creates the missing files of the deployment directory, keeps the existing ones, and returns the
+// created files. Fails with `conflict` if a configuration is for other hosts. May also fail with
+// `invalid_argument` or a certificate error.
 Result<std::vector<std::string>> complete_folder(const Run& run,
                                                  const std::filesystem::path& folder,
                                                  const std::string& cluster,
@@ -41,29 +45,32 @@ Result<std::vector<std::string>> move_folder_to(const std::filesystem::path& fol
                                                 const std::vector<DeployHost>& hosts);
 
 Result<config::Config> configuration_in(const std::filesystem::path& folder, NodeId node);
-// The configuration of the member with the lowest ID. The files of removed nodes may still exist.
+// Returns the configuration of the member with the lowest ID. It skips removed nodes, whose files
+// may still exist.
 Result<config::Config> first_configuration_in(const std::filesystem::path& folder);
-// If `folder` has a cluster with as many nodes, gives the hosts the IDs of its `cluster.peers`.
+// Assigns the node IDs from `cluster.peers` to the hosts, if `folder` describes a cluster with the
+// same number of nodes.
 void adopt_node_ids(const std::filesystem::path& folder, std::vector<DeployHost>& hosts);
 
-// Puts what this node gets into `parcel`: the scripts, peers, etc/ and, unless `packages` is empty,
-// packages/. With `named_only` those are empty files, whose names tell what is wanted.
+// Writes this node's files to `parcel`. These are the scripts, the file `peers`, etc/, and
+// packages/ unless `packages` is empty. With `named_only`, the packages are empty files whose names
+// identify the wanted packages.
 Result<void> pack(const std::filesystem::path& folder, const DeployHost& host,
                   const std::vector<std::filesystem::path>& packages, bool named_only,
                   const std::filesystem::path& parcel);
 
-// Copies a directory of definitions, as pack_definitions() does. Errors: invalid_argument,
-// io_error.
+// Copies a directory of definitions, and omits the same files as pack_definitions(). Fails with
+// `invalid_argument` or `io_error`.
 Result<void> copy_definitions(const std::filesystem::path& from, const std::filesystem::path& to);
 
-// Adds services/ and adapters/ of `folder` to a parcel, at the directories that `configuration`
-// names. Hidden files, editors' backup files and Python's caches are left out. Errors:
-// invalid_argument, io_error.
+// Adds services/ and adapters/ of `folder` to a parcel, at the paths that `configuration` names.
+// Hidden files, editors' backup files and Python's caches are omitted. Fails with
+// `invalid_argument` or `io_error`.
 Result<void> pack_definitions(const std::filesystem::path& folder,
                               const config::Config& configuration,
                               const std::filesystem::path& parcel);
 
-// Returns a sentence for each directory of definitions in `folder` that this node does not get.
+// Returns a message for each directory of definitions in `folder` that is not copied to this node.
 std::vector<std::string> definitions_left_out(const std::filesystem::path& folder,
                                               const config::Config& configuration);
 

@@ -24,12 +24,14 @@ constexpr int exit_unreachable = 255, exit_refused = 3, exit_other_ca = 4, exit_
 constexpr int exit_no_room = 6;
 constexpr std::size_t detail_lines_max = 30;
 
-// $1 the parcel, $2 the login, $3 the command there, $4 and $5 files for what it prints.
+// The local shell command. $1 is the parcel, $2 the login and $3 the remote command. $4 and $5 are
+// the files for its standard output and standard error.
 constexpr const char* command_here =
     R"sh(tar -C "$1" --owner=0 --group=0 --sparse -c . | )sh"
     R"sh(ssh -o BatchMode=yes -o ConnectTimeout=10 "$2" "$3" >"$4" 2>"$5")sh";
 
-// The parcel holds keys: it is gone at the end, also when the connection breaks.
+// Returns the remote command. The parcel contains keys, so a trap removes it at the end, even if
+// the connection breaks.
 std::string command_there(const std::string& arguments) {
   const std::string script = "sh \"$d/host.sh\" " + arguments;
   return R"sh(d=$(mktemp -d) && trap 'rm -rf "$d"' EXIT && tar -C "$d" -x || exit 6; )sh"
@@ -41,7 +43,7 @@ std::vector<std::string> told_lines(const fs::path& file) {
   std::vector<std::string> lines;
   std::istringstream text{sys::read_file(file, output_bytes_max).value_or("")};
   for (std::string line; std::getline(text, line);) {
-    if (line.ends_with('\r')) line.pop_back();  // as in the messages of ssh
+    if (line.ends_with('\r')) line.pop_back();  // The messages of ssh end with CR LF.
     if (!line.empty()) lines.push_back(on_one_line(line));
   }
   return lines;

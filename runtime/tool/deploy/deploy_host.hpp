@@ -1,4 +1,5 @@
-// A host that is set up over ssh, by config/deploy/host.sh.
+// Sets up a host by running config/deploy/host.sh on it over SSH. A "parcel" is the directory of
+// files that is sent to the host.
 #pragma once
 
 #include <filesystem>
@@ -11,24 +12,29 @@ namespace mainstay::tool {
 
 enum class DeployMode : std::uint8_t { plan, apply };
 
-// What host.sh is given on this host, quoted for a shell.
+// Returns the arguments of host.sh for this host, quoted for a shell.
 std::string arguments_of(const DeployHost& host, const config::Config& configuration);
 
-// Whether these steps of host.sh start a node that is stopped or not ready.
+// Returns true if these steps of host.sh start a node that is stopped or not ready.
 bool repairs_node(const std::vector<std::string>& steps);
 bool restarts_ready_node(const std::vector<std::string>& steps);
 
-// Takes the parcel there and runs host.sh in it. Returns the steps that it tells. `scratch`: a
-// directory for what ssh prints. Errors: unavailable: the host cannot be reached; conflict: it
-// refuses; wrong_cluster: it has another CA; not_ready: the cluster cannot spare its node;
-// internal: a step failed. Each names the host.
+// Sends the parcel to the host, runs host.sh in it, and returns the steps that the script reports.
+// `scratch` is a directory for the output of ssh. Each error names the host:
+//
+//   unavailable    the host is unreachable or cannot store the parcel
+//   conflict       the script rejects the deployment
+//   wrong_cluster  the host has another CA
+//   not_ready      the host's node is not safe to stop
+//   internal       a step failed
 Result<std::vector<std::string>> set_up(const DeployHost& host, DeployMode mode,
                                         const std::string& arguments,
                                         const std::filesystem::path& parcel,
                                         const std::filesystem::path& scratch);
 
 // Runs config/deploy/data.sh with these arguments, and returns the lines that it prints. If `input`
-// names a directory, the script reads it as an archive. Errors: as above.
+// names a directory, the script receives it as a tar archive on standard input. The errors are
+// those of set_up().
 Result<std::vector<std::string>> run_data_script(const DeployHost& host,
                                                  const std::vector<std::string>& arguments,
                                                  const std::filesystem::path& input = {});

@@ -1,4 +1,6 @@
-// `mainstay deploy --join`: makes a site the second region of a running cluster, which is its peer.
+// Implements `mainstay deploy --join`, which makes a site the second region of a running cluster.
+// The code calls that cluster the peer. A "home" is a region's exclusive right to write to certain
+// collections.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -151,7 +153,8 @@ class SiteJoin {
     return rebuild_.look(addresses);
   }
 
-  // Even with --replace, a region that replicates keeps its data, so the command can be repeated.
+  // Returns true if the hosts already hold the joined region. Even with --replace, a region that is
+  // replicating keeps its data, so that the command can be repeated safely.
   bool has_joined() const {
     if (!pair_.paired) return false;
     const bool replaces = rebuild_.options.replace;
@@ -161,7 +164,8 @@ class SiteJoin {
     return holds_cluster(rebuild_.hosts, pair_.peer_cluster) && (!replaces || pair_.link == "up");
   }
 
-  // Ending a pairing gives all homes to the peer, which must not amount to a take-over.
+  // Checks that the peer's old pairing may be ended. Ending a pairing gives all homes to the peer,
+  // which must not amount to a take-over from a running region.
   Result<void> check_old_pairing() const {
     if (pair_.peer_cluster.empty() && pair_.peer == name_) return {};
     if (!rebuild_.options.replace)
@@ -243,7 +247,8 @@ class SiteJoin {
                                           {"--lease", "/lease/duration_ms"},
                                           {"--silence", "/lease/silence_ms"}})
         site_.times.push_back(fmt::format("{}={}ms", option, cell_of(json::find(status_, field))));
-      // Default times must stay defaults, which change when an arbiter comes or goes.
+      // Default lease and silence times are not saved, because the defaults change when an arbiter
+      // is added or removed.
       if (has_default_times(status_)) site_.times.resize(1);
       TRY(site_.save());
     }
@@ -258,7 +263,7 @@ class SiteJoin {
     return {};
   }
 
-  // Each pairing gets a new token, because the hosts of a lost site have the old one.
+  // Each pairing gets a new token, because the hosts of a lost site still have the old one.
   Result<void> pair() {
     const sys::Path file = peer_.directory / link_token_file;
     TRY_ASSIGN(const std::string old, read_optional_text(file));
@@ -346,16 +351,17 @@ class SiteJoin {
   const Run& run_;
   DeployedSite& site_;
   DeployedSite peer_;
-  std::optional<DeployedSite> arbiter_;  // only if the command installs one
+  std::optional<DeployedSite> arbiter_;  // Set only if the command installs an arbiter.
   std::string name_, peer_name_;
-  HostSurveys others_;  // the hosts of the peer and of the arbiter
-  // The other members describe the peer.
+  HostSurveys others_;  // The hosts of the peer and of the arbiter.
+  // The members below describe the peer.
   const SiteClient client_;
-  json::Value status_;  // before the first step
-  RegionStatus pair_;   // the same, parsed
+  json::Value status_;  // The peer's region status before the first step.
+  RegionStatus pair_;   // The parsed form of `status_`.
   SiteBackup backup_;
   RestoreSource source_;
-  Result<void> peer_is_complete_;  // whether all its hosts got the link's files
+  // Holds an error unless all of the peer's hosts received the link's files.
+  Result<void> peer_is_complete_;
 };
 
 }  // namespace

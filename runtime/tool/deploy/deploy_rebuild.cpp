@@ -29,7 +29,8 @@ std::string logins_with_data(const HostSurveys& hosts) {
   return logins;
 }
 
-// This tool writes the data directory that the node opens.
+// The hosts must have this tool's release, because the tool writes the data directory that their
+// node opens.
 Result<void> check_host_releases(const Run& run, const HostSurveys& hosts) {
   for (const HostSurvey& each : hosts)
     if (!each.release.empty() && each.release != run.version)
@@ -52,7 +53,8 @@ Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
                                            site.hosts.size(), seen.ready(), voters));
 }
 
-// The public keys that the service last used. Empty if the repository does not tell.
+// Returns the public keys that the service last used, or an empty array if the repository does not
+// record them.
 json::Array last_recipients(const RestoreSource& source, const std::string& service) {
   json::Array recipients;
   const auto repository = backup::open_place(source.place.repository);
@@ -65,6 +67,7 @@ json::Array last_recipients(const RestoreSource& source, const std::string& serv
   return recipients;
 }
 
+// Describes how far one repository can restore the cluster.
 struct RepositoryReach {
   RestoreSource source;
   backup::Plan plan;

@@ -1,9 +1,10 @@
-// The steps that `mainstay deploy --join` and `--restore` share: a site gets its data from a
-// backup.
+// The steps that `mainstay deploy --join` and `--restore` share. Both commands give a site its data
+// from a backup.
 //
-// A repeated command finds its place from the hosts. The ID of the new cluster is saved before its
-// data is sent, and a node is started only after the data has arrived. If a host holds that ID, the
-// command continues with the start. Otherwise, no node has served, and it begins again.
+// An interrupted command can be repeated, and derives its progress from the hosts. The ID of the
+// new cluster is saved before its data is sent, and a node is started only after the data has
+// arrived. If a host holds that ID, the command continues by starting the nodes. Otherwise no node
+// has served clients, and the command starts from the beginning.
 #pragma once
 
 #include <functional>
@@ -19,7 +20,7 @@ namespace mainstay::tool {
 struct RebuildOptions {
   std::string join, arbiter;
   bool restore = false, replace = false, resume = false;
-  RestoreSource source;  // the key, the restore point and --accept-loss
+  RestoreSource source;  // The recovery key, the restore point and --accept-loss.
 };
 
 struct SiteRebuild {
@@ -30,22 +31,25 @@ struct SiteRebuild {
   std::optional<Deployment> draft = {};
   HostSurveys hosts = {};
   std::vector<std::pair<std::string, std::function<Result<void>()>>> steps = {};
-  std::string tool_options = {};  // that reach the cluster, once it has started
+  // The tool's options for connecting to the cluster, which are set once it has started.
+  std::string tool_options = {};
 
-  // The checks change nothing. look() comes first. The hosts must be able to connect to `others`.
+  // Inspects the hosts, which must be able to connect to the addresses `others`. Call it before the
+  // other checks. None of the checks changes a host.
   Result<void> look(const std::vector<std::string>& others);
-  // Whether the hosts may get new data.
+  // Checks that the hosts may receive new data.
   Result<void> check_hosts(const HostSurveys& others) const;
-  // Where and how to read the backups of a cluster.
+  // Returns the repository and the key for reading the backups of a cluster.
   Result<RestoreSource> source_of(const SiteBackup& backup, const std::string& cluster) const;
-  // The same for the repository of `folder` that reaches furthest. Errors: precondition_failed if
-  // another one may have later writes.
+  // Works like source_of(), for the repository of `folder` that has the latest data. Fails with
+  // `precondition_failed` if another repository may have later writes.
   Result<RestoreSource> furthest_source(const std::filesystem::path& folder,
                                         const std::string& cluster) const;
 
-  // `request` names the command's options for a later run.
+  // Adds the step that installs the packages and files. `request` holds the command's options,
+  // which are saved so that a later run can recognize an interrupted one.
   void add_installation(const std::string& request);
-  // Describes stop_nodes().
+  // Returns the description of the step stop_nodes().
   std::string stop_text() const;
   Result<void> stop_nodes() const;
   Result<void> note_restored(const std::string& cluster);
@@ -55,7 +59,7 @@ struct SiteRebuild {
   Result<int> carry_out(const std::string& result, bool leaves_paused = false);
 };
 
-// Whether any node in this deployment directory responds.
+// Returns true if any node of this deployment directory responds.
 bool is_site_running(const Run& run, const std::filesystem::path& folder);
 
 Result<int> join_site(SiteRebuild& rebuild);

@@ -1,4 +1,4 @@
-// `mainstay deploy --restore`: rebuilds a site from its own backups.
+// Implements `mainstay deploy --restore`, which rebuilds a site from its own backups.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -25,7 +25,8 @@ std::string restore_request_of(const RestoreSource& source) {
   return request;
 }
 
-// Fails only on the nodes' own word. A cluster that this machine cannot ask may be healthy.
+// Fails only if the nodes themselves report a problem, because a cluster that this machine cannot
+// query may be healthy.
 Result<void> check_needs_no_restore(const SiteClient& client) {
   const auto session = client.run().session();
   const Look seen = session ? look(**session, look_wait_max) : Look{};
@@ -41,7 +42,7 @@ Result<void> check_needs_no_restore(const SiteClient& client) {
   return {};
 }
 
-// The latest backup of a cluster that still works could only lose writes.
+// Returns true if the cluster still works. Restoring its latest backup could then only lose writes.
 bool still_serves(const SiteRebuild& rebuild) {
   const auto serving = std::ranges::count_if(rebuild.hosts, [&rebuild](const HostSurvey& each) {
     return each.is_running && !each.cluster.empty() && each.cluster == rebuild.site.cluster;
@@ -57,7 +58,8 @@ bool still_serves(const SiteRebuild& rebuild) {
   return works.has_value();
 }
 
-// A region that this machine cannot reach may have taken over.
+// Checks that the other region is stopped. If this machine cannot reach that region, it may still
+// have taken over, so --resume is rejected.
 Result<void> check_other_region_is_stopped(const SiteRebuild& rebuild) {
   const DeployedSite& site = rebuild.site;
   TRY_ASSIGN(const DeployedSite peer, DeployedSite::read(site.peer));
@@ -83,7 +85,7 @@ Result<void> check_other_region_is_stopped(const SiteRebuild& rebuild) {
   return {};
 }
 
-// Returns what the restore reads.
+// Checks that the backups can be restored, and returns a description of the planned restore.
 Result<std::string> check_site_backups(const Run& run, const RestoreSource& source) {
   TRY_ASSIGN(const OpenedSource opened, open_source(run, source));
   TRY(check_loss(source, cluster_loss(opened, opened.rebuild.plan().hole)));

@@ -11,23 +11,24 @@
 namespace mainstay::tool {
 
 struct SiteOptions {
-  std::vector<std::string> zones;  // Empty, or one for each host. So is the next.
+  // This list and the next are either empty or have one value for each host.
+  std::vector<std::string> zones;
   std::vector<std::uint32_t> priorities;
   std::vector<std::string> region_endpoints;
   std::string region_ca, region_token_file;
 };
 void add_site_options(CLI::App* command, SiteOptions& options);
 
-// Errors: invalid_argument, and those of reading the files.
+// Fails with `invalid_argument`, or with an error from reading the files.
 Result<void> check_site_options(const SiteOptions& options, std::size_t hosts);
 
-// Writes the options into the files of a complete folder, and keeps everything else in them.
-// Returns the files that were created or changed. Errors: conflict, io_error.
+// Writes the options into the files of a complete deployment directory, and keeps their other
+// content. Returns the files that were created or changed. Fails with `conflict` or `io_error`.
 Result<std::vector<std::string>> apply_site_options(const SiteOptions& options,
                                                     const std::filesystem::path& folder,
                                                     const std::vector<DeployHost>& hosts);
 
-// Returns a sentence for each zone whose loss these nodes would not survive.
+// Returns a warning for each zone whose loss would leave these nodes without a quorum.
 std::vector<std::string> layout_warnings(const std::vector<config::Config>& nodes);
 
 }  // namespace mainstay::tool

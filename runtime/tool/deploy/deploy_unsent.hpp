@@ -1,4 +1,5 @@
-// Saves the writes that a region loses when it joins its peer again.
+// Saves the writes that a region never replicated to its peer, and would lose when it joins that
+// peer again.
 #pragma once
 
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
@@ -7,9 +8,10 @@
 
 namespace mainstay::tool {
 
-// Exports them to the site's directory, from the region if it runs, and otherwise from its backups.
-// Repeats their token revocations in the peer, whose status is `pair`. Errors: precondition_failed
-// if they cannot be read, and --accept-loss was not given.
+// Exports the unreplicated writes to the site's deployment directory. They are read from the region
+// if it is running, and otherwise from its backups. Token revocations among them are repeated in
+// the peer, whose status is `pair`. Fails with `precondition_failed` if the writes cannot be read
+// and --accept-loss was not given.
 Result<void> save_unsent_writes(const SiteRebuild& rebuild, const SiteClient& peer,
                                 const RegionStatus& pair);
 

@@ -1,4 +1,5 @@
-// What `mainstay deploy` remembers of a cluster, in the file deployment.json of its directory.
+// The state that `mainstay deploy` keeps about a cluster, in the file deployment.json of its
+// deployment directory.
 #pragma once
 
 #include <set>
@@ -12,29 +13,32 @@ namespace mainstay::tool {
 struct DeployedSite {
   std::filesystem::path directory;
   std::vector<DeployHost> hosts = {};
-  // The ID of the cluster whose backups a deployment has last seen, or empty. The playbook also
-  // reads and writes it.
+  // The ID of the cluster whose backups a deployment last confirmed, or empty. The Ansible playbook
+  // also reads and writes it.
   std::string cluster = {};
-  // Other deployment directories, or empty. The file has relative paths, so that the directories
-  // can be moved together.
+  // The deployment directories of the other region and of the arbiter, or empty. The file stores
+  // relative paths, so that the directories can be moved together.
   std::filesystem::path peer = {}, arbiter = {};
-  std::filesystem::path definitions = {};  // has the definitions that this site shares
-  bool has_backups = false;                // --backup was given once, even if that run failed
-  std::set<std::string> shares = {};       // the backup directories that have been checked
+  // The deployment directory whose definitions this site shares.
+  std::filesystem::path definitions = {};
+  bool has_backups = false;           // True once --backup has been given, even if that run failed.
+  std::set<std::string> shares = {};  // The backup directories that have been checked.
 
-  // The next members are set only between the first and the last step of a join or a restore.
-  std::string unfinished = {};          // the options that asked for it
-  std::string restored = {};            // the ID of the new cluster
-  std::vector<std::string> times = {};  // options of `region add` that keep the old pair's times
+  // The next three members are set only while a join or a restore is unfinished.
+  std::string unfinished = {};  // The options of the unfinished command.
+  std::string restored = {};    // The ID of the new cluster.
+  // The options of `region add` that keep the old pair's hold, lease and silence times.
+  std::vector<std::string> times = {};
 
-  // A missing file is no error.
+  // Reads deployment.json. A missing file gives the default state.
   static Result<DeployedSite> read(const std::filesystem::path& directory);
   Result<void> save() const;
 };
 
 bool is_same_directory(const std::filesystem::path& one, const std::filesystem::path& other);
 
-// The configurations of all nodes in a deployment directory, in the order of their IDs.
+// Returns the configurations of all nodes in a deployment directory, in the order of
+// `cluster.peers`.
 Result<std::vector<config::Config>> configurations_in(const std::filesystem::path& folder);
 Result<std::vector<std::string>> api_addresses_in(const std::filesystem::path& folder);
 

@@ -20,8 +20,9 @@ namespace fs = std::filesystem;
 
 constexpr int ready_seconds = 60;
 
-// Ansible unquotes the value, expands it as a template, and then splits it as a shell does. A brace
-// occurs only inside single quotes, where '' keeps it from starting a template tag such as {%.
+// Quotes shell words as a value in an Ansible inventory. Ansible unquotes the value, expands it as
+// a template, and then splits it as a shell does. A brace occurs only inside single quotes, where
+// an added '' keeps it from starting a template tag such as {%.
 std::string inventory_value_of(const std::string& shell_words) {
   std::string value = "\"";
   for (const char c : shell_words) {
@@ -32,7 +33,8 @@ std::string inventory_value_of(const std::string& shell_words) {
   return value + "\"";
 }
 
-// The tool and the daemon; not what is for developers.
+// Returns the Debian packages of the tool and the daemon in `folder`, without the development
+// packages.
 Result<std::vector<fs::path>> packages_in(const std::string& folder) {
   std::vector<fs::path> found;
   std::error_code error;
@@ -52,16 +54,17 @@ Result<std::vector<fs::path>> packages_in(const std::string& folder) {
   return found;
 }
 
-// A plan works on a copy.
+// Copies a deployment directory, so that a dry run can work on the copy.
 Result<void> copy_files(const fs::path& from, const fs::path& to) {
   std::error_code error;
   if (!fs::exists(from)) return {};
-  fs::copy(from, to, error);  // its files, not its folders
+  fs::copy(from, to, error);  // This copies only the top-level files.
   if (error) return Failure{sys::system_error("copy", from, error.value())};
   return gather_definitions(from, {}, to);
 }
 
-// Shared definitions contain paths, so the nodes use the same directories as those of `shared`.
+// Sets the services and adapters directories in each node's configuration that lacks them. Shared
+// definitions contain paths, so the nodes must use the same directories as the nodes of `shared`.
 Result<std::vector<std::string>> enable_definitions(const fs::path& folder,
                                                     const fs::path& shared) {
   TRY_ASSIGN(const config::Config model, first_configuration_in(shared.empty() ? folder : shared));
@@ -89,7 +92,8 @@ bool writes_certificate(const std::string& step) {
   return fs::path{step}.parent_path() == "write /etc/mainstay" && step.ends_with(".pem");
 }
 
-// The content of the user's CA file, unless that is the cluster's own.
+// Returns the content of the user's CA file, or "" if it is the cluster's own CA or contains a
+// private key.
 std::string client_ca_of(const Run& run, const fs::path& folder) {
   const std::string given = read_optional_text(given_ca(run)).value_or("");
   const bool is_own = given == read_optional_text(folder / "ca.pem").value_or("");
@@ -130,7 +134,8 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   if (settings.is_rebuilt) TRY(note_written(move_folder_to(folder_, site_.hosts)));
   TRY(note_written(complete_folder(*run_, folder_, settings.cluster, site_.hosts)));
   TRY(note_written(apply_site_options(settings.sites, folder_, site_.hosts)));
-  // Other clusters have their own arrangements for directories, and need no restart.
+  // A cluster that never used --backup or a rebuild keeps its own directory settings, which also
+  // avoids a restart.
   if (!defines_backup && !settings.is_rebuilt && !site_.has_backups && site_.cluster.empty())
     return {};
   TRY(note_written(enable_definitions(folder_, site_.definitions)));
@@ -218,7 +223,8 @@ Result<void> Deployment::check_none_left_out() const {
                   ". Deploy again when they are back");
 }
 
-// A minority does not count, or an old copy of the directory could bring a replaced CA back.
+// Returns the cluster ID that a majority of all hosts hold, or "". A minority is not enough,
+// because an old copy of the deployment directory could then bring back a replaced CA.
 std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& trusted) const {
   std::map<std::string, std::size_t> holders;
   for (const HostSteps& each : trusted) {
@@ -251,7 +257,8 @@ Result<void> Deployment::look_at_hosts(NodeStart start, bool may_leave_out) {
     has_other_ca = true;
     code = Errc::conflict;
   }
-  // A host may have been away while the CA was replaced.
+  // A host may have been down while the CA was replaced. The plan is repeated with the majority's
+  // cluster ID.
   if (has_other_ca && cluster_.empty()) {
     cluster_ = cluster_of_majority(reached);
     if (!cluster_.empty()) return look_at_hosts(start, may_leave_out);
@@ -264,8 +271,8 @@ Result<void> Deployment::look_at_hosts(NodeStart start, bool may_leave_out) {
   return {};
 }
 
-// Certificates and other changes without a restart come first, because a node may need them to
-// join. The nodes that are down follow, because the cluster cannot spare another until then.
+// Certificates and other changes that need no restart come first, because a node may need them to
+// join. Nodes that are down come next, because no other node is safe to stop until they are back.
 Result<void> Deployment::carry_out() {
   std::vector<HostSteps*> order;
   for (HostSteps& each : hosts_)
@@ -303,16 +310,16 @@ bool Deployment::is_repair() const {
 Result<void> Deployment::roll_out(NodeStart start) {
   TRY(look_at_hosts(start));
   TRY(carry_out());
-  // A rebuild prints no report of these steps.
+  // The warnings are printed here, because a rebuild prints no report of these steps.
   for (const HostSteps& each : hosts_)
     for (const std::string& step : each.steps)
       if (step.starts_with("warning: ")) tell_notice(*run_, each.host.login + ": " + step);
   return {};
 }
 
-// For whoever uses other means than ssh.
+// Writes an Ansible playbook, for administrators who do not let the tool use SSH directly.
 Result<int> Deployment::write_playbook() {
-  asked_share_.clear();  // The playbook must also run later, while the share is down.
+  asked_share_.clear();  // The playbook must also work in later runs, when the share may be down.
   std::string inventory = "[mainstay]\n";
   for (const HostSteps& each : hosts_) {
     const std::string node = to_string(each.host.node);
@@ -344,7 +351,8 @@ std::string Deployment::report() const {
   return text;
 }
 
-// Whoever may not look from here is told how to.
+// If the nodes reject this machine's token or certificate, this prints the command for a manual
+// check.
 Result<void> Deployment::wait_until_ready() const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
   const ContextFlags& flags = site.run().flags;
@@ -385,8 +393,9 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
   return pack_definitions(definitions(), each.configuration, parcel);
 }
 
-// The host asks its own node. A leader of release 0.5 cannot give that answer, and the host then
-// sees only /readyz, which ignores lag in that release. With the token, the tool can see the lag.
+// Waits until the node is safe to stop, if the leader runs release 0.5. Normally host.sh queries
+// its own node for that. Such a leader cannot provide the information, so the script sees only
+// /readyz, which ignores lag in that release. The tool has the token and can therefore see the lag.
 Result<void> Deployment::wait_until_spared_by_old_leader(NodeId node) const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
   const auto seen = look_at_cluster(site.run());

@@ -1,4 +1,4 @@
-// Brings the packages and files of one cluster to its hosts. It never changes stored records.
+// Installs the packages and files of one cluster on its hosts. It never changes stored records.
 #pragma once
 
 #include <memory>
@@ -13,49 +13,56 @@
 
 namespace mainstay::tool {
 
-// What the command line asks for.
+// The settings from the command line.
 struct DeploySettings {
   std::string cluster = "mainstay", packages = {};
   SiteOptions sites = {};
-  backup::PlaceOptions backup = {};  // Without a URL, no service is defined.
-  bool is_rebuilt = false;           // The site joins or is restored, and may have new addresses.
+  backup::PlaceOptions backup = {};  // If it has no URL, no backup service is defined.
+  // True if the site joins a pair or is restored, and may therefore have new addresses.
+  bool is_rebuilt = false;
 };
 
-// What happens to the nodes when their files are installed. The names are those of host.sh.
+// Selects what config/deploy/host.sh does with a node when it installs its files. `all` starts or
+// restarts it as needed. `running` leaves a stopped node stopped, and `none` does not restart a
+// running node either. `certificates` only replaces the certificates and keys of a running node.
 enum class NodeStart : std::uint8_t { all, running, none, certificates };
 
 class Deployment {
  public:
-  // Completes the site's directory, or a copy of it for a draft. `run` must outlive the result.
+  // Creates the missing files of the site's deployment directory. With `is_draft`, it works on a
+  // temporary copy instead. `run` must outlive the result.
   static Result<Deployment> prepare(const Run& run, const DeployedSite& site,
                                     const DeploySettings& settings, bool is_draft);
 
   const std::filesystem::path& folder() const { return folder_; }
-  // Has services/ and adapters/ as the hosts get them.
+  // Returns the directory with services/ and adapters/ as the hosts receive them.
   std::filesystem::path definitions() const { return scratch_->path() / "definitions"; }
   const std::string& name() const { return name_; }
   void tell_warnings() const;
 
-  // With `others`, each host tries to connect to those addresses and to all nodes of its cluster.
+  // Inspects all hosts. If `others` is given, each host also tries to connect to those addresses
+  // and to all nodes of its cluster.
   Result<HostSurveys> survey(const std::vector<std::string>* others = nullptr) const;
-  // Leaves out the hosts that are unreachable or have no data, and surveys the others. A lost host
-  // of the other region must not block this one.
+  // Drops the hosts that are unreachable or have no data, and returns the surveys of the remaining
+  // hosts. This keeps a lost host of the other region from blocking this region's deployment.
   HostSurveys leave_out_lost_hosts(const std::vector<std::string>& addresses = {});
-  // Errors: unavailable, naming the hosts that were left out.
+  // Fails with `unavailable` and names the dropped hosts, if there are any.
   Result<void> check_none_left_out() const;
 
-  // Asks every host before any is changed. Errors: a line for each host that refuses.
-  // With `may_leave_out`, an unreachable minority is left out, unless a node must start or restart.
+  // Collects the planned steps from every host before any host is changed. The error has one line
+  // for each host that rejects the deployment. With `may_leave_out`, an unreachable minority of
+  // hosts is dropped, unless a node must start or restart.
   Result<void> look_at_hosts(NodeStart start, bool may_leave_out = false);
   Result<void> carry_out();
-  // Both of the above.
+  // Plans the steps with `look_at_hosts()` and then calls carry_out().
   Result<void> roll_out(NodeStart start);
-  // Whether the steps start a node that is stopped or not ready.
+  // Returns true if the steps start a node that is stopped or not ready.
   bool is_repair() const;
   Result<void> wait_until_ready() const;
   Result<int> write_playbook();
 
-  // The files and the steps of each host.
+  // document() and report() describe the written files and the steps of each host, as JSON and as
+  // text.
   json::Value document() const;
   std::string report() const;
 
@@ -63,7 +70,7 @@ class Deployment {
   struct HostSteps {
     DeployHost host;
     config::Config configuration;
-    std::vector<std::string> steps;  // that the host needs
+    std::vector<std::string> steps;  // The steps that the host needs.
   };
 
   Deployment(const Run& run, DeployedSite site, const std::filesystem::path& scratch);
@@ -80,13 +87,14 @@ class Deployment {
   std::unique_ptr<Scratch> scratch_;
   std::filesystem::path folder_;
   std::string name_;
-  // The repositories that are directories, and the files that identify them, one on each line.
+  // The backup repositories that are directories (shares), and the marker files that identify them.
+  // Each string has one path per line.
   std::string shares_, share_marks_;
-  std::string asked_share_;  // The one that --backup names.
+  std::string asked_share_;  // The share that --backup names.
   std::vector<std::filesystem::path> packages_;
   std::vector<std::string> made_;
   std::vector<HostSteps> hosts_;
-  std::string cluster_;  // The ID is looked up only if a host has another CA.
+  std::string cluster_;  // The cluster's ID, which is determined only if a host has another CA.
   std::string left_out_;
   NodeStart start_ = NodeStart::all;
 };

@@ -18,7 +18,8 @@ Result<SiteClient> SiteClient::open(const Run& run, const std::filesystem::path&
   for (const config::Config& node : nodes)
     flags.endpoints.push_back((node.api_tls_certificate.empty() ? "http://" : "https://") +
                               node.api_address());
-  // The user's CA may be meant for another cluster, so it counts only where ca.pem does not apply.
+  // The user's CA may be meant for another cluster, so it is used only if ca.pem did not issue the
+  // API certificate.
   if (nodes.front().api_tls_certificate != "/etc/mainstay/api.pem" ||
       !tls::is_issued_by(folder / "api.pem", folder / "ca.pem"))
     flags.ca = given_ca(run);

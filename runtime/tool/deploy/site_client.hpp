@@ -1,4 +1,5 @@
-// Talks to a cluster with the addresses, the CA and the token in its deployment directory.
+// A client for a cluster that uses the addresses, the CA and the token in the cluster's deployment
+// directory.
 #pragma once
 
 #include <filesystem>
@@ -24,17 +25,18 @@ class SiteClient {
   // Runs `token create` with these arguments, and saves the token.
   Result<void> create_token(std::vector<std::string> words,
                             const std::filesystem::path& file) const;
-  // A token that does not exist is no error.
+  // Revokes a token. A token that does not exist is not an error.
   Result<void> revoke_token(const std::string& id) const;
 
  private:
   std::unique_ptr<Run> run_;
 };
 
-// The file that --ca or MAINSTAY_CA names, or "".
+// Returns the file that --ca or MAINSTAY_CA names, or "".
 std::string given_ca(const Run& run);
 
-// Repeats `check` until it succeeds. After `longest`, returns its last error.
+// Repeats `check` until it succeeds, fails with `unauthorized`, or `longest` has passed. Returns
+// its last result.
 Result<void> retry_for(const Run& run, Millis longest, const std::function<Result<void>()>& check);
 
 }  // namespace mainstay::tool

@@ -90,7 +90,8 @@ Result<bool> set_toml_options(const sys::Path& file, const std::string& section,
                               section, key, toml_value_of(value)));
   }
   if (after == before) return false;
-  return write_private_file(file, after);  // A context file may contain tokens.
+  // The file is private because a context file may contain tokens.
+  return write_private_file(file, after);
 }
 
 std::string toml_text_of(const json::Value& table) {

@@ -1,4 +1,4 @@
-// Changes TOML files that people edit, too.
+// Edits TOML files that people also edit by hand, and preserves their comments and layout.
 #pragma once
 
 #include <string>
@@ -8,20 +8,21 @@
 
 namespace mainstay::tool {
 
-// `value` is in TOML syntax. The other lines and the comments stay as they are.
+// Returns `toml` with the option set to `value`, which is in TOML syntax. All other lines stay
+// unchanged.
 std::string with_toml_option(const std::string& toml, const std::string& section,
                              const std::string& key, const std::string& value);
 
-// A missing file is empty.
+// These two functions treat a missing file as empty.
 Result<std::string> read_optional_text(const sys::Path& file);
 Result<json::Value> read_toml_file(const sys::Path& file);
 
-// Sets the options that differ, and returns whether any did. Errors: conflict if the file defines
-// the section without a header.
+// Sets the options whose values differ, and returns true if there were any. Fails with `conflict`
+// if the file defines the section without a [section] header.
 Result<bool> set_toml_options(const sys::Path& file, const std::string& section,
                               const json::Object& options);
 
-// A whole file, with inline tables.
+// Formats a table as a complete TOML file, with nested tables written inline.
 std::string toml_text_of(const json::Value& table);
 
 }  // namespace mainstay::tool

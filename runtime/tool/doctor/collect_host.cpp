@@ -29,7 +29,8 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-// A file that the configuration names; `certificate`: its end is of interest.
+// Checks that a file named in the configuration can be read. If `certificate` is true, also records
+// its expiry time.
 void read_named(HostSeen& host, const std::string& option, const std::string& path,
                 bool certificate) {
   if (path.empty()) return;
@@ -49,7 +50,8 @@ void read_named(HostSeen& host, const std::string& option, const std::string& pa
     host.missing.push_back({option, path, info.error().message});
 }
 
-// That authority, certificate, key and node id belong together, as the node itself checks it.
+// Checks that the CA, the certificate, the key and the node id belong together, in the same way as
+// the node does.
 void check_identity(HostSeen& host, const config::Config& config) {
   if (config.tls_certificate.empty() || !host.missing.empty()) return;
   const tls::Identity expected{config.cluster_name, NodeId{config.node_id}};
@@ -58,7 +60,7 @@ void check_identity(HostSeen& host, const config::Config& config) {
   if (!loaded) host.identity_problem = loaded.error().message;
 }
 
-// The files that a node reads, each with the setting that leads to it.
+// Returns the files that a node reads, each with the setting that refers to it.
 std::vector<std::pair<std::string, std::string>> files_of_node(const config::Config& config) {
   std::vector<std::pair<std::string, std::string>> files{
       {"tls.ca", config.tls_ca},
@@ -78,7 +80,8 @@ std::vector<std::pair<std::string, std::string>> files_of_node(const config::Con
   return files;
 }
 
-// Root can read and write everything, but the node's user and its systemd unit cannot.
+// Checks file access as the node's user and under its systemd unit, because the doctor may run as
+// root, which can access everything.
 void check_node_access(HostSeen& host, const std::string& file, const config::Config& config) {
   const auto unit = sys::service_unit_of(file);
   if (unit) host.problems = lines_of(sys::data_directory_obstacle(*unit, config.data_directory));
@@ -115,8 +118,9 @@ void check_port(HostSeen& host, const std::string& option, const std::string& ad
   host.taken.push_back({option, address, listener_of(endpoint->port)});
 }
 
-// The node at the API address of a configuration. If it did not tell its ID, because doctor did not
-// ask it or was rejected, whatever accepts connections there counts as the configured node.
+// Returns the ID of the node at the configuration's API address, or 0. If the doctor did not query
+// that address or was rejected, any process that accepts connections there counts as the configured
+// node.
 std::uint64_t who_answers(const Evidence& evidence, const config::Config& config) {
   const std::string address = config.api_address();
   for (const NodeSeen& node : evidence.nodes)
@@ -150,9 +154,10 @@ HostSeen look_at_host(const std::string& file, const config::Settings& environme
   check_node_access(host, file, config);
   host.directory = look_at_directory(config.data_directory);
   find_local_repositories(host, config, host.directory->device);
-  // What a node that does not run may open is known when it runs.
+  // The open file limit can be read only from a running node.
   if (host.directory->holder != 0) host.files_max = open_files_max(host.directory->holder);
-  // Without a look at the lock nobody knows whether it is the node itself that listens.
+  // The ports are checked only if the lock shows that the node is not running. Otherwise the
+  // listener could be the node itself.
   if (!host.directory->locked && host.directory->denied.empty()) {
     check_port(host, "peer.listen", config.peer_listen);
     check_port(host, "api.listen", config.api_listen);

@@ -1,4 +1,5 @@
-// Evidence from one host, whether its node runs or not: the configuration file and what it names.
+// Collects the doctor's evidence from the local host, whether or not its node is running. It
+// examines the configuration file and the files, directories and ports that it names.
 #pragma once
 
 #include <string>
@@ -8,19 +9,20 @@
 
 namespace mainstay::tool::doctor {
 
-// `HostSeen::answers` is left 0: see note_who_answers().
-// `file` is "" for a node that only the environment configures.
+// Examines the node that `file` configures. `file` is "" if only the environment configures the
+// node. `HostSeen::answers` stays 0 until note_who_answers() sets it.
 HostSeen look_at_host(const std::string& file, const config::Settings& environment);
 
-// The configuration files to examine: `given`, or else that of the node which the environment
-// configures, if there is one.
+// Returns the configuration files to examine. These are the `given` files, or else the file of the
+// node that the environment configures, if there is one.
 std::vector<std::string> configurations_to_examine(const std::vector<std::string>& given,
                                                    const config::Settings& environment);
 
-// Sets `HostSeen::answers` of each host whose node may be running. Call it after asking the nodes.
+// Sets `HostSeen::answers` to the ID of the responding node, for each host whose node may be
+// running. Call it after the nodes have been queried.
 void note_who_answers(Evidence& evidence);
 
-// Of a node without its configuration file: only its data directory.
+// Examines only a data directory, for a node whose configuration file is not available.
 HostSeen look_at_data(const std::string& data_directory);
 
 }  // namespace mainstay::tool::doctor

@@ -1,4 +1,5 @@
-// Evidence from running nodes: /v1/cluster, /readyz and /metrics of every node, twice.
+// Converts the responses of running nodes to the doctor's evidence. The tool fetches /v1/cluster,
+// /readyz and /metrics from every node twice, so that the doctor can detect changes.
 #pragma once
 
 #include "runtime/doctor/collect.hpp"
@@ -7,7 +8,8 @@
 
 namespace mainstay::tool::doctor {
 
-// `before` and `after` are looks at the same cluster with a pause between.
+// `before` and `after` are two samples of the same cluster's status, taken with a pause between
+// them.
 std::vector<NodeSeen> nodes_seen(const Look& before, const Look& after);
 
 }  // namespace mainstay::tool::doctor

@@ -1,5 +1,5 @@
-// What concerns one host, whether its node runs or not: configuration, files, ports, the data
-// directory.
+// The doctor's checks of one host, which work whether or not its node is running. They cover the
+// configuration, files, ports and the data directory.
 #include <array>
 
 #include <fmt/format.h>
@@ -200,7 +200,7 @@ void shared_disk(const Evidence& evidence, Found& found) {
       const HostSeen& b = evidence.hosts[j];
       const DirectorySeen* one = directory_of(a);
       const DirectorySeen* other = directory_of(b);
-      // Nodes on loopback are for trying out.
+      // Nodes on a loopback address are only for testing, so they may share a disk.
       if (one == nullptr || other == nullptr || one->device != other->device || !a.config ||
           !listens_beyond(a.config->peer_address()))
         continue;

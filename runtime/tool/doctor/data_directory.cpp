@@ -19,11 +19,14 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// LMDB 0.9: two header pages, each a page header of 16 bytes and then the meta record.
+// The file format of LMDB 0.9 begins with two header pages. Each has a page header of 16 bytes,
+// followed by the meta record.
 constexpr std::uint32_t magic = 0xBEEFC0DE;
 constexpr std::size_t meta_offset = 16;
-constexpr std::size_t map_offset = 16;         // these within the meta record
-constexpr std::size_t page_bytes_offset = 24;  // of the first of its two tables
+// This offset and the following ones are relative to the meta record.
+constexpr std::size_t map_offset = 16;
+// The page size is stored in the first of the record's two table descriptors.
+constexpr std::size_t page_bytes_offset = 24;
 constexpr std::size_t last_page_offset = 24 + 2 * 48;
 constexpr std::size_t transaction_offset = last_page_offset + 8;
 constexpr std::size_t meta_bytes = transaction_offset + 8;
@@ -36,7 +39,8 @@ Number number_in(const std::string& bytes, std::size_t at) {
   return number;
 }
 
-// Takes the header at `offset` when it is newer than what is known.
+// Reads the header page at `offset`, and updates `header` if that page is more recent. Returns
+// false if the page is invalid.
 bool read_header(const sys::File& file, std::uint64_t offset, EnvironmentHeader& header) {
   const auto bytes = file.read_at(offset + meta_offset, meta_bytes);
   if (!bytes || bytes->size() != meta_bytes || number_in<std::uint32_t>(*bytes, 0) != magic)
@@ -50,6 +54,8 @@ bool read_header(const sys::File& file, std::uint64_t offset, EnvironmentHeader&
   return true;
 }
 
+// Returns the type of a network file system, identified by its statfs(2) magic number, or "" for
+// any other file system.
 std::string network_disk_of(const fs::path& path) {
   struct ::statfs status {};
   if (::statfs(path.c_str(), &status) != 0) return {};
@@ -89,7 +95,8 @@ void read_lock(const fs::path& path, DirectorySeen& seen) {
 }
 
 std::string damage_of(const fs::path& path, store::Phase phase) {
-  // Before that, parts may be missing or half made; the next start makes them again.
+  // Before the phase `ready`, the stores may be missing or incomplete, and the next start creates
+  // them again.
   if (phase != store::Phase::ready) return {};
   for (const char* part : {"log", "records"}) {
     const fs::path file = path / part / "data.mdb";
@@ -101,7 +108,7 @@ std::string damage_of(const fs::path& path, store::Phase phase) {
   return {};
 }
 
-// The first of a node's files that whoever runs this may not read.
+// Returns the error for the first of a node's files that the current user may not read, or "".
 std::string denial_within(const fs::path& directory) {
   for (const fs::path& file : {directory, directory / "identity.json",
                                directory / "log" / "data.mdb", directory / "records" / "data.mdb"})

@@ -1,5 +1,5 @@
-// A node's data directory, read without opening its stores: works on a dead node's and beside a
-// running one, and changes nothing.
+// Inspects a node's data directory without opening its stores. This changes nothing, and works for
+// both a stopped and a running node.
 #pragma once
 
 #include <filesystem>
@@ -10,19 +10,20 @@
 
 namespace mainstay::tool::doctor {
 
-// "cannot read '…': Permission denied"; "": whoever runs this may read it, or it is not there.
+// Returns an error such as "cannot read '…': Permission denied" if the current user may not read
+// the path. Returns "" if the path is readable or does not exist.
 std::string denial_of(const std::filesystem::path& path);
 
 DirectorySeen look_at_directory(const std::filesystem::path& directory);
 
-// The two header pages of an LMDB environment, as its newest one tells.
+// The contents of the more recent of an LMDB environment's two header pages.
 struct EnvironmentHeader {
   std::uint32_t page_bytes = 0;
   std::uint64_t map_bytes = 0;
-  std::uint64_t pages = 0;  // in use or free, from the start of the file
+  std::uint64_t pages = 0;  // The number of pages from the start of the file, both used and free.
   std::uint64_t transaction = 0;
   std::uint64_t file_bytes = 0;
-  std::string problem;  // what is wrong with it; "" nothing that shows
+  std::string problem;  // A description of any detected problem, or "".
 };
 EnvironmentHeader read_environment(const std::filesystem::path& data_file);
 

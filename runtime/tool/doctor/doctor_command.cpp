@@ -1,4 +1,5 @@
-// doctor: finds out what is wrong, how it is known, what it risks, and what mends it.
+// Implements `mainstay doctor`, which finds problems and prints the evidence, the risk and the fix
+// for each.
 #include <algorithm>
 #include <ostream>
 
@@ -26,7 +27,8 @@ void look_online(client::Session& session, const Run& run, Millis interval,
   evidence.nodes = doctor::nodes_seen(before, look(session, run.look_wait(), true));
 }
 
-// The leader's copy of the stored state is the most recent, so the leader is asked if it responds.
+// Fetches a node's own findings. The leader is preferred, because its copy of the stored state is
+// the most recent.
 Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, const Run& run,
                                                       const doctor::Evidence& evidence) {
   const cluster::ClusterView* leader = doctor::leader_view(evidence);
@@ -41,13 +43,13 @@ Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, 
   return doctor::problems_in(document);
 }
 
-// Returns a node's findings. If the node gives none, as with release 0.5, the tool reads the stored
-// state into `evidence` and judges it by the same rules.
+// Returns a node's findings. If the node provides none, as in release 0.5, the stored state is read
+// into `evidence`, so that the tool can check it by the same rules.
 std::vector<doctor::Problem> look_at_stored_state(client::Session& session, Run& run,
                                                   doctor::Evidence& evidence) {
   const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
-  // The advice for a node that is down depends on an upgrade in progress. Without one, it still
-  // holds.
+  // The advice for a node that is down depends on whether an upgrade is in progress. A failure to
+  // read that is ignored, because the default advice is still valid.
   static_cast<void>(doctor::collect_upgrade(fetch, evidence));
   if (auto findings = ask_for_findings(session, run, evidence)) return *std::move(findings);
   doctor::collect_stored_state(fetch, evidence);
@@ -116,7 +118,8 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     TRY_ASSIGN(client::Session * session, run.session());
     evidence.has_token = run.has_token;
     look_online(*session, run, interval, evidence);
-    // A cluster that does not answer, or is not formed, is judged by its nodes alone.
+    // If the cluster does not respond or is not formed, only the status of its individual nodes is
+    // checked.
     const cluster::ClusterView* view = doctor::newest_view(evidence);
     if (view != nullptr && view->formed) from_node = look_at_stored_state(*session, run, evidence);
   }

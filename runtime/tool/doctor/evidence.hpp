@@ -1,5 +1,5 @@
-// The tool judges with the same library as the node, runtime/doctor. This header makes the
-// library's names available to the tool's own collectors and conditions.
+// The tool uses the same checks as the node, from the library runtime/doctor. This header makes
+// that library's names available to the tool's own collectors and conditions.
 #pragma once
 
 #include "runtime/doctor/evidence.hpp"

@@ -1,4 +1,5 @@
-// The conditions that the tool checks: those of runtime/doctor, and those of a host.
+// The conditions that `mainstay doctor` checks. These are the conditions of runtime/doctor, and the
+// checks of the local host.
 #pragma once
 
 #include <span>
@@ -11,13 +12,13 @@
 namespace mainstay::tool::doctor {
 
 std::span<const Condition> host_conditions();
-// Every condition, in the order in which findings are listed.
+// Returns every condition, in the order in which findings are listed.
 std::vector<const Condition*> conditions();
 
-// The worst first.
+// Checks all conditions, and returns the findings with the most severe first.
 std::vector<Finding> examine(const Evidence& evidence);
 
-// docs/doctor.md.
+// Returns the content of docs/doctor.md.
 std::string conditions_document();
 
 }  // namespace mainstay::tool::doctor

@@ -21,8 +21,9 @@ namespace {
 
 constexpr int connect_seconds_max = 1;
 
-// A socket for the endpoint's first address, tried with ::bind or ::connect; the error number, 0
-// for success, nothing when the host has no address.
+// Creates a socket for the endpoint's first address and calls `attempt`, which binds or connects
+// it. Returns 0 on success, the errno value on failure, or nullopt if the host name does not
+// resolve.
 template <class Try>
 std::optional<int> try_socket(const config::Endpoint& endpoint, Try attempt) {
   ::addrinfo hints{};
@@ -41,7 +42,8 @@ std::optional<int> try_socket(const config::Endpoint& endpoint, Try attempt) {
   return error;
 }
 
-// The inode of the socket that listens on `port`, by /proc/net/tcp and tcp6.
+// Returns the inode of the socket that listens on `port`, according to /proc/net/tcp and
+// /proc/net/tcp6.
 std::string listening_inode(std::uint16_t port) {
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream lines{table};

@@ -1,4 +1,5 @@
-// drill: practises the loss of records, and of everything, before it happens.
+// Implements the shared parts of `mainstay drill`, whose commands practise the recovery from losing
+// a record, a zone, a region or a whole site.
 #include "runtime/tool/drill/drill.hpp"
 
 #include <array>
@@ -36,7 +37,8 @@ std::string host_name() {
   return name.data();
 }
 
-// Needs no key: also for a drill that found none that fits.
+// Saves the report in the repository. This needs no recovery key, so it also works for a drill that
+// failed for lack of a matching key.
 Result<void> keep_evidence(const Run& run, const DrillOptions& options, WallTime began,
                            json::Value evidence) {
   evidence.set("host", text(host_name()));

@@ -1,4 +1,6 @@
-// What the drills share: a drill is made to the end whatever goes wrong, and tells what came of it.
+// The code that all `mainstay drill` commands share. A drill tests a recovery procedure. It always
+// ends with a report, even if a step fails. The code calls a report that is saved in the backup
+// repository "evidence".
 #pragma once
 
 #include <chrono>
@@ -8,39 +10,47 @@
 
 namespace mainstay::tool {
 
-// Of a drill that takes everything from a repository.
+// The options of a drill that restores from a backup repository.
 struct DrillOptions {
   RestoreSource source;
   std::string scratch;
-  bool evidence = false;      // is kept there
-  std::string configuration;  // of the node that signs it; "": nobody does
+  bool evidence = false;  // If true, the report is saved in the repository.
+  // The configuration file of the node whose certificate signs the report, or "" for an unsigned
+  // report.
+  std::string configuration;
 };
 void add_drill_options(CLI::App* command, DrillOptions& options);
 
-// For a drill on a running cluster, which needs a repository only to save its report.
+// Adds the options for a drill on a running cluster, which needs a repository only to save its
+// report.
 void add_evidence_options(CLI::App* command, DrillOptions& options);
-// Call it before such a drill starts. Errors: the report could not be signed or saved.
+// Checks that the report can be signed and that the repository holds the cluster's backups. Call it
+// before a drill on a running cluster starts.
 Result<void> prepare_evidence(Run& run, DrillOptions& options);
-// Declares the collection of test records unless it exists. Of two regions, only the primary can.
+// Declares the collection of test records unless it exists. In a pair of regions, only the primary
+// can do that.
 Result<void> declare_probes(Run& run);
 
-// What came of a drill; `figures` also of one that failed, as far as it came.
+// The result of a drill. If the drill failed, `figures` holds the measurements up to the failure.
 struct Drilled {
   json::Value figures = json::Value::object();
-  std::string problem;  // "": it has passed
+  std::string problem;  // The reason for the failure, or "" if the drill passed.
 };
-// Prints {"at":…,"<name>":figures,"passed":…,"problem":…}, or `text`, and keeps it as evidence if
-// that is wanted. Exit code 0 or 1. Errors: the evidence cannot be kept.
+// Prints the result as {"at":…,"<name>":figures,"passed":…,"problem":…} with --json, and otherwise
+// as `text` or the failure. Saves the report if `options.evidence` is set. Returns the exit code,
+// which is 0 if the drill passed and 1 otherwise. Fails only if the report cannot be saved.
 Result<int> end_drill(const Run& run, const DrillOptions& options, const std::string& name,
                       WallTime began, const Drilled& drilled, const std::string& text);
-// Of one that had to stop. Errors: `why`, where it says nothing of the backups.
+// Reports a drill that the error `why` has stopped. `invalid_argument` and `storage_full` do not
+// indicate a problem with the backups, so they are returned as errors instead.
 Result<int> end_drill(const Run& run, const DrillOptions& options, const std::string& name,
                       WallTime began, const Error& why);
 
-// "12.3" of a JSON document.
+// Returns a duration in seconds as a JSON number with one decimal place, such as 12.3.
 json::Value seconds_value(std::chrono::duration<double> time);
 
-inline constexpr const char* probes = "drill-probes";  // the collection that drills write into
+// The collection to which drills write their test records.
+inline constexpr const char* probes = "drill-probes";
 
 void add_moment_drill(CLI::App& drill, Run& run);
 void add_record_drill(CLI::App& drill, Run& run);

@@ -1,4 +1,5 @@
-// drill moment: a moment comes back as it was, as the service `drill` tries it at night.
+// Implements `mainstay drill pitr`, which tests point-in-time recovery in the same way as the
+// nightly `drill` service. The code calls a point in time a "moment".
 #include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/tool/drill/drill.hpp"

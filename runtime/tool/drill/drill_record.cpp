@@ -1,4 +1,5 @@
-// drill record: a record is spoilt on purpose, and brought back as `restore record` does it.
+// Implements `mainstay drill record`, which overwrites a test record on purpose and then restores
+// it as `mainstay restore record` does.
 #include "runtime/base/ids.hpp"
 #include "runtime/tool/drill/drill.hpp"
 

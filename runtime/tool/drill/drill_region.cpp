@@ -1,4 +1,6 @@
-// drill region: a switchover, a cut link and a conflict, rehearsed on a running pair.
+// Implements `mainstay drill region`, which tests a switchover, a paused link and a write conflict
+// on a running pair of regions. A "home" is a region's exclusive right to write to certain
+// collections, and a hand-over moves it to the other region.
 #include <algorithm>
 #include <map>
 
@@ -26,7 +28,8 @@ struct RegionDrillOptions {
   PeerOptions peer;
 };
 
-// `hand-over --back` restores only a pair whose homes were all in place.
+// Checks that the link is up and that each region holds its own homes. Otherwise `hand-over --back`
+// could not restore the original state.
 Result<void> check_ready_for_drill(const RegionStatus& status) {
   const std::string start = "cannot start the drill, because ";
   if (status.link != "up" || !status.has_lease)
@@ -57,7 +60,8 @@ Result<void> drill_write(const Side& side, http::Method method, const std::strin
   return {};
 }
 
-// The adapters and services that a region runs as the primary, by names such as "adapter shop".
+// The adapters and services that a region runs when it is the primary, keyed by names such as
+// "adapter shop".
 using DrilledDuties = std::map<std::string, json::Value>;
 
 Result<DrilledDuties> drilled_duties(const Side& side) {
@@ -72,7 +76,8 @@ Result<DrilledDuties> drilled_duties(const Side& side) {
   return duties;
 }
 
-// Whether it works, and each of its paths has had a heartbeat in the last `age_max`.
+// Returns true if the adapter or service is running, and each of its paths has had a heartbeat
+// within `age_max`.
 bool shows_life(const json::Value& duty, Millis age_max) {
   const std::string state = text_of(duty, "state");
   return (state == "running" || state == "verifying" || state == "misconfigured") &&
@@ -92,7 +97,7 @@ class RegionDrill {
     drilled_.figures.set("standby", text(standby_.name));
   }
 
-  // Leaves the pair as it was, even if a step fails.
+  // Runs the drill, and restores the pair's original state even if a step fails.
   Drilled run() {
     note(rehearse());
     pair_.ignore_signals();
@@ -135,7 +140,8 @@ class RegionDrill {
 
   MonotonicTime now() const { return primary_.run->world.clock.monotonic(); }
 
-  // The homes must also be able to return, and nodes of release 0.6 check neither direction.
+  // Checks that both regions can run the same adapters and services, because the homes must move in
+  // both directions. Nodes of release 0.6 do not check this themselves.
   Result<void> find_duties() {
     TRY_ASSIGN(duties_, drilled_duties(primary_));
     TRY_ASSIGN(const DrilledDuties others, drilled_duties(standby_));
@@ -190,7 +196,7 @@ class RegionDrill {
                        json::to_text(json::Value::object({{"region", text(side.name)}})));
   }
 
-  // The region that wrote the test record, as `side` sees it.
+  // Returns the region that wrote the test record, according to the copy in `side`.
   Result<std::string> probe_writer(const Side& side) const {
     TRY_ASSIGN(const json::Value probe, side.run->get(record_target(probes, key_)));
     return text_of(probe, "region");
@@ -231,7 +237,8 @@ class RegionDrill {
                             done.error().message, standby_.name));
   }
 
-  // Each write is read back after both were made, which shows that neither has crossed.
+  // Pauses the link and writes the same test record in both regions. Both records are read back
+  // afterwards, to show that neither write was replicated.
   Result<void> write_on_both_sides() {
     const auto paused =
         drill_write(primary_, http::Method::post, "/v1/region/link/pause", drill_pause_body);
@@ -284,7 +291,8 @@ class RegionDrill {
                        "/v1/conflicts/" + http::percent_encode(id) + "/drop", "{}");
   }
 
-  // After a failed step, the records may be missing or out of reach, which is no further problem.
+  // After a failed step, the test records may be missing or unreachable, so errors are then
+  // ignored.
   void remove_probes() {
     const bool has_passed = drilled_.problem.empty();
     for (const char* collection : {probes, home_probes}) {
@@ -295,11 +303,11 @@ class RegionDrill {
   }
 
   RegionPair& pair_;
-  const Side &primary_, &standby_;  // their roles before and after the drill
+  const Side &primary_, &standby_;  // The regions in their roles before and after the drill.
   const std::string key_;
   Drilled drilled_;
   DrilledDuties duties_;
-  std::optional<MonotonicTime> moved_at_;  // when the homes last began to move
+  std::optional<MonotonicTime> moved_at_;  // The time at which the homes last began to move.
   bool is_handed_over_ = false;
   bool is_paused_ = false;
 };

@@ -13,10 +13,10 @@ namespace mainstay::tool {
 namespace {
 
 constexpr std::uint64_t left_memory_bytes = 512 * limits::mib;
-// Of each node, beside its records.
+// The memory and log space that each node needs in addition to its records.
 constexpr std::uint64_t node_memory_bytes = 256 * limits::mib;
 constexpr std::uint64_t node_log_bytes = 64 * limits::mib;
-// Pages are not full.
+// Rows take up to this multiple of their size on disk, because database pages are not full.
 constexpr std::uint64_t bytes_for_one = 2;
 
 bool is_in_memory(const std::filesystem::path& directory) {
