@@ -21,10 +21,12 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-constexpr std::size_t quoted_bytes_max = 500;  // of an answer in a detail
+// The most bytes of a response that an error message quotes.
+constexpr std::size_t quoted_bytes_max = 500;
 constexpr std::size_t said_bytes_max = 64U << 10;
 constexpr Millis left_alone_max{24 * 3'600'000};
 
+// Returns true if the JSON text is null, or an empty string, array or object.
 bool is_nothing(std::string_view part) {
   const bool holds = part.front() == '[' || part.front() == '{';
   return part == "null" || part == "\"\"" ||
@@ -51,7 +53,7 @@ bool any_fits(std::string_view body, const std::vector<BodySays>& any) {
                      [body](const BodySays& says) { return fits(body, says); });
 }
 
-// What most interfaces mean, though no setting names it.
+// Detects common failure flags such as "success": false, for APIs without configured rules.
 bool tells_failure(std::string_view body) {
   static const Value no = Value::boolean(false);
   for (const char* pointer : {"/success", "/Success", "/ok", "/isSuccess", "/IsSuccess",
@@ -60,7 +62,8 @@ bool tells_failure(std::string_view body) {
   return false;
 }
 
-// A timeout, a lock or a rate limit. GitHub reports its limit as 403 with a time to retry.
+// Returns true for a timeout, a lock or a rate limit. GitHub reports its rate limit as 403 with a
+// retry time.
 bool asks_for_retry(const http::Reply& reply) {
   const int status = reply.status;
   return status == 408 || status == 423 || status == 425 || status == 429 ||
@@ -69,11 +72,13 @@ bool asks_for_retry(const http::Reply& reply) {
 
 Verdict verdict_of_status(const http::Reply& reply) {
   const int status = reply.status;
-  // The request was not taken; nothing happened. 401: somebody has to renew the credentials.
+  // The request was not processed. After 401, a retry succeeds once an operator has renewed the
+  // credentials.
   if (status == 401 || asks_for_retry(reply)) return Verdict::transient;
-  // A proxy says 502 to 504 when the server behind it may have done all of it.
+  // A proxy can send 502 to 504 even if the server behind it has processed the request.
   if (status >= 500) return Verdict::unknown;
-  // A route may come back. The hub looks the operation up, and retries a limited number of times.
+  // A gateway's missing route may be temporary. For a conflict, the hub looks the operation up and
+  // retries a limited number of times.
   if (status == 409 || status == 412 || may_be_no_route(reply)) return Verdict::conflict;
   return status >= 400 ? Verdict::refused : Verdict::unparsable;
 }
@@ -98,7 +103,8 @@ std::optional<Verdict> verdict_of_body(Said said, int status) {
   return std::nullopt;
 }
 
-// Seconds, also as "2.0"; what is too many of them is a moment since 1970; or a date.
+// Parses a pause. The text is a number of seconds (possibly "2.0"), a Unix time if it has more than
+// nine digits, or an HTTP date.
 std::optional<Millis> pause_of(std::string_view text, WallTime now) {
   constexpr std::size_t seconds_digits_max = 9;
   const std::string whole{text.substr(0, text.find('.'))};
@@ -214,7 +220,8 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
   if (said == Said::missing && status != 401) return wrong(Errc::not_found);
   if (status == 401 || status == 403 || said == Said::session_lost)
     return wrong(Errc::unauthorized);
-  const bool is_answer = status == 200 || status == 203 || status == 206;  // 206: a part of a list
+  // 206 returns a part of a list.
+  const bool is_answer = status == 200 || status == 203 || status == 206;
   if (!is_answer || said == Said::refused || said == Said::unclear)
     return wrong(Errc::invalid_argument);
   return {};

@@ -31,7 +31,7 @@ bool has_mark(std::string_view text) {
   return text.starts_with("\xEF\xBB\xBF") || has_utf16_mark(text);
 }
 
-// "application/json; charset=GBK"
+// Extracts the charset from a value such as "application/json; charset=GBK".
 std::string charset_in(std::string_view content_type) {
   constexpr std::string_view name = "charset=";
   const std::size_t at = lower(content_type).find(name);
@@ -41,7 +41,8 @@ std::string charset_in(std::string_view content_type) {
   return std::string{charset.substr(0, charset.find_first_of("\"; "))};
 }
 
-// The body will be rejected as invalid JSON, which does not tell the operator what to install.
+// Warns once if the system lacks the conversion module for an encoding. Otherwise the operator
+// would see only an "invalid JSON" error.
 void warn_of_missing_module(const std::string& encoding) {
   static std::atomic_flag warned;
   const auto charset = text::charset_of(encoding);

@@ -1,4 +1,4 @@
-// Bodies of requests and answers as UTF-8. Pure.
+// Converts the bodies of HTTP requests and responses to UTF-8.
 #pragma once
 
 #include <string>
@@ -7,8 +7,9 @@
 
 namespace mainstay::adapters {
 
-// JSON is UTF-8 (RFC 8259), whatever charset is named beside it. But some begin with a mark, and
-// older interfaces write in the charset that Content-Type names. What is neither stays as it is.
+// Returns valid UTF-8 unchanged, because JSON is UTF-8 (RFC 8259) regardless of the declared
+// charset. Otherwise, it converts the body according to its byte-order mark, or to the charset in
+// Content-Type, which older APIs use. A body that cannot be converted is returned unchanged.
 std::string utf8_body(std::string body, const http::Headers& headers);
 
 }  // namespace mainstay::adapters

@@ -14,11 +14,11 @@ namespace {
 using json::Type;
 using json::Value;
 
-// For one item.
+// The limits for completing one item.
 constexpr std::size_t item_requests_max = 2'000;
 constexpr std::size_t item_bytes_max = 16U << 20;
 
-// Creates the objects that lead to the pointer, and replaces what is there.
+// Sets the value at a JSON pointer, creating any missing parent objects.
 void set_at(Value& root, std::string_view pointer, Value value) {
   Value* at = &root;
   while (!pointer.empty()) {
@@ -30,14 +30,16 @@ void set_at(Value& root, std::string_view pointer, Value value) {
   *at = std::move(value);
 }
 
-// A link in a later page of a nested list is relative to that page only if it names the same list.
-// Otherwise it is relative to the service, like the link in the item.
+// Returns true if `link` refers to the same list as `target`. Only then is a link in a later page
+// of a nested list relative to that page. Otherwise it is relative to the service, like the link in
+// the item.
 bool names_same_list(std::string_view link, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view linked = link.substr(0, link.find('?'));
   return linked.empty() || linked == path.substr(path.rfind('/') + 1);
 }
 
+// Makes the requests that complete one item, and enforces the limits on their number and size.
 class Completion {
  public:
   Completion(HttpCalls& calls, const HttpPoll& poll, const std::string& target)
@@ -163,6 +165,7 @@ class Completion {
   std::size_t bytes_ = 0;
 };
 
+// Replaces each false with null, except in the fields named in `kept`.
 void replace_false(Value& value, const std::vector<std::string>& kept) {
   if (value.is(Type::boolean) && !value.as_boolean()) value = Value{};
   if (value.is(Type::array))

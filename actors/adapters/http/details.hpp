@@ -1,5 +1,5 @@
-// Completes an item of a list: with the responses of its detail requests, and with the remaining
-// pages of the lists that are nested in it. One thread.
+// Completes an item of a polled list. It adds the responses of the item's detail requests, and the
+// remaining pages of lists nested in the item. Use the functions from one thread.
 #pragma once
 
 #include <string>
@@ -9,17 +9,17 @@
 
 namespace mainstay::adapters {
 
-// The field of an item that could not be completed. It holds the reason. Such an item becomes a
-// dead letter, and the items after it are still read.
+// The name of the field that marks an item as incomplete and holds the reason. Such an item becomes
+// a dead letter, and the items after it are still read.
 inline constexpr std::string_view incomplete_field = "@mainstay.incomplete";
 
-// `target` is the request that returned the item. Errors: those that a retry may cure. Any other
-// failure sets incomplete_field.
+// `target` is the path of the request that returned the item. Only temporary failures are returned
+// as errors. A permanent failure sets `incomplete_field` in the item instead.
 Result<void> complete_item(HttpCalls& calls, const HttpPoll& poll, const std::string& target,
                            json::Value& item);
 
-// The item as its mapping receives it. Errors: invalid_argument: the item is incomplete or is not
-// valid JSON; too_large.
+// Parses an item into the form that its mapping receives. Errors: invalid_argument if the item is
+// incomplete or is not valid JSON, and too_large.
 Result<json::Value> item_for_mapping(const HttpPoll* poll, std::string_view text);
 
 }  // namespace mainstay::adapters

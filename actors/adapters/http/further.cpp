@@ -15,7 +15,8 @@ using json::Type;
 using json::Value;
 using Says = Further::Says;
 
-constexpr std::size_t around_bytes_max = 64U << 10;  // of what stands beside the items
+// The rest of a body, outside the array of items, is examined only up to this size.
+constexpr std::size_t around_bytes_max = 64U << 10;
 constexpr int levels_max = 3;
 
 constexpr std::array next_words{"next",          "nextlink",   "nextpage",          "nextpageurl",
@@ -26,12 +27,12 @@ constexpr std::array more_words{"more", "hasmore", "hasnext", "hasnextpage", "mo
 constexpr std::array total_words{"totalcount",    "totalresults", "totalitems",
                                  "totalelements", "totalrecords", "totalrows",
                                  "totalsize",     "recordstotal", "odatacount"};
-// Beside them a plain `total` is a number of items; elsewhere it may be a sum of money.
+// Next to one of these fields, `total` is a number of items. Elsewhere it may be a sum of money.
 constexpr std::array page_words{"page",       "pages",    "pagenum", "pageno",
                                 "pagenumber", "pagesize", "perpage", "limit",
                                 "offset",     "size",     "start",   "currentpage"};
 
-// "has_more", "hasMore" and "has-more" are one word.
+// Normalizes a field name, so that "has_more", "hasMore" and "has-more" are equal.
 std::string word_of(std::string_view name) {
   std::string word = lower(name);
   std::erase_if(word, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
@@ -55,7 +56,7 @@ Says of_total(std::string_view text, std::size_t items) {
 }
 
 bool names_something(const Value& value) {
-  if (value.is(Type::object))  // {"href": "…"}
+  if (value.is(Type::object))  // For example, {"href": "…"}.
     return std::any_of(value.members().begin(), value.members().end(),
                        [](const auto& member) { return names_something(member.second); });
   if (value.is(Type::boolean)) return value.as_boolean();
@@ -74,7 +75,8 @@ Says of_member(const Value& object, const std::string& word, const Value& value,
   return Says::nothing;
 }
 
-// The first that says yes; else whether any says no.
+// Returns the first field that indicates more items. If there is none, the result is `no` if any
+// field indicates the end of the list.
 Further look_into(const Value& object, const std::string& place, std::size_t items, int levels) {
   Further found;
   for (const auto& [name, value] : object.members()) {
@@ -101,7 +103,7 @@ bool says_more(std::string_view name, const Value& value) {
   return value.is(Type::boolean) && value.as_boolean() && is_in(more_words, word_of(name));
 }
 
-// The array of an object that wraps a list, such as {"data": [...], "has_more": true}.
+// Returns the name of the array in a wrapper such as {"data": [...], "has_more": true}, or "".
 std::string wrapped_list(const Value& object) {
   for (const char* name :
        {"results", "value", "items", "data", "nodes", "edges", "records", "rows", "list"})
@@ -110,7 +112,7 @@ std::string wrapped_list(const Value& object) {
   return {};
 }
 
-// The link in NetSuite's {"links": [{"rel": "next", "href": "…"}]}.
+// Returns the link in NetSuite's {"links": [{"rel": "next", "href": "…"}]}.
 std::string next_relation(const Value& object) {
   const Value* links = object.find("links");
   if (links != nullptr && links->is(Type::array))
@@ -151,7 +153,7 @@ std::vector<NestedList> unfinished_lists(const Value& object, bool is_item) {
 }
 
 std::optional<NestedPage> nested_page(const Value& response, const NestedList& list) {
-  const Value* inner = response.find("d");  // OData 2
+  const Value* inner = response.find("d");  // OData 2 wraps its responses in "d".
   const Value& page = inner != nullptr ? *inner : response;
   if (page.is(Type::array)) return NestedPage{&page.items(), ""};
   const std::string name = wrapped_list(page);

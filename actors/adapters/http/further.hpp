@@ -1,5 +1,6 @@
-// Whether an answer tells of more items than it holds. Interfaces have many words for it; a reader
-// who knows none of them would take the first page for all there is. Pure.
+// Detects whether an API response indicates that more items exist than it contains. APIs use many
+// different field names for this. Without the detection, the adapter could mistake the first page
+// for the complete list.
 #pragma once
 
 #include <cstddef>
@@ -14,35 +15,36 @@
 
 namespace mainstay::adapters {
 
+// States whether the response indicates more items. `nothing` means that it gives no indication.
 struct Further {
   enum class Says : std::uint8_t { nothing, no, yes } says = Says::nothing;
-  std::string where;  // yes: the pointer or the field that tells
+  std::string where;  // For `yes`, the JSON pointer or the header that indicates more items.
 };
 
-// `from` and `size`: where the array of the items stands in the body, which is not looked at.
-// `items`: how many were read up to here.
+// `from` and `size` locate the array of items in the body. That array is not examined. `items` is
+// the number of items read so far.
 Further further_items(const http::Reply& reply, std::size_t from, std::size_t size,
                       std::size_t items);
 
 // A list inside an item, of which the server returned only the first page.
 struct NestedList {
   std::string items;   // The field that holds the list.
-  std::string marker;  // The field that says that there is more.
-  std::string link;    // To the next page. Empty if the server gave none.
+  std::string marker;  // The field that indicates more pages.
+  std::string link;    // The link to the next page, or "" if the server gave none.
 };
-// Among the fields of one object. At the top of an item (`is_item`), only OData's annotations
-// count, because a field such as "next" is business data there.
+// Finds the incomplete lists among an object's fields. At the top level of an item (`is_item`),
+// only OData annotations count, because a field such as "next" is business data there.
 std::vector<NestedList> unfinished_lists(const json::Value& object, bool is_item);
 
-// A later page of such a list. Nothing if the response is not one, or says that there is more
-// without a link. It points into `response`.
+// A later page of a nested list. `items` points into the response.
 struct NestedPage {
   const json::Array* items = nullptr;
   std::string link;
 };
+// Returns nullopt if the response is not such a page, or if it indicates more pages without a link.
 std::optional<NestedPage> nested_page(const json::Value& response, const NestedList& list);
 
-// "523", or the end of "items 0-24/523", which is a Content-Range.
+// Parses a total such as "523", or takes it from a Content-Range such as "items 0-24/523".
 std::optional<std::uint64_t> total_in(std::string_view text);
 
 }  // namespace mainstay::adapters

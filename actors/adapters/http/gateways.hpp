@@ -1,4 +1,5 @@
-// Recognizes responses that a proxy or an API gateway gives in place of the external system. Pure.
+// Recognizes HTTP responses that come from a proxy or an API gateway instead of the external
+// system.
 #pragma once
 
 #include <string>
@@ -7,16 +8,16 @@
 
 namespace mainstay::adapters {
 
-// Whether a response with status 404 or 410 may only mean that a gateway has no route at the
-// moment.
+// Returns true if a 404 or 410 response may only mean that a gateway temporarily has no route.
 bool may_be_no_route(const http::Reply& reply);
 
-// Whether a response has the wording with which common gateways report a missing route.
+// Returns true if the response has the text with which common gateways report a missing route.
 bool names_gateway(const http::Reply& reply);
 
 bool is_redirect(const http::Reply& reply);
 
-// "status 404". For a redirect, it includes the target without its query, which may hold a token.
+// Returns a text such as "status 404". For a redirect, it adds the target but omits the query,
+// which may contain a token.
 std::string status_text(const http::Reply& reply);
 
 }  // namespace mainstay::adapters

@@ -22,7 +22,7 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-constexpr std::size_t observed_max = 1'000;  // at once
+constexpr std::size_t observed_max = 1'000;  // The most objects in one page of observe().
 
 std::string boot_id() {
   auto& random = sys::system_random();
@@ -42,18 +42,19 @@ HttpPages::Question question_of(const HttpPoll& poll, const Value& state) {
           .checks_shifts = !poll.since_field.empty()};
 }
 
-// What is sorted by the time of change is asked for by time, page after page, and by the number of
-// a page only where a whole one lies within the overlap: rows that change meanwhile move the
-// others.
+// Returns true if the next request can use a later `since` instead of the next page. This is
+// preferred for a list that is sorted by modification time, because concurrent changes shift rows
+// between numbered pages. Paging is needed only if an entire page lies within the overlap.
 bool can_skip(const HttpPoll& poll, const HttpPages::Question& question,
               const HttpPages::Piece& piece, const std::string& seen) {
   const bool is_page = !piece.next.empty() && !piece.next.starts_with('@');
   return poll.ascending && is_page && is_later(earlier(seen, poll.overlap), question.since);
 }
 
-// In an hour that repeats, a new change can have an earlier time than the position. So the position
-// returns to the start of that hour whenever the poll has caught up, and once more when a later
-// time (`passed`) shows that the hour is over. A longer overlap would stall a list without paging.
+// Handles the hour that repeats at the end of daylight saving time, in which a change can have an
+// earlier local time than the position. The position returns to the start of that hour whenever the
+// poll has caught up. It returns once more when a later time (`passed`) shows that the hour is
+// over. A longer overlap would be simpler, but would stall a list without paging.
 bool repeats_hour(const HttpPoll& poll, Value& state, bool is_last_page) {
   const std::string since = text_of(state, "since"), seen = text_of(state, "seen");
   const auto period = poll.since_is_counter ? std::nullopt : period_to_repeat(since, poll.overlap);
@@ -69,8 +70,9 @@ bool repeats_hour(const HttpPoll& poll, Value& state, bool is_last_page) {
   return true;
 }
 
-// Everything is read that was there when the first page was asked for. What changed since then may
-// stand on a page that was read before: the next question goes back by so long (`span`).
+// Updates a poll's state after its last page. The pass has read all items that existed when it
+// requested the first page. Items that changed during the pass may be on pages that were already
+// read, so the next query goes back by the duration of the pass (`span`).
 void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& last,
                  std::uint64_t now) {
   const bool one_answer = text_of(state, "next").empty();
@@ -85,7 +87,8 @@ void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& las
   if (repeats_hour(poll, state, last.next.empty()) || !is_later(seen, text_of(state, "since")))
     return;
   state.set("since", Value::string(seen));
-  if (!poll.since_field.empty()) state.erase("etag");  // of another question
+  // The ETag belongs to a query with the old `since`.
+  if (!poll.since_field.empty()) state.erase("etag");
 }
 
 std::vector<integration::Notice> notices_of_ambiguous(const HttpPoll& poll,
@@ -118,8 +121,8 @@ std::optional<config::Endpoint> HttpAdapter::listens() const {
   return webhook_ ? std::optional{webhook_->endpoint()} : std::nullopt;
 }
 
-// A position is valid only for the server that it came from. Reading everything again loses
-// nothing, whether the server was replaced or only renamed.
+// A position is valid only for the server that it came from. If the URL has changed, all items are
+// read again. That is safe whether the server was replaced or only renamed.
 Result<Value> HttpAdapter::parse_position(const std::string& text) const {
   Value at = text.empty() ? Value::object() : json::parse(text).value_or(Value{});
   const Value* polls = at.find("polls");
@@ -145,8 +148,9 @@ Result<Value> HttpAdapter::parse_position(const std::string& text) const {
   return at;
 }
 
-// Reports times in the future. If the saved time is one, as after the server's clock was set back,
-// changes were missed since an unknown moment: the state is cleared, and the result is true.
+// Logs timestamps that lie in the future. If the saved position lies in the future, for example
+// because the server's clock was set back, an unknown number of changes was missed. The function
+// then clears the poll's state and returns true.
 bool HttpAdapter::rewinds(const HttpPoll& poll, Value& state, const HttpPages::Piece& piece) {
   if (std::string& logged = future_[poll.type]; is_later(piece.future, logged)) {
     logged = piece.future;
@@ -170,9 +174,13 @@ bool HttpAdapter::rewinds(const HttpPoll& poll, Value& state, const HttpPages::P
   return true;
 }
 
-// The position: {"url", "polls": {"<type>": {"since", "seen", "etag", "next", "began", "span",
-// "passed"}}, "turn": "<type>", "hook": {"boot", "number"}}. `since` moves when the last page is
-// through, to the greatest seen; `turn` then, and when the poll fails.
+// Reads the next batch of items from the poll whose turn it is. The position has this form:
+//
+//   {"url", "turn": "<type>", "hook": {"boot", "number"},
+//    "polls": {"<type>": {"since", "seen", "etag", "next", "began", "span", "passed"}}}
+//
+// After a poll's last page, `since` advances to the latest time that was read (`seen`). `turn`
+// moves to the next poll at that point, and also when a poll fails.
 Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, Page& page) {
   const std::string turn = text_of(position, "turn");
   auto at = std::find_if(options_.polls.begin(), options_.polls.end(),
@@ -193,7 +201,8 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
       news_.try_emplace(poll.details.empty() ? "" : poll.type, *calls_).first->second;
   auto piece = pages.read(poll, question, next, messages_max);
   if (!piece) {
-    // A link expires, say when the counterpart starts again: then all pages since `since`.
+    // A link to the next page can expire, for example when the external system restarts. The poll
+    // then starts again from `since`.
     if (piece.error().code == Errc::invalid_argument) state.erase("next");
     position.set("turn", following);
     failing_ = poll.type;
@@ -208,7 +217,7 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
   const bool skips = can_skip(poll, question, *piece, text_of(state, "seen"));
   if (!piece->next.empty() && !skips) {
     state.set("next", Value::string(piece->next));
-    state.erase("etag");  // of a first page alone it says nothing about the others
+    state.erase("etag");  // The first page's ETag does not cover the later pages.
     page.more = true;
     return {};
   }
@@ -232,11 +241,12 @@ Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t message
   TRY(open());
   TRY_ASSIGN(Value at, parse_position(position == failed_at_ ? goes_on_at_ : position));
   Page page;
-  // A counterpart that cannot be asked does not stop what it sends by itself.
+  // A failed poll must not block messages from the webhook.
   std::optional<Error> failed;
   for (std::size_t i = 0; i < options_.polls.size(); ++i) {
     if (const auto polled = poll_piece(at, messages_max, page); !polled) failed = polled.error();
-    // While one fails, an empty page of another would say that all is well: the next one is asked.
+    // While one poll is failing, an empty result from another would make the source appear healthy.
+    // The loop therefore continues with the next poll.
     if (failed || failing_.empty() || !page.messages.empty()) break;
   }
   page.more = page.more || !failing_.empty();
@@ -312,16 +322,18 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
   return look_up_operation(*calls_, *out, effect, evidence);
 }
 
-// Whoever refuses the question has been reached, as with an effect.
+// A rejection counts as success here, because it proves that the external system is reachable.
 Result<void> HttpAdapter::probe() {
   for (const HttpOut& out : options_.out)
     for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))
       confirmed_.push_back({integration::unconfirmed_operation, std::move(key)});
-  // A failed commit says nothing about the external system, and the next probe repeats it.
+  // If storing the notices fails, the next probe tries again. The failure does not concern the
+  // external system.
   if (!confirmed_.empty() && report(confirmed_)) confirmed_.clear();
   if (!options_.place || options_.place->probe.empty()) return Adapter::probe();
   const auto reply = calls_->call({.target = options_.place->probe});
-  if (reply && reply->status < 300 && is_page(reply->body)) return {};  // it has one at "/", say
+  // An HTML page is acceptable, for example at "/".
+  if (reply && reply->status < 300 && is_page(reply->body)) return {};
   const EffectResult answer = judge(reply, false, options_.place->answers, clock_.wall());
   if (answer.verdict != Verdict::transient && answer.verdict != Verdict::unknown) return {};
   return fail(Errc::unavailable, "GET " + options_.place->probe + ": " + answer.detail);

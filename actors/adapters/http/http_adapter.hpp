@@ -1,5 +1,5 @@
-// The adapter `http`: polls a JSON interface, takes webhooks, sends CloudEvents.
-// docs/integration/adapters/http.md is for its users.
+// The `http` adapter polls a JSON API, receives webhooks, and sends outbound operations as
+// CloudEvents or plain requests. See docs/integration/adapters/http.md.
 #pragma once
 
 #include <map>
@@ -18,29 +18,34 @@
 
 namespace mainstay::adapters {
 
-// [settings.out.read]: a request for the object that an operation is about, made just before it.
+// The table [settings.out.read]. It describes a request that fetches the affected object just
+// before an operation is sent.
 struct HttpRead {
   std::string path;
-  json::Value body;                  // If not null, the request is a POST.
-  std::optional<std::string> items;  // The pointer to an array that must hold exactly one object.
+  json::Value body;  // If not null, the request is a POST.
+  // A JSON pointer to an array that must hold exactly one object.
+  std::optional<std::string> items;
 };
 
-// [[settings.out]]
+// One [[settings.out]] table, which describes how outbound operations of one type are sent. The
+// lookup is a request that checks whether an operation was applied.
 struct HttpOut {
   std::string type;
   http::Method method = http::Method::post;
-  std::string path;     // template
-  HttpHeaders headers;  // Their values are templates.
-  json::Value body;     // A template. If null, the document is sent.
+  std::string path;     // The template for the request's path.
+  HttpHeaders headers;  // The header values are templates.
+  json::Value body;  // The template for the body. If it is null, the operation's document is sent.
   std::optional<HttpRead> read;
-  bool if_match = false;  // The ETag of what `read` returned is sent.
+  bool if_match = false;  // Sends the ETag from the `read` request as If-Match.
   Answers answers;
-  std::string lookup;        // template of a GET; "": none
-  json::Value lookup_body;   // of a POST instead; null: a GET
-  std::string lookup_items;  // pointer to the array of results
-  // Pointers into a result, each with the template of the value that identifies the operation.
+  std::string lookup;        // The template for the lookup's path, or "" if there is no lookup.
+  json::Value lookup_body;   // The lookup is a POST with this body, or a GET if this is null.
+  std::string lookup_items;  // A JSON pointer to the array of results in the lookup's response.
+  // Identifies the operation among the lookup's results. Each pair has a JSON pointer into a
+  // result, and the template of the expected value.
   std::vector<std::pair<std::string, std::string>> lookup_match;
-  std::vector<BodySays> lookup_done;  // If set, the identified result must also fit one of these.
+  // If this is not empty, the identified result must also match one of these rules.
+  std::vector<BodySays> lookup_done;
   enum class Form : std::uint8_t { structured, binary, plain, empty } form = Form::structured;
   std::string event_type;
   std::string event_source;
@@ -77,9 +82,9 @@ class HttpAdapter final : public integration::Adapter,
   Result<integration::ObservedPage> observe(const std::string& kind,
                                             const std::string& after) override;
 
-  // Opens the listener of the webhook, if there is one; fetch does it too.
+  // Starts the webhook's listener, if one is configured. fetch() also does this.
   Result<void> open();
-  // Where the webhook listens; nothing before.
+  // Returns the webhook's address, or nullopt if it is not listening.
   std::optional<config::Endpoint> listens() const;
 
  private:
@@ -90,20 +95,26 @@ class HttpAdapter final : public integration::Adapter,
   const HttpAdapterOptions options_;
   const sys::Clock& clock_;
   std::unique_ptr<HttpCalls> calls_;
-  // They take turns, each in the middle of a page of its own.
-  // A poll with detail requests has its own, by type, so that it can continue after a failure.
+  // The page readers for polls. Polls, backfills and reconciliation have separate readers, because
+  // each may be in the middle of a page. Polls share the reader with the key "". A poll with detail
+  // requests has its own, keyed by type, so that it can continue after a failure.
   std::map<std::string, HttpPages> news_;
   std::optional<HttpPages> past_;
   std::optional<HttpPages> observed_;
-  std::map<std::string, LookupEvidence> evidence_;  // by type
-  std::vector<integration::Notice> confirmed_;      // Notices that are still to be withdrawn.
+  std::map<std::string, LookupEvidence> evidence_;  // The evidence for each operation type.
+  // Notices of unconfirmed operations that must still be withdrawn.
+  std::vector<integration::Notice> confirmed_;
   std::unique_ptr<Webhook> webhook_;
-  const std::string boot_;  // of this adapter: numbers of webhooks are only worth something in it
+  // A random ID of this object. Webhook sequence numbers in a position are valid only with the same
+  // ID.
+  const std::string boot_;
 
-  std::map<std::string, std::string> future_;  // By type, the future time that was last logged.
-  std::string failing_;  // type of the poll that failed last, until it is through; "": none
-  // After a fetch that failed, of which the kit keeps nothing: the position that was given, and
-  // where the next fetch from there goes on.
+  // For each type, the last future timestamp that was logged.
+  std::map<std::string, std::string> future_;
+  // The type of the poll that failed last, until it completes a pass. It is "" otherwise.
+  std::string failing_;
+  // The hub stores no position after a failed fetch. If the next fetch gets the same position
+  // `failed_at_`, it continues from `goes_on_at_` instead, so that the next poll gets its turn.
   std::string failed_at_;
   std::string goes_on_at_;
 };

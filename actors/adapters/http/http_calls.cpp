@@ -15,17 +15,19 @@ namespace {
 
 using json::Value;
 
-constexpr Millis login_pause{300'000};  // before what did not help is tried again
+// The wait before a login that failed or did not help is tried again.
+constexpr Millis login_pause{300'000};
 
 constexpr std::string_view csrf_header = "X-CSRF-Token";
 
-// SAP's services reject a write in this way before they process it.
+// SAP services send this response instead of processing a write that lacks a valid CSRF token.
 bool demands_csrf_token(const http::Reply& reply) {
   return reply.status == 403 && same_name(reply.headers.find(csrf_header).value_or(""), "Required");
 }
 
-// Whether a failed login says nothing about the credentials, so that a retry cannot lock the
-// account. A web page with status 200 may be a login form's rejection, but never OAuth's.
+// Returns true if a login failed for a reason other than the credentials, so a retry cannot lock
+// the account. An HTML page with status 200 may be a login form's rejection, but OAuth never
+// rejects in that way.
 bool is_login_outage(const HttpLogin& login, const http::Reply& reply, const Error& error) {
   const bool is_oauth = login.body.find("grant_type") != nullptr;
   if (reply.status == 423) return false;  // The account is locked.
@@ -37,7 +39,8 @@ bool is_login_outage(const HttpLogin& login, const http::Reply& reply, const Err
                       said == "server_error");
 }
 
-// A server may repeat the token in its links, which are saved in the read position.
+// Removes a query parameter from a link. A server may repeat the token in its links, and the token
+// must not be saved in the read position.
 std::string without_parameter(std::string target, const std::string& name) {
   if (name.empty()) return target;
   for (const char* before : {"?", "&"}) {
@@ -50,7 +53,8 @@ std::string without_parameter(std::string target, const std::string& name) {
   return target;
 }
 
-// With its port, where the scheme's own is meant.
+// Compares host and port. The http and https URLs of a host count as equal if both use their
+// default port.
 bool same_host(const HttpUrl& a, const HttpUrl& b) {
   const auto own_port = [](const HttpUrl& url) {
     return url.endpoint.port == (url.tls ? 443 : 80);
@@ -98,7 +102,7 @@ Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool
   auto reply = transport_.send(server.tls, server.endpoint, call, timeout);
   if (sent != nullptr) *sent = reply || reply.error().code != Errc::unavailable;
   if (!reply) return reply;
-  // With 2xx it tells when to look for a result, not to stay away.
+  // In a 2xx response, Retry-After only suggests when to poll for a result, so it causes no pause.
   if (const auto pause = retry_after(reply->headers, clock_.wall()); pause && reply->status >= 300)
     rests_until_ = clock_.monotonic() + *pause;
   const bool is_own = server.endpoint == url_.endpoint;
@@ -199,7 +203,8 @@ Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
   const bool doubtful =
       !lost && clock_.monotonic() >= trusted_until_ && may_have_lost_session(*reply);
   if (!lost && !doubtful) return reply;
-  // A page or a redirect may also come from who has done it all: only a question is repeated.
+  // An HTML page or a redirect may also follow a request that was processed, so only a read-only
+  // request is repeated.
   const bool may_be_done = doubtful && reply->status < 400;
   if (may_be_done && !call.repeatable && call.method != http::Method::get) {
     logged_in_ = false;
@@ -208,7 +213,7 @@ Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
                 "received status " + std::to_string(reply->status) +
                     " instead of the expected response. The login session may have expired");
   }
-  // Nothing happened but that: once more, in a new one.
+  // The request failed only because the session expired, so it is repeated after another login.
   if (sent != nullptr) *sent = false;
   TRY(log_in());
   reply = attempt(std::move(call), sent);
@@ -222,8 +227,8 @@ bool HttpCalls::has_lost_session(const http::Reply& reply) const {
                                  what_it_says(reply.body, place_.answers) == Said::session_lost);
 }
 
-// The ways of those who have no word for it: "forbidden", statuses of their own (419, 440), and the
-// login's page or the way to it.
+// Recognizes ambiguous signs of an expired session. These are status 403, the non-standard statuses
+// 419 and 440, and a page or redirect that may lead to a login form.
 bool HttpCalls::may_have_lost_session(const http::Reply& reply) const {
   const int status = reply.status;
   const bool is_forbidden = status == 403 && !retry_after(reply.headers, clock_.wall());
@@ -269,12 +274,13 @@ Result<void> HttpCalls::log_in() {
   cookies_.clear();
   const auto secret = secret_of(login);
   auto call = secret ? login_call(login, *secret, clock_.wall()) : Failure{secret.error()};
-  // A missing file or a bad key is no reason to give up the item or operation that needs the login.
+  // The error is `unauthorized`, so that a missing file or a bad key does not turn the current item
+  // or operation into a dead letter.
   if (!call) return fail(Errc::unauthorized, "cannot log in: " + call.error().message);
   if (*secret == refused_ && clock_.monotonic() < refused_until_)
     return fail(Errc::unauthorized, refusal_);
   const HttpUrl& server = login.server ? *login.server : url_;
-  // The adapter's headers may hold secrets, so another server does not get them.
+  // The adapter's headers may contain secrets, so they are not sent to a separate login server.
   if (server.endpoint == url_.endpoint) TRY(add_common_headers(*call));
   TRY_ASSIGN(const http::Reply reply, send(server, *std::move(call), nullptr));
   auto accepted = accept_login(reply);

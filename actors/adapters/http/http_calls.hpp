@@ -1,5 +1,5 @@
-// Calls to one counterpart over HTTP, with its credentials or a session, and no sooner than it asks
-// for.
+// The HTTP client for one external system. It adds credentials, maintains the login session, and
+// obeys requests to pause, such as Retry-After.
 #pragma once
 
 #include <map>
@@ -26,7 +26,7 @@ using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 struct HttpUrl {
   bool tls = false;
   config::Endpoint endpoint;
-  std::string path;  // "" or "/api"
+  std::string path;  // The base path, such as "" or "/api".
 };
 // Errors: invalid_argument.
 Result<HttpUrl> parse_url(std::string_view text);
@@ -35,64 +35,76 @@ Result<HttpUrl> parse_url(std::string_view text);
 struct HttpAssertion {
   std::string key_file;
   std::string algorithm;
-  std::string key_id;            // Optional.
-  std::string certificate_file;  // Optional. The JWT names it by its thumbprints.
-  json::Value claims;            // Without the times and the ID, which each login adds.
+  std::string key_id;  // The key ID is optional.
+  // An optional certificate, which the JWT identifies by its thumbprints.
+  std::string certificate_file;
+  json::Value claims;  // The fixed claims. Each login adds the times and the ID.
   std::string parameter = "client_assertion";
 };
 
-// [settings.login] or [settings.oauth]: a call whose answer gives what the others need.
+// The table [settings.login] or [settings.oauth]. It describes the request that obtains a token or
+// session cookies for all other requests.
 struct HttpLogin {
-  std::optional<HttpUrl> server;  // If absent, the path is below the adapter's URL.
+  std::optional<HttpUrl> server;  // If this is unset, `path` is relative to the adapter's URL.
   std::string path;
   HttpHeaders headers;
-  json::Value body;           // {password} stands for what the file holds
-  bool is_form = false;       // of an HTML form, as OAuth 2 wants it; else JSON
-  bool in_query = false;      // The request is a GET with the body's fields as its query.
-  std::string password_file;  // "": the body says all
+  // A template in which {password} is replaced by the content of `password_file`.
+  json::Value body;
+  bool is_form = false;   // Sends the body form-encoded, as OAuth 2 requires, instead of as JSON.
+  bool in_query = false;  // The request is a GET with the body's fields as its query.
+  std::string password_file;  // This is "" if the login needs no password file.
   std::string basic_user;     // If set, it is sent with the password as Basic authentication.
   std::string signed_text;    // The template of the text whose HMAC is {signature}.
   std::optional<HttpAssertion> assertion;
   Answers answers;
-  std::string token;                    // pointer into the answer; "": its cookies alone
-  std::string expires = "/expires_in";  // The pointer to the token's lifetime in seconds.
-  std::string header;                   // that carries the token
-  std::string prefix;                   // "Bearer "
+  // A JSON pointer to the token in the response. If it is "", only cookies are used.
+  std::string token;
+  std::string expires = "/expires_in";  // A JSON pointer to the token's lifetime in seconds.
+  std::string header;                   // The header that carries the token in later requests.
+  std::string prefix;                   // The text before the token, such as "Bearer ".
 };
 
+// The address, credentials and connection settings of an external system.
 struct HttpPlace {
-  std::string url;  // "https://erp.example:8443/api"
+  std::string url;  // For example, "https://erp.example:8443/api".
   TransportOptions transport;
   HttpHeaders headers;
   HttpHeaders header_files;  // Each value is the path of a file that holds the header's value.
-  // Files are read for each call: they may change. At most one of the three.
+  // At most one of `token_file`, `user` and `login` may be set. Credential files are read on each
+  // use, because they may change.
   std::string token_file;
   std::string token_header = "Authorization";
   std::string token_prefix = "Bearer ";
-  std::string user;  // basic, with password_file
+  std::string user;  // The user for Basic authentication, together with `password_file`.
   std::string password_file;
   std::optional<HttpLogin> login;
   std::string token_parameter;  // If set, the token goes into the query instead of a header.
-  // Where to fetch a CSRF token before the first write. If empty, only when the server demands one.
+  // The path from which a CSRF token is fetched before the first write. If it is empty, a token is
+  // fetched only when the server demands one.
   std::string csrf_path;
   Answers answers;
-  std::string probe;  // path of a GET that changes nothing; "": heartbeats end at the lane
+  // The path of a harmless GET request for heartbeats. If it is "", heartbeats end at the delivery
+  // worker.
+  std::string probe;
   Millis call_timeout{10'000};
 };
 
-// One thread.
+// The class is not thread-safe.
 class HttpCalls {
  public:
-  // REQUIRES: the url is one. `clock` must outlive it.
+  // REQUIRES: the URL is valid. `clock` must outlive this object.
   HttpCalls(HttpPlace place, const sys::Clock& clock);
 
-  // `path` is below the url's path. Errors: those of HttpTransport; busy while the counterpart
-  // wants to be left alone; unauthorized after a login that was refused; io_error where a file of
-  // credentials cannot be read. In the last three nothing was sent: `sent` tells.
+  // Sends a request, whose target is relative to the configured URL. `*sent` is set to true if the
+  // server may have processed it.
+  //
+  // Errors: those of HttpTransport, busy during a pause that the server requested, unauthorized
+  // after a rejected login, and io_error if a credential file cannot be read. Nothing was sent in
+  // these last three cases.
   Result<http::Reply> call(http::Call call, bool* sent = nullptr);
 
-  // All requests that `calls` makes share one call timeout. A node that takes over an operation
-  // waits only that long before it trusts a lookup.
+  // Runs `calls` so that all its requests share one call timeout. This matters because a node that
+  // takes over an operation waits only that long before it trusts a lookup.
   template <class Calls>
   auto together(const Calls& calls) {
     until_ = clock_.monotonic() + place_.call_timeout;
@@ -101,14 +113,15 @@ class HttpCalls {
     return result;
   }
 
-  // Whether the latest response may have come from a gateway instead of the external system.
+  // Returns true if the latest response may have come from a gateway instead of the external
+  // system.
   bool met_gateway() const { return met_gateway_; }
 
   const HttpPlace& place() const { return place_; }
   const sys::Clock& clock() const { return clock_; }
 
-  // The path below the url of a link in the answer to `target`, which is one, too. Errors:
-  // invalid_argument: it leads elsewhere.
+  // Resolves a link from the response to the request for `target`. Both `target` and the result are
+  // relative to the configured URL. Errors: invalid_argument if the link points outside that URL.
   Result<std::string> path_of_link(std::string_view link, std::string_view target) const;
 
  private:
@@ -127,40 +140,46 @@ class HttpCalls {
   const HttpUrl url_;
   const sys::Clock& clock_;
   HttpTransport transport_;
-  std::optional<MonotonicTime> until_;  // The deadline of calls that are made together.
-  MonotonicTime rests_until_{};         // the counterpart asked for it
+  std::optional<MonotonicTime> until_;  // The shared deadline while together() is running.
+  MonotonicTime rests_until_{};         // The end of the pause that the server requested.
   bool met_gateway_ = false;
 
   bool logged_in_ = false;
-  MonotonicTime trusted_until_{};  // a new session did not help: it is not the session
+  // Until this time, ambiguous responses do not trigger a login, because the last one did not help.
+  MonotonicTime trusted_until_{};
   std::string token_;
-  MonotonicTime renew_at_ = MonotonicTime::max();  // Shortly before the token expires.
+  // The time to log in again, shortly before the token expires.
+  MonotonicTime renew_at_ = MonotonicTime::max();
   bool uses_csrf_ = false;
   std::string csrf_token_;
   std::map<std::string, std::string> cookies_;
-  // A login that was refused is not repeated soon with the same words: accounts get locked.
-  std::string refused_;  // the secret that was used
+  // A rejected login is not retried with the same secret until `refused_until_`, because repeated
+  // failures lock accounts.
+  std::string refused_;  // The secret that was rejected.
   MonotonicTime refused_until_{};
   std::string refusal_;
 };
 
 // Adds the header unless the call has one of this name.
 void add_header(http::Call& call, std::string_view name, std::string value);
-// The same for headers whose values are templates. Errors: invalid_argument.
+// Calls add_header() for each header, after filling the template in its value. Errors:
+// invalid_argument.
 Result<void> add_headers(http::Call& call, const HttpHeaders& headers, const Fillings& fillings);
-// A request that only reads: a GET, or a POST if `body` is not null. Errors: those of `fillings`.
+// Builds a read-only request. It is a GET, or a POST if `body` is not null. Errors: those of
+// `fillings`.
 Result<http::Call> query_call(std::string_view path, const json::Value& body,
                               const Fillings& fillings, const HttpHeaders& headers = {});
-std::string name_of(const http::Call& call);  // "GET /orders"
+std::string name_of(const http::Call& call);  // Returns a text such as "GET /orders".
 
-// {key}, {type}, {subject}, {/pointer}, and {read/pointer} into `read`. Both arguments must outlive
-// the result.
+// Returns the values for the placeholders {key}, {type}, {subject} and {/pointer} from an outbound
+// operation, and for {read/pointer} from `read`. Both arguments must outlive the result.
 Fillings fillings_of(const integration::Effect& effect, const json::Value* read = nullptr);
 
-// "/shipments/{key}" with {key}, {type}, {subject}, {/pointer}, each encoded as a part of a path.
+// A path template such as "/shipments/{key}" may use {key}, {type}, {subject} and {/pointer}.
+// fill_path() percent-encodes each value.
 Result<void> check_path_template(std::string_view text);
 Result<std::string> fill_path(std::string_view text, const integration::Effect& effect);
-// The same in the texts of a body.
+// Fills the same placeholders in all strings of a JSON body.
 Result<json::Value> fill_body(const json::Value& body, const integration::Effect& effect);
 
 }  // namespace mainstay::adapters

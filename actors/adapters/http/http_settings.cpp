@@ -1,4 +1,5 @@
-// The settings of the adapter `http`.
+// Parses and validates the settings of the `http` adapter, and creates the adapter.
+// docs/integration/adapters/http.md describes the settings.
 #include <filesystem>
 #include <set>
 
@@ -102,7 +103,7 @@ class Reader {
     return text;
   }
 
-  // A pointer into a body, or the name of a header field.
+  // Reads a setting that holds either a JSON pointer into a response body or a header name.
   static std::string place(Settings& settings, std::string_view name, std::string_view otherwise) {
     std::string text = settings.text(name, otherwise);
     const bool is_field = text.find_first_not_of(
@@ -113,7 +114,7 @@ class Reader {
     return text;
   }
 
-  // {"/code" = [0, 200]}, or several of them: one is enough.
+  // Reads a response rule such as {"/code" = [0, 200]}, or an array of alternative rules.
   static std::vector<BodySays> take_says(Settings& settings, std::string_view name) {
     const json::Value* given = settings.value(name);
     if (given == nullptr) return {};
@@ -137,7 +138,7 @@ class Reader {
     return any;
   }
 
-  // Each kind that is given takes the place of the common one.
+  // Returns `answers`, with each category replaced that the table defines.
   static Answers take_answers(Settings settings, Answers answers) {
     for (const auto& [name, says] : {std::pair{"success", &answers.success},
                                      {"refused", &answers.refused},
@@ -163,7 +164,7 @@ class Reader {
     return *body;
   }
 
-  // Whether a part of the question is written where it belongs: "{since}" in path or body.
+  // Returns true if the poll's path or body contains the given placeholder, such as {since}.
   static bool names(const HttpPoll& poll, std::string_view place) {
     const std::string name = "{" + std::string{place} + "}";
     return (poll.path + json::to_text(poll.body)).find(name) != std::string::npos;
@@ -191,7 +192,7 @@ class Reader {
       poll.page_size = settings.integer("page_size", 0, 1, 1'000'000);
   }
 
-  // What polls, observations and detail requests have in common.
+  // Reads the settings that polls, reconciliation reads and detail requests have in common.
   HttpPoll take_list(Settings& settings) const {
     HttpPoll poll;
     poll.path = settings.required_text("path");
@@ -218,7 +219,8 @@ class Reader {
     return detail;
   }
 
-  // An ETag, or any version of a document's header, does not cover the data that is joined to it.
+  // An ETag, or the version of a document's header, does not cover data that is joined to the
+  // document. Such a version is marked as partial.
   static void take_version(Settings& settings, HttpPoll& poll) {
     const std::string paging = settings.text("paging", "");
     poll.version = pointer(settings, "version",
@@ -321,7 +323,8 @@ class Reader {
     return out;
   }
 
-  // What is known of common senders: how they sign, where they say what it is, how long they wait.
+  // Returns the defaults for a well-known webhook sender. They cover its signature scheme, the
+  // location of the event type, and its response timeout.
   static WebhookOptions sender(const std::string& name) {
     WebhookOptions hook;
     SignatureRules& signature = hook.signature;
@@ -431,7 +434,7 @@ class Reader {
   }
 
   const integration::AdapterContext& context_;
-  Answers answers_;  // that all calls have in common
+  Answers answers_;  // The response rules that apply to all requests by default.
 };
 
 }  // namespace

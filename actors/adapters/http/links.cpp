@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view blanks = " \t";
 
-// Up to `sign` outside of quotes; `text` loses it and the sign.
+// Returns the text before the first unquoted `sign`, and removes it and the sign from `text`.
 std::string_view part_up_to(std::string_view& text, char sign) {
   bool quoted = false;
   std::size_t at = 0;
@@ -24,7 +24,7 @@ std::string_view part_up_to(std::string_view& text, char sign) {
   return trimmed(part, blanks);
 }
 
-// rel="prev next": one of the relations is the next page.
+// Returns true if the link's parameters include the relation "next", as in rel="prev next".
 bool is_next(std::string_view parameters) {
   while (!parameters.empty()) {
     std::string_view parameter = part_up_to(parameters, ';');
@@ -34,7 +34,7 @@ bool is_next(std::string_view parameters) {
       parameter = parameter.substr(1, parameter.size() - 2);
     while (!parameter.empty())
       if (same_name(part_up_to(parameter, ' '), "next")) return true;
-    return false;  // only the first rel counts
+    return false;  // Only the first rel parameter counts.
   }
   return false;
 }
@@ -98,7 +98,8 @@ std::string path_from_url(std::string_view link, std::string_view target) {
   const std::string_view linked = link.substr(0, link.find('?'));
   if (linked.starts_with('/')) return linked == path ? std::string{link} : "";
   const bool whole = linked.empty() || linked.find(':') < linked.find('/');
-  // "orders?page=2" in the answer to /shops/5/orders names its neighbour, which it is itself.
+  // "orders?page=2" in the response to /shops/5/orders is an ordinary relative reference to the
+  // same list.
   const bool is_neighbour = linked.substr(0, linked.find('/')) == path.substr(path.rfind('/') + 1);
   return whole || is_neighbour || linked.starts_with('.') ? "" : "/" + std::string{link};
 }

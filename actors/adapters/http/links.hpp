@@ -1,4 +1,5 @@
-// Links in the header of an answer (RFC 8288). Pure.
+// Parses and resolves the links to further pages in HTTP responses, including the Link header (RFC
+// 8288).
 #pragma once
 
 #include <string>
@@ -9,23 +10,24 @@
 
 namespace mainstay::adapters {
 
-// Names of fields and relations compare without case, that of ASCII.
+// Compares the names of headers or link relations, ignoring ASCII case.
 bool same_name(std::string_view a, std::string_view b);
 
-// Where the next page is, as the field `Link` says it: a reference, perhaps a relative one. "":
-// there is none.
+// Returns the reference to the next page from the `Link` header, or "" if there is none. The
+// reference may be relative.
 std::string next_link(const http::Headers& headers);
 
-// A reference (RFC 3986) in an answer to `target`, a path with its query, as a whole address or a
-// path with its query.
+// Resolves a reference (RFC 3986) against `target`, which is the path and query of the request. The
+// result is an absolute URL or a path with its query.
 std::string resolved(std::string_view reference, std::string_view target);
 
-// Whether the query selects a page by a row or page number, such as $skip=100. Items move between
-// such pages when others are deleted.
+// Returns true if the query selects a page by a row or page number, such as $skip=100. Items move
+// between such pages when other items are deleted.
 bool counts_rows(std::string_view target);
 
-// A link in a body, which some mean from the url on and not from where it stands: such a path below
-// the url; "": it is an ordinary reference. `target` is the path below the url that was asked for.
+// Some APIs put links in the body that are relative to the configured base URL instead of the
+// request. Returns the path under the base URL for such a link, or "" for an ordinary reference.
+// `target` is the requested path, also relative to the base URL.
 std::string path_from_url(std::string_view link, std::string_view target);
 
 }  // namespace mainstay::adapters

@@ -19,7 +19,7 @@ using json::Value;
 
 constexpr std::uint64_t assertion_seconds = 300;
 
-// {"a": "b c"} as a=b%20c.
+// Form-encodes an object, so that {"a": "b c"} becomes a=b%20c.
 std::string form_of(const Value& body) {
   std::string form;
   for (const auto& [name, value] : body.members())
@@ -37,7 +37,7 @@ std::string base64_url(std::string_view bytes) {
   return text;
 }
 
-// RFC 7523, section 3.
+// Creates a signed JWT as specified in RFC 7523, section 3.
 Result<std::string> signed_assertion(const HttpAssertion& assertion, WallTime now) {
   Value header =
       Value::object({{"alg", Value::string(assertion.algorithm)}, {"typ", Value::string("JWT")}});
@@ -101,7 +101,7 @@ Result<http::Call> login_call(const HttpLogin& login, const std::string& secret,
   TRY_ASSIGN(const Value body, login_body(login, secret, now));
   http::Call call{.target = login.path, .headers = login.headers};
   add_header(call, "Accept", "application/json");
-  // RFC 6749, section 2.3.1: both parts are form-encoded first.
+  // RFC 6749, section 2.3.1, requires both parts to be form-encoded first.
   if (!login.basic_user.empty())
     add_header(call, "Authorization",
                "Basic " + base64(http::percent_encode(login.basic_user) + ":" +

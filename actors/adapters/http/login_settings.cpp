@@ -1,3 +1,5 @@
+// Parses the tables [settings.login] and [settings.oauth] of the `http` adapter, and its header
+// tables. login.hpp declares these functions.
 #include <algorithm>
 
 #include "actors/adapters/http/login.hpp"
@@ -9,7 +11,7 @@ namespace {
 
 using json::Value;
 
-// Splits a URL into the login's server and path. Unlike in a base URL, a final slash counts.
+// Splits a URL into the login's server and path. Unlike in a base URL, a trailing slash is kept.
 void take_login_url(Settings& settings, std::string_view name, HttpLogin& login) {
   const std::string text = settings.required_text(name);
   auto url = parse_url(text);

@@ -22,10 +22,13 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-constexpr std::size_t unconfirmed_max = 1'000;  // Older ones keep their notices.
+// Beyond this number, the oldest unconfirmed operation is no longer checked, and its notice
+// remains.
+constexpr std::size_t unconfirmed_max = 1'000;
 constexpr std::size_t successes_max = 100;
 constexpr std::size_t wording_bytes_max = 1'024;
-constexpr Millis confirming_time{500};  // Of one heartbeat.
+// The time that one heartbeat may spend on confirming operations.
+constexpr Millis confirming_time{500};
 constexpr Millis lookup_lag_max{60'000};
 
 Value receipt_of(const http::Reply& reply) {
@@ -48,7 +51,7 @@ Value receipt_of(const http::Reply& reply) {
   return receipt;
 }
 
-// The object that an operation is about, as the server has it now.
+// The current state of the object that an operation affects.
 struct Current {
   Value object;
   std::string etag;
@@ -60,7 +63,8 @@ std::string etag_in(const Value& object) {
   return {};
 }
 
-// Errors: invalid_argument and not_found need an operator; after any other, a retry may succeed.
+// The errors invalid_argument and not_found need an operator. After any other error, a retry may
+// succeed.
 Result<Current> read_current(HttpCalls& calls, const HttpRead& read, const Effect& effect) {
   TRY_ASSIGN(const http::Call call, query_call(read.path, read.body, fillings_of(effect)));
   const std::string name = name_of(call);
@@ -95,7 +99,8 @@ Value cloud_event(const HttpOut& out, const Effect& effect, Value data) {
   return event;
 }
 
-// CloudEvents' HTTP binding, 3.1.3.2: what is no printable ASCII is percent-encoded.
+// Adds the headers for binary mode. Values that are not printable ASCII are percent-encoded
+// (CloudEvents HTTP binding, 3.1.3.2).
 void add_event_headers(http::Call& call, const HttpOut& out, const Effect& effect) {
   const auto header = [&call](const char* name, const std::string& value) {
     const bool plain = std::all_of(value.begin(), value.end(), [](char c) {
@@ -110,7 +115,7 @@ void add_event_headers(http::Call& call, const HttpOut& out, const Effect& effec
   if (!effect.subject.empty()) header("ce-subject", effect.subject);
 }
 
-// Errors: as read_current.
+// Errors: the same as for read_current().
 Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   Current current;
   if (out.read) {
@@ -139,8 +144,9 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   return call;
 }
 
-// Whether a response has a field with which many APIs report a failure. It may also be mere data,
-// as it is if it only repeats a field of the document that was sent.
+// Returns true if a response has a field with which many APIs report a failure. This is only a
+// hint, because the field may be ordinary data. A field that just echoes the sent document is
+// ignored.
 bool hints_at_failure(const Value& body, const Value& sent) {
   if (body.is(Type::array))
     return std::ranges::any_of(body.items(),
@@ -178,7 +184,8 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   bool sent = false;
   const auto reply = calls.call(*std::move(call), &sent);
   EffectResult result = judge(reply, sent, out.answers, calls.clock().wall());
-  // Where nothing is done twice, what is there already was made by an earlier attempt.
+  // Without a lookup, the external system is idempotent. "Already exists" then means that an
+  // earlier attempt succeeded.
   const bool exists = result.verdict == Verdict::conflict && out.lookup.empty() &&
                       what_it_says(reply->body, out.answers) == Said::exists;
   if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(*reply));
@@ -190,7 +197,8 @@ bool looks_up_key(const HttpOut& out) {
   return (out.lookup + json::to_text(out.lookup_body)).find("{key}") != std::string::npos;
 }
 
-// Unlike look_up_operation, this draws no conclusion from an absence, because the lookup may lag.
+// Returns true if the lookup finds the operation. Unlike with look_up_operation(), false proves
+// nothing, because the lookup may lag.
 bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   const auto call = lookup_call(out, effect);
   if (!call) return false;
@@ -206,7 +214,7 @@ bool names_result(std::string_view word) {
                              [&name](const char* part) { return name.find(part) != name.npos; });
 }
 
-// A response without its IDs and times. Numbers that may be result codes stay.
+// Normalizes a response by removing its IDs and times. Numbers that may be result codes are kept.
 std::string wording_of(const Value& receipt) {
   const Value* body = receipt.find("body");
   const std::string text = body != nullptr ? json::to_text(*body) : text_at(receipt, "/text");
@@ -224,8 +232,9 @@ std::string wording_of(const Value& receipt) {
   return wording;
 }
 
-// Without its key, the lookup may have found another operation. After a retry, it may have found
-// the work of an earlier call.
+// Records that a response with this wording means success. It does not if the lookup lacks the
+// operation's key, because it may then have found another operation. Nor does it after a retry,
+// because the lookup may have found the result of an earlier attempt.
 void learn_success(const HttpOut& out, const Effect& effect, const std::string& wording,
                    LookupEvidence& evidence) {
   if (wording.empty() || !looks_up_key(out) || effect.attempt > 1) return;
@@ -233,8 +242,9 @@ void learn_success(const HttpOut& out, const Effect& effect, const std::string& 
   evidence.successes.insert(wording);
 }
 
-// Many APIs report a failure in the body of a 200, in words of their own. Unless a rule explains
-// the body, only the lookup can tell. Its answer may come late, so the operation stays done.
+// Confirms a successful status with a lookup, because many APIs report failures in the body of a
+// 200 response. This is skipped if a configured rule covers the body. The lookup may lag, so an
+// operation that it does not find still counts as done, but is marked as unconfirmed.
 void confirm(HttpCalls& calls, const HttpOut& out, const Effect& effect, Value& receipt,
              LookupEvidence& evidence) {
   const std::string status = text_at(receipt, "/status");
@@ -268,7 +278,8 @@ std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
       ++at;
       continue;
     }
-    // Later, a person may have entered what the external system had rejected.
+    // A late confirmation does not prove that the response meant success, because a person may have
+    // entered the rejected data manually.
     if (now - at->sent < lookup_lag_max) learn_success(out, at->effect, at->wording, evidence);
     keys.push_back(at->effect.key);
     at = evidence.unconfirmed.erase(at);
@@ -304,7 +315,8 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     return EffectResult::done(receipt_of(*failure));
   }
   if (result.verdict == Verdict::done) {
-    // The operation is not repeated, because the external system may still be working on it.
+    // An operation that seems to have failed is not retried, because the external system may still
+    // be processing it.
     const Value* body = result.receipt.find("body");
     const bool looks_failed =
         body != nullptr && out.answers.success.empty() && hints_at_failure(*body, effect.document);
@@ -320,7 +332,8 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     else
       evidence.applied = effect;
   }
-  // A gateway may have rejected both requests.
+  // The recorded "not found" response is discarded, because a gateway may have rejected both the
+  // lookup and the operation.
   if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused)) {
     evidence.absent_form.clear();
     evidence.has_asked = false;

@@ -24,9 +24,12 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t piece_bytes_max = 4 * limits::mib;
-constexpr Millis piece_time_max{2'000};   // Detail requests make items slow to read.
-constexpr std::uint64_t shifts_max = 3;   // In a row, at the same page.
-constexpr Millis future_margin{300'000};  // A smaller lead is only a difference between clocks.
+// The time limit for one piece, because detail requests make items slow to read.
+constexpr Millis piece_time_max{2'000};
+// The most consecutive times that one page is read again because items have shifted.
+constexpr std::uint64_t shifts_max = 3;
+// A time that is less than this far in the future is attributed to clock skew.
+constexpr Millis future_margin{300'000};
 
 std::string object_id() {
   auto& random = sys::system_random();
@@ -46,7 +49,7 @@ std::string joined(const std::vector<std::string>& names) {
   return text;
 }
 
-// The scalar at a pointer of a checked text; null: there is none.
+// Returns the scalar at a JSON pointer in valid JSON text, or null if there is none.
 Value scalar_in(std::string_view body, const std::string& pointer) {
   const auto found =
       pointer.empty() ? std::nullopt : json::part(body, pointer).value_or(std::nullopt);
@@ -54,7 +57,8 @@ Value scalar_in(std::string_view body, const std::string& pointer) {
   return json::parse(*found).value_or(Value{});
 }
 
-// What a setting names: a pointer into the body, or a field of the header.
+// Returns the response's value at a location from the settings, which is a JSON pointer into the
+// body or a header name.
 Value told(const http::Reply& reply, const std::string& place) {
   if (place.starts_with('/')) return scalar_in(reply.body, place);
   const auto field = place.empty() ? std::nullopt : reply.headers.find(place);
@@ -93,8 +97,8 @@ std::size_t count_of(std::string_view array) {
   return count;
 }
 
-// Whether reading by `since` alone comes to all of it: the oldest changes come first, and the last
-// of them is behind what was asked for.
+// Returns true if later polls will reach the remaining items through `since` alone, without paging.
+// This requires the oldest changes to come first, and the last item to advance `since`.
 bool goes_on_by_time(const HttpPoll& poll, const std::string& asked, std::string_view array,
                      WallTime now) {
   std::string last;
@@ -118,23 +122,25 @@ Failure order_changed(const std::string& request) {
                   "starts again at the first page. If this persists, sort the list by ID");
 }
 
-constexpr std::uint64_t empty_pages_max = 1'000;  // one after the other
+// The most consecutive empty pages that are accepted.
+constexpr std::uint64_t empty_pages_max = 1'000;
 
 }  // namespace
 
-// A page, as it is asked for: by the path of a link, or by {"page"}, {"offset"} or {"cursor"} and
-// what the page before it tells of it.
+// A Mark identifies a page. Its text form is either the path of a link or a JSON object. The object
+// has the field "page", "offset" or "cursor", and facts about the previous page that are used for
+// consistency checks.
 struct HttpPages::Mark {
   explicit Mark(const std::string& text) : link{text.starts_with('{') ? "" : text} {
     if (link.empty() && !text.empty()) state = json::parse(text).value_or(Value{});
     if (!state.is(Type::object)) state = Value::object();
     if (link.empty()) link = text_of(state, "link");
   }
-  // Of pages by offset that do not overlap; otherwise 0.
+  // Returns the page size for offset paging without overlap, and 0 for all other paging.
   std::uint64_t page_size(const HttpPoll& poll) const {
     return is_first() ? poll.page_size : number("size", 0);
   }
-  // The same page, without what with_anchor() added.
+  // Returns the mark's text without the fields that with_anchor() added.
   std::string plain() const {
     if (!link.empty() || is_first()) return link;
     Value rest = state;
@@ -192,8 +198,8 @@ Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Questi
 Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& request) {
   Answer answer;
   TRY_ASSIGN(answer.reply, calls_.call(request.call));
-  // Before a 404 may end the list, it must be repeated, and step_back() must find the previous
-  // page.
+  // A 404 ends the list only if a second request also gets it, and step_back() still finds the
+  // previous page.
   if (answer.reply.status == 404 && request.may_be_behind) {
     TRY_ASSIGN(answer.reply, calls_.call(request.call));
   }
@@ -212,7 +218,7 @@ Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& re
   if (!items || (items->front() != '[' && *items != "null"))
     return fail(Errc::invalid_argument,
                 request.name + ": the response has no array at '" + poll.items + "'");
-  if (*items != "null") {  // what some write for an empty one
+  if (*items != "null") {  // Some servers send null for an empty list.
     answer.from = static_cast<std::size_t>(items->data() - body.data());
     answer.size = items->size();
   }
@@ -256,7 +262,8 @@ Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Questi
   return other;
 }
 
-// The mark of the next page, with the ID of the item that the page before it must end with.
+// Returns the mark of the next page, extended with the ID of the current page's last item.
+// step_back() uses that ID to detect shifted items.
 std::string HttpPages::with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
                                    std::uint64_t shifts) {
   Mark next{open.next};
@@ -271,9 +278,10 @@ std::string HttpPages::with_anchor(const HttpPoll& poll, const Mark& mark, const
   return json::to_text(next.state);
 }
 
-// When an item is deleted from a page that was already read, the first item of this page moves to
-// the previous one. So the previous page is requested again. If it has gained items at its end,
-// they are read first: the result is true, and the arguments then describe the previous page.
+// Detects items that have shifted between pages. If an item is deleted from a page that was already
+// read, the first item of this page moves to the previous page. The previous page is therefore
+// requested again. If it has gained items at its end, they must be read first. The function then
+// returns true, and changes its arguments to describe the previous page.
 Result<bool> HttpPages::step_back(const HttpPoll& poll, const Question& question, Mark& mark,
                                   Request& asked, Open& open) {
   const std::string last = mark.text("last");
@@ -307,7 +315,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Question& question,
   Mark mark{page};
   if (const std::string unread = mark.text("unread"); !unread.empty()) return looped(unread);
   TRY_ASSIGN(Request asked, request(poll, question, mark));
-  // The same page once more, because what it brought was not committed.
+  // The same page is requested again if its items were not committed. That is not a loop.
   const bool again = open_ && open_->page == page && open_->next != page;
   const std::string address = asked.name + "\n" + std::string{asked.call.body.view()};
   if (!mark.is_first() && !again && address == milestone_)
@@ -336,7 +344,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Question& question,
   open_ = std::move(opened);
   open_before_ = content;
   if (shifted) return {};
-  // A circle of any length is found with one address in mind (Brent, 1980).
+  // Brent's algorithm (1980) detects a cycle of any length while storing only one address.
   if (!again) steps_ = mark.is_first() ? 1 : steps_ + 1;
   if (!again && (steps_ & (steps_ - 1)) == 0) milestone_ = address;
   return {};
@@ -351,7 +359,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
   if (is_no(more)) return std::string{};
   std::string next;
   if (mark.page_size(poll) > 0) return next_number(poll, mark, asked, answer);
-  if (poll.paging == HttpPoll::Paging::offset) return next;  // cut_rows() knows
+  if (poll.paging == HttpPoll::Paging::offset) return next;  // cut_rows() computes the next offset.
   if (poll.paging == HttpPoll::Paging::page) return next_number(poll, mark, asked, answer);
   if (poll.paging == HttpPoll::Paging::cursor) {
     TRY_ASSIGN(next, next_cursor(poll, mark, asked, answer));
@@ -366,7 +374,8 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
   const Further further = further_items(reply, answer.from, answer.size, count_of(answer.array()));
   const bool rest = further.says == Further::Says::yes || is_yes(more);
   if (!rest || goes_on_by_time(poll, question.since, answer.array(), time_of(reply))) return next;
-  // What is here is taken; then the next page is this trouble.
+  // The items of this page are still delivered. The returned mark makes the next read fail with
+  // this message.
   return json::to_text(Value::object(
       {{"unread",
         Value::string(asked.name + ": the response indicates that there are more pages (see " +
@@ -390,7 +399,8 @@ Result<std::string> HttpPages::next_cursor(const HttpPoll& poll, const Mark& mar
                       ": cannot request the next page, because the last item has no ID to use as "
                       "the cursor. Set 'next' to the location of the cursor in the response");
   }
-  // 0 begins again; a feed that has no more tells where it stands.
+  // The list ends if the cursor is "0", which would restart it, or if an empty page repeats the
+  // current cursor.
   const bool ends = cursor == "0" || (empty > 0 && cursor == mark.text("cursor"));
   if (cursor.empty() || ends) return std::string{};
   if (empty > empty_pages_max)
@@ -419,7 +429,7 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   if (!more && (empty > 0 || (total && read >= *total))) return std::string{};
   const std::string hash = content_hash(answer.array());
   if (empty == 0 && hash == mark.text("hash")) {
-    // Some give the last page again for every number behind it.
+    // Some servers return the last page again for every higher page number.
     const Further further = further_items(answer.reply, answer.from, answer.size, read);
     const bool was_last = further.says == Further::Says::no ||
                           (further.says == Further::Says::nothing && page > poll.first_page + 1);
@@ -449,7 +459,8 @@ Result<bool> HttpPages::has_more_rows(const HttpPoll& poll, const Question& ques
   return answer.has_items();
 }
 
-// Nothing follows this page. But if it was full, a deletion may have moved a last row onto it.
+// Checks the last page again. If it was full, a deletion may have moved the list's final row onto
+// it, and that row would be missed.
 Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Question& question,
                                         const Mark& mark, const Answer& page) {
   const std::string last = question.checks_shifts ? last_id_in(poll, page.array()) : "";
@@ -466,7 +477,8 @@ Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Question& qu
   return order_changed(asked.name);
 }
 
-// Pages by the number of a row overlap by one: so rows that moved meanwhile are noticed.
+// Selects the rows to read from this page and computes the next offset. Consecutive pages overlap
+// by one row, which reveals rows that have moved in the meantime.
 Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Question& question, const Mark& mark,
                                  Open& open) {
   if (open.answer.size == 0) return {};
@@ -482,7 +494,7 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Question& question,
   const std::uint64_t most = mark.number("most", 0);
   const auto total = total_in(text_told(open.answer.reply, poll.total));
   if (cut.rows == 0 || is_no(told(open.answer.reply, poll.more))) return {};
-  // A shorter page than the one before may be the last; or the counterpart left out some of it.
+  // A shorter page than before may be the last one, but the server may also have omitted some rows.
   bool follows = total ? offset + cut.rows < *total : most > 0 && cut.rows >= most;
   follows = follows || (!total && cut.overlap > 0 && is_yes(told(open.answer.reply, poll.more)));
   if (!follows && !total) {
@@ -511,7 +523,8 @@ bool HttpPages::is_through(const json::Items& items) const {
   return items.at() >= open_->end || !json::Items{open_->answer.array(), items.at()}.next();
 }
 
-// A gateway's response makes an item a dead letter only if it persists while the list can be read.
+// Completes an item with its detail requests. If a gateway responds instead of the API, the item
+// becomes a dead letter only if that happens again while the list itself is reachable.
 Result<void> HttpPages::complete(const HttpPoll& poll, Value& item) {
   Request& list = open_->request;
   TRY(complete_item(calls_, poll, list.call.target, item));
@@ -554,7 +567,7 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
   return {};
 }
 
-// `at`: a page, or "@<boot>/<number>/<position> <page>" in the middle of one.
+// `at` is a page's mark. In the middle of a page, it is "@<boot>/<number>/<position> <mark>".
 Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Question& question,
                                          const std::string& at, std::size_t messages_max) {
   const bool within = at.starts_with('@');

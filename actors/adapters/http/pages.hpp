@@ -1,5 +1,5 @@
-// Reads what a counterpart has of one kind, page after page, and each page piece by piece: the
-// answer is kept as its text, and only what is taken becomes values.
+// Reads a paged list from an HTTP API. Each page is returned in one or more batches, called pieces.
+// The response is kept as text, and only the items of the current piece are parsed.
 #pragma once
 
 #include <cstdint>
@@ -17,77 +17,96 @@
 
 namespace mainstay::adapters {
 
-// [[settings.poll]], and [[settings.observe]] with its kind as type.
+// Describes a list to read, from [[settings.poll]] or [[settings.observe]]. For the latter, `type`
+// holds the kind. A "pointer" below is a JSON pointer.
 struct HttpPoll {
   std::string type;
-  std::string path;  // may hold {since}, {until}, {page}, {offset}, {cursor}, {columns}
-  json::Value body;  // of a POST, with the same; null: a GET
+  // The path may contain {since}, {until}, {page}, {offset}, {cursor} and {columns}.
+  std::string path;
+  // The body of a POST, with the same placeholders. If it is null, the request is a GET.
+  json::Value body;
   HttpHeaders headers;
   Answers answers;
-  std::string items;                  // pointer; "": the document is the array
-  std::vector<std::string> columns;   // of items that are arrays
-  std::vector<std::string> group_by;  // members; what has the same is one item: {"rows": [...]}
-  std::string id;                     // pointer
-  std::string version;                // pointer; "": the item's hash
-  bool version_is_partial = false;    // The content may change while the version stays the same.
-  std::string subject;                // pointer
-  std::string since;                  // name of the parameter; "": none
-  std::string until;                  // the same, for backfill
-  std::string since_field;            // pointer to what the next `since` is the greatest of
-  std::string since_first;            // before anything was read
-  bool ascending = false;             // the answer is sorted by since_field
+  std::string items;  // The pointer to the array of items, or "" if the response is that array.
+  std::vector<std::string> columns;  // The field names for items that are arrays of values.
+  // Rows with equal values in these fields become one item, {"rows": [...]}.
+  std::vector<std::string> group_by;
+  std::string id;       // The pointer to an item's ID.
+  std::string version;  // The pointer to an item's version. If it is "", the item's hash is used.
+  bool version_is_partial = false;  // The content may change while the version stays the same.
+  std::string subject;              // The pointer to an item's ordering key.
+  std::string since;  // The name of the query parameter that selects recent changes, or "".
+  std::string until;  // The name of the query parameter for the upper bound of a backfill, or "".
+  // The pointer to an item's modification time or counter. The greatest value becomes the next
+  // `since`.
+  std::string since_field;
+  std::string since_first;  // The value of `since` for the first request.
+  bool ascending = false;   // The response is sorted by `since_field`.
+  // Each query starts this long before the saved `since`.
   Millis overlap{0};
-  std::optional<std::chrono::seconds> since_offset;  // From UTC, of times without a zone.
-  bool since_is_counter = false;                     // Its values are never in the future.
+  std::optional<std::chrono::seconds> since_offset;  // The UTC offset of times that have no zone.
+  // `since_field` is a counter, so it is not checked for times in the future.
+  bool since_is_counter = false;
   bool false_is_null = false;
-  std::vector<std::string> booleans;  // The names of the fields whose false stays false.
+  std::vector<std::string> booleans;  // The fields that are exempt from `false_is_null`.
 
-  // How the next page is asked for. `link`: by the pointer `next`, or the field Link.
+  // The method of requesting the next page. `link` follows the link at `next` or in the Link
+  // header.
   enum class Paging : std::uint8_t { link, page, offset, cursor } paging = Paging::link;
-  // Pointers into the body, or names of header fields:
-  std::string next;       // the link or the cursor; of a cursor "": the last item's id
-  std::string more;       // what is false with the last page
-  std::string total;      // the number of all items
-  std::string parameter;  // of the page, offset or cursor; "": it stands in path or body
+  // Each of `next`, `more` and `total` is a pointer into the body or a header name.
+  // The next link or cursor. If it is "" for cursor paging, the last item's ID is the cursor.
+  std::string next;
+  std::string more;   // A flag that is false on the last page.
+  std::string total;  // The total number of items.
+  // The query parameter for the page, offset or cursor. It is "" if the path or body has a
+  // placeholder instead.
+  std::string parameter;
   std::uint64_t first_page = 1;
-  bool only_first = false;      // more pages are not wanted
+  bool only_first = false;      // Reads only the first page.
   std::uint64_t page_size = 0;  // If set, offsets are multiples of it, and pages do not overlap.
 
   bool follows_nested = true;     // Lists inside an item are read to their end.
   std::vector<HttpPoll> details;  // The requests that complete each item.
-  // Only for such a detail request:
+  // The remaining fields apply only to detail requests.
   bool is_list = false;
-  std::string object;  // The pointer to the result in the response, unless it is a list.
-  std::string into;    // Where the result goes in the item. If empty, its fields are merged.
+  std::string object;  // The pointer to the result in the response, if the result is not a list.
+  // The pointer at which the result is stored in the item. If it is empty, the result's fields are
+  // merged into the item.
+  std::string into;
 };
 
 class HttpPages {
  public:
-  // `calls` must outlive it.
+  // `calls` must outlive this object.
   explicit HttpPages(HttpCalls& calls);
 
+  // The parameters of one pass through the list.
   struct Question {
     std::string since = {};
     std::string until = {};
-    std::string etag = {};  // of the last answer, if that was all
-    // An item that moves to an earlier page would not be read later, so moves must be noticed.
+    std::string etag = {};  // The ETag of the last response, if that response held the entire list.
+    // Detects items that move to an earlier page during the pass. Set this if a later pass would
+    // not read them.
     bool checks_shifts = false;
-    const json::Value* item = nullptr;  // For {/pointer} in a detail request.
+    // The item that supplies {/pointer} values in a detail request.
+    const json::Value* item = nullptr;
   };
   struct Piece {
     std::vector<integration::RawMessage> messages;
-    std::string next;        // where the next piece begins; "": that was all
-    std::string since;       // the greatest since_field of this page so far
-    std::string etag;        // of an answer that was all there is
-    std::string future;      // A since_field far in the future, which `since` leaves out.
+    std::string next;        // The start of the next piece, or "" at the end of the list.
+    std::string since;       // The greatest `since_field` value on this page so far.
+    std::string etag;        // The response's ETag, if the response held the entire list.
+    std::string future;      // A `since_field` value far in the future, which `since` ignores.
     WallTime now = {};       // The server's time.
-    bool unchanged = false;  // since that etag
-    std::vector<std::string> ambiguous;  // IDs with several contents in one response.
+    bool unchanged = false;  // The server reported no change since Question::etag.
+    std::vector<std::string> ambiguous;  // IDs that occur with different contents in one response.
   };
-  // `at` as the last piece gave it, "" at first. Where another object began a page, the page begins
-  // again. Errors: those of calls and answers; invalid_argument also where it cannot go on as
-  // asked: a link that leads back, rows that moved, more items than there is a way to. Then
-  // everything is read from the beginning.
+  // Reads the next piece. `at` is "" at first, and then `next` from the previous piece. If `at`
+  // points into a page that another HttpPages object fetched, that page is read from its start.
+  //
+  // Errors: those of HttpCalls::call and check_answer(). invalid_argument also means that paging
+  // cannot continue, because links form a loop, rows have moved, or further pages are unreachable.
+  // The caller must then start again at the first page.
   Result<Piece> read(const HttpPoll& poll, const Question& question, const std::string& at,
                      std::size_t messages_max);
 
@@ -95,32 +114,36 @@ class HttpPages {
   struct Mark;
   struct Request {
     http::Call call;
-    std::string name;            // for people
-    bool may_be_behind = false;  // the last page: some have an empty one there, others none
-    bool is_announced = false;   // The previous page said that more items follow.
+    std::string name;  // The request's name in error messages.
+    // The page number may be past the last page. Some servers then return an empty page, and others
+    // return 404.
+    bool may_be_behind = false;
+    bool is_announced = false;  // The previous page indicated that more items follow.
   };
   struct Answer {
     http::Reply reply;
-    std::size_t from = 0;  // of the array in the body
-    std::size_t size = 0;  // 0: there is none
+    std::size_t from = 0;  // The offset of the array of items in the body.
+    std::size_t size = 0;  // The array's size in bytes, or 0 if there is no array.
     std::string_view array() const {
       return size == 0 ? "[]" : std::string_view{reply.body}.substr(from, size);
     }
     bool has_items() const { return json::Items{array()}.next().has_value(); }
   };
-  // The page that is read at the moment.
+  // The page that is being read.
   struct Open {
     std::string page;
     Answer answer = {};
-    std::size_t begin = 0;  // in the array: where the first item that counts begins; 0: all do
-    std::size_t end = 0;    // and the last one ends
-    std::string next = {};  // page
+    // The offset in the array of the first item to read. With 0, no item is skipped.
+    std::size_t begin = 0;
+    std::size_t end = 0;    // The offset in the array at which reading stops.
+    std::string next = {};  // Identifies the next page.
     Request request = {};
     WallTime now = {};
     std::optional<HighWater> since = {};
-    std::string counter = {};  // Instead of `since`, if since_is_counter.
+    std::string counter = {};  // Replaces `since` if HttpPoll::since_is_counter is set.
     std::string etag = {};
-    std::map<std::string, std::string> states = {};  // The version of each ID that has no own one.
+    // The content hash for each ID on this page whose item has no version field.
+    std::map<std::string, std::string> states = {};
   };
 
   static Result<Request> request(const HttpPoll& poll, const Question& question, const Mark& mark);
@@ -151,16 +174,21 @@ class HttpPages {
   Failure looped(std::string message);
 
   HttpCalls& calls_;
-  const std::string boot_;  // of this object: what is left of a page is only known to it
+  // A random ID of this object. A position within a page is valid only for the object that fetched
+  // the page.
+  const std::string boot_;
   std::uint64_t number_ = 0;
   std::optional<Open> open_;
 
-  // A link may lead back to where it came from, over any number of pages.
+  // An earlier page's address and the number of pages read. They detect a loop of links of any
+  // length.
   std::string milestone_;
   std::uint64_t steps_ = 0;
-  std::string open_before_;  // content of the last page and its link
-  // The same of a page whose link led back, and what was told: as long as nothing changes there,
-  // it brings nothing new, and the trouble stays.
+  // The content hash of the last page, followed by its link to the next page.
+  std::string open_before_;
+  // `looped_` is the value of `open_before_` for a page that led into a loop, and `trouble_` is the
+  // error message. While that page is unchanged, it has no new items, so the error is returned
+  // again.
   std::string looped_;
   std::string trouble_;
 };

@@ -16,11 +16,11 @@ using integration::Effect;
 using json::Type;
 using json::Value;
 
-// A value of the operation that the lookup request contains.
+// A value from the operation that the lookup request searches for.
 struct Sought {
   std::string value;
-  std::string whole;  // With the text that touches it: "HUB-17" for HUB-{key}.
-  std::string field;  // The word before it: "reference" for reference={key}.
+  std::string whole;  // The value with its adjacent text, such as "HUB-17" for HUB-{key}.
+  std::string field;  // The word before the value, such as "reference" for reference={key}.
 
   bool is(const Value& found) const {
     return (found.is(Type::string) || found.is(Type::number)) &&
@@ -37,7 +37,8 @@ std::string word_before(std::string_view text) {
   return word_before(text.substr(0, static_cast<std::size_t>(text.rend() - first)));
 }
 
-// If the operation's key is among the values, it alone identifies the operation.
+// Returns the values that the placeholders in a lookup's filter search for. If the operation's key
+// is one of them, only the key is returned, because it identifies the operation.
 Result<std::vector<Sought>> sought_in(std::string_view text, const Effect& effect) {
   constexpr std::string_view separators = "=&?'\"\\()[],; +";
   const Fillings fillings = fillings_of(effect);
@@ -57,8 +58,9 @@ Result<std::vector<Sought>> sought_in(std::string_view text, const Effect& effec
   return all;
 }
 
-// A field with the name that the request used decides alone, because a short value such as 1 may
-// stand in another field by chance.
+// Returns true if the item contains the value. If the item has a field with the name that the
+// request used, only that field is checked, because a short value such as 1 may occur elsewhere by
+// chance.
 bool mentions(const Value& item, const Sought& sought) {
   const auto inside = [&sought](const Value& part) { return mentions(part, sought); };
   if (item.is(Type::array)) return std::any_of(item.items().begin(), item.items().end(), inside);
@@ -69,7 +71,8 @@ bool mentions(const Value& item, const Sought& sought) {
                      [&inside](const json::Member& member) { return inside(member.second); });
 }
 
-// The field of a response such as {"value": [...]} that holds its results. Empty if there is none.
+// Returns the name of the field that holds the results in a response such as {"value": [...]}, or
+// "" if there is none.
 std::string list_field_of(const Value& body) {
   if (!body.is(Type::object) || body.find("id") != nullptr) return {};
   for (const char* name : {"value", "items", "data", "results", "result", "rows", "records", "list",
@@ -84,8 +87,9 @@ bool is_empty_list(const Value& value) {
   return value.is(Type::null) || (value.is(Type::array) && value.items().empty());
 }
 
-// Whether a response with a list may be one object with its lines. Otherwise, a value of the
-// operation beside the list only repeats the query. `identifies` tells the fields with such values.
+// Returns true if a response with a list may be a single object with its line items, instead of a
+// list of search results. In the second case, an operation's value next to the list is only an echo
+// of the query. `identifies` returns true for fields that hold such a value.
 bool may_be_one_object(const Value& found,
                        const std::function<bool(const json::Member&)>& identifies) {
   const std::string list = list_field_of(found);
@@ -101,7 +105,8 @@ bool may_be_one_object(const Value& found,
   return true;
 }
 
-// Whether a list of this name belongs to one object or to the response, and never holds results.
+// Returns true for the names of lists that never hold search results, such as an object's lines or
+// a response's links.
 bool is_part_of_object(const std::string& name) {
   const std::string word = lower(name);
   for (const char* end : {"lines", "lineitems", "line_items", "positions"})
@@ -109,8 +114,9 @@ bool is_part_of_object(const std::string& name) {
   return word == "links" || word == "errors" || word == "warnings" || word == "tags";
 }
 
-// Adds the elements of every list in a response that may hold its results, whatever its name and
-// depth. Returns whether there is such a list. An object with an ID of its own has none.
+// Appends the elements of every list in the response that may hold search results, at any depth.
+// Returns true if there is such a list. An object with its own ID is a result itself, so it is not
+// searched.
 bool collect_lists(const Value& part, const std::function<bool(const json::Member&)>& identifies,
                    json::Array& elements) {
   if (!part.is(Type::object)) return false;
@@ -128,8 +134,9 @@ bool collect_lists(const Value& part, const std::function<bool(const json::Membe
   return has_list;
 }
 
-// The objects that a response offers. With `with_outer`, the other fields around a list count as
-// one more object, but not their nested parts, where some servers repeat the query.
+// Returns the candidate objects in a response. With `with_outer`, the scalar fields next to the
+// list form one more candidate. Nested fields are excluded from it, because some servers echo the
+// query there.
 json::Array results_in(const Value& found, bool with_outer) {
   if (found.is(Type::array)) return found.items();
   const std::string list = list_field_of(found);
@@ -144,8 +151,8 @@ json::Array results_in(const Value& found, bool with_outer) {
   return results;
 }
 
-// The objects that the response to a query offers. Whatever stands beside a list of results may
-// only repeat the query.
+// Returns the candidate objects in the response to a search. Fields next to a list of results are
+// ignored, because they may only echo the query.
 json::Array query_results_in(const Value& found,
                              const std::function<bool(const json::Member&)>& identifies) {
   json::Array elements;
@@ -153,7 +160,7 @@ json::Array query_results_in(const Value& found,
   return results_in(found, may_be_one_object(found, identifies));
 }
 
-// Whether a response could match 'lookup_match' just by repeating the request.
+// Returns true if a response could match 'lookup_match' just by echoing the request.
 bool may_match_an_echo(const HttpOut& out, std::string_view filter) {
   return std::ranges::all_of(out.lookup_match, [filter](const auto& match) {
     const bool is_in_list = match.first.find("/0/") != std::string::npos;
@@ -161,7 +168,8 @@ bool may_match_an_echo(const HttpOut& out, std::string_view filter) {
   });
 }
 
-// Whether the path names one object, so that any answer but 404 is about that object.
+// Returns true if the path addresses a single object, so that any response except 404 describes
+// that object.
 bool addresses_one(std::string_view path, std::string_view filter, bool got_list) {
   const auto has = [](std::string_view text, std::string_view part) {
     return text.find(part) != std::string_view::npos;

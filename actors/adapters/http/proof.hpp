@@ -1,8 +1,8 @@
-// Decides what the response to a lookup proves about an outbound operation. Pure.
+// Decides whether the response to a lookup request proves that an outbound operation was applied.
 //
-// A server may ignore a filter that it does not know and return other objects. A response therefore
-// proves an operation only if it identifies the operation, or if the request addressed one object
-// by its path.
+// A server may ignore an unknown filter and return other objects. A response therefore counts as
+// proof only if it identifies the operation, or if the request addressed a single object by its
+// path.
 #pragma once
 
 #include <string_view>
@@ -11,8 +11,9 @@
 
 namespace mainstay::adapters {
 
-// True: the operation was applied. False: it was not, so it may be sent. Errors: unavailable: the
-// response proves neither; invalid_argument: the operation lacks a field that the lookup needs.
+// Returns true if the operation was applied, and false if it was not and may be sent. Errors:
+// unavailable if the response proves neither, and invalid_argument if the operation lacks a field
+// that the lookup needs.
 Result<bool> was_applied(const HttpOut& out, const integration::Effect& effect,
                          std::string_view response);
 

@@ -16,12 +16,14 @@ using integration::RawMessage;
 using json::Type;
 using json::Value;
 
-// Of a state, to which an item may return: it is a repetition only if it came last.
+// Returns a state version (see integration::state_version). An item may return to an earlier state,
+// so it is a duplicate only if it equals its previous state.
 std::string version_of(const std::string& hash) {
   return "=" + hash;
 }
 
-// The server's error text often holds a time or a request ID, which must not make a new version.
+// Returns the canonical text of an incomplete item, without the server's error text. That text
+// often contains a time or a request ID, which must not change the item's version.
 std::string text_without_error(Value document) {
   constexpr std::string_view status = ": status ";
   const std::string reason = text_of(document, incomplete_field);
@@ -55,7 +57,8 @@ Read read_of(const HttpPoll& poll, const Value& document) {
   return read;
 }
 
-// One that is too large to be looked at goes on as it came, for people to see.
+// Creates a message from an item that is too large to parse. The text is passed on unchanged, so an
+// operator can inspect it.
 Read read_of_text(const HttpPoll& poll, std::string_view item) {
   const auto text = [item](const std::string& pointer) -> std::string {
     const auto found =
@@ -155,8 +158,8 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
   json::Items items{array};
   cut.begin = cut.end = items.at();
   bool found = anchor.empty();
-  bool behind = false;        // a row behind the anchor was there
-  std::string last = anchor;  // group of the row before
+  bool behind = false;        // A row after the anchor has been seen.
+  std::string last = anchor;  // The group of the previous row.
   std::set<std::string> groups;
   for (std::size_t at = items.at();; at = items.at()) {
     const auto item = items.next();
@@ -169,13 +172,15 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
       cut.begin = cut.end = items.at();
       continue;
     }
-    // What was inserted before the anchor is dated later: the next question finds it.
+    // Rows before the anchor are skipped. If they were just inserted, they have a later time, so
+    // the next poll finds them.
     if (!found || (grouped && behind && group == last)) continue;
     if (grouped && !groups.insert(group).second)
       return fail(Errc::invalid_argument,
                   "rows with the same " + poll.group_by.front() +
                       " are not adjacent. Make the external system sort the rows by this field");
-    // The last group may go on with the next page; a row is whole.
+    // The last group may continue on the next page, so it is excluded. An ungrouped row is always
+    // complete.
     cut.end = grouped ? at : items.at();
     cut.overlap = grouped ? std::max<std::size_t>(index, 1) - 1 : index;
     cut.anchor = grouped ? last : group;

@@ -1,5 +1,5 @@
-// The items of a page: documents as they come, rows that get the names of their columns, and rows
-// of one thing put together. Pure.
+// Converts the items on a page of an HTTP list into messages. An item is a JSON object, an array of
+// column values, or a group of adjacent rows (`group_by`).
 #pragma once
 
 #include <functional>
@@ -12,39 +12,43 @@
 
 namespace mainstay::adapters {
 
-// An item as the mapping sees it. Errors: invalid_argument: a row has more or fewer columns than
-// are named; too_large: one document holds too many values.
+// Parses an item, and turns an array of column values into an object. Errors: invalid_argument if
+// the number of columns differs from the settings, and too_large if the item has too many values.
 Result<json::Value> document_of(const HttpPoll& poll, std::string_view item);
 
-// The next message of the array, of which only what is before `end` counts. REQUIRES: there is one.
+// A message that was read from a page.
 struct Read {
   integration::RawMessage message;
-  std::string since;  // its since_field
+  std::string since;  // The item's value of `since_field`.
 };
-// `complete` adds what the list leaves out of an item.
+// Adds data to an item that the list itself omits, such as the results of detail requests.
 using CompleteItem = std::function<Result<void>(json::Value& item)>;
+// Reads the next message from the array, ignoring items from the offset `end` on. REQUIRES: at
+// least one item remains.
 Result<Read> next_message(const HttpPoll& poll, json::Items& items, std::string_view array,
                           std::size_t end, const CompleteItem& complete);
 
-// The ID of the array's last item. Empty if there is none.
+// Returns the ID of the array's last item, or "" if there is none.
 std::string last_id_in(const HttpPoll& poll, std::string_view array);
-// Where the last item with this ID ends in the array.
+// Returns the end offset of the last item in the array that has this ID.
 std::optional<std::size_t> end_of_item(const HttpPoll& poll, std::string_view array,
                                        const std::string& id);
 
-// What a row belongs to: the members in group_by, else its id or, without one, the row itself.
+// Returns an identifier of the row's group. It is a hash of the `group_by` fields. Without
+// `group_by`, it is the row's ID, or a hash of the row if it has no ID.
 std::string group_of(const HttpPoll& poll, const json::Value& row);
 
-// Which rows of a page can be taken, when the next one is asked for by the number of a row.
+// The rows of a page that can be read when paging by offset. Consecutive pages overlap. The anchor
+// identifies the group of the overlapping row, which has already been read.
 struct Cut {
   std::size_t rows = 0;
-  std::size_t begin = 0;    // of the first row behind the anchor, in the array
-  std::size_t end = 0;      // of what is whole, if more rows follow
-  std::size_t overlap = 0;  // the next page begins with this row, which it has to have
-  std::string anchor;       // what that one belongs to
+  std::size_t begin = 0;    // The offset in the array of the first row after the anchor.
+  std::size_t end = 0;      // The end offset of the last complete group, in case more pages follow.
+  std::size_t overlap = 0;  // The index of the row at which the next page must start.
+  std::string anchor;       // The result of group_of() for that row.
 };
-// `anchor`: what the page has to begin with; "": the first one. Errors: invalid_argument: rows have
-// moved; those of one group do not stand together.
+// `anchor` is Cut::anchor from the previous page, or "" for the first page. Errors:
+// invalid_argument if rows have moved, or if the rows of a group are not adjacent.
 Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::string& anchor);
 
 }  // namespace mainstay::adapters

@@ -15,7 +15,7 @@ namespace mainstay::adapters {
 
 namespace {
 
-constexpr std::string_view separators = ",; ";  // of several values in one field
+constexpr std::string_view separators = ",; ";  // These separate several values in one header.
 
 std::string field_of(const http::Request& request, std::string_view name) {
   return std::string{request.headers.find(name).value_or("")};
@@ -28,8 +28,8 @@ std::string bytes_of_hex(std::string_view hex) {
   return bytes;
 }
 
-// "t=1764320400,v1=5257…,v1=9f2a…" has two of the prefix "v1=": a sender that changes its key signs
-// with both.
+// Returns all values with this prefix. For example, "t=1764320400,v1=5257…,v1=9f2a…" has two with
+// "v1=", because a sender signs with both keys while it rotates them.
 std::vector<std::string> signatures_in(std::string_view field, std::string_view prefix) {
   std::vector<std::string> found;
   for (std::size_t at = 0; at < field.size(); ++at) {
@@ -43,7 +43,7 @@ std::vector<std::string> signatures_in(std::string_view field, std::string_view 
   return found;
 }
 
-// The field itself, or its part "t=" or "ts=".
+// Returns the header's "t=" or "ts=" value if it has one, and otherwise the entire header.
 std::string timestamp_in(const std::string& field) {
   for (const std::string_view name : {"t=", "ts="})
     if (const auto parts = signatures_in(field, name); !parts.empty()) return parts[0];
@@ -88,7 +88,7 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
 
 std::vector<std::string> keys_in(std::string text) {
   constexpr std::string_view standard = "whsec_";
-  constexpr std::size_t bytes_min = 16;  // of a key: a short one is no secret
+  constexpr std::size_t bytes_min = 16;  // A shorter decoded key would be too easy to guess.
   const auto line = [](const std::string& all) {
     return all.substr(0, all.find_last_not_of("\r\n") + 1);
   };

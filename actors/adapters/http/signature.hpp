@@ -1,4 +1,4 @@
-// Whether a request is from who it says: HMAC-SHA256, in the forms that senders have for it. Pure.
+// Verifies the HMAC-SHA256 signatures of webhook requests, in the formats that common senders use.
 #pragma once
 
 #include <optional>
@@ -12,21 +12,25 @@
 namespace mainstay::adapters {
 
 struct SignatureRules {
-  std::vector<std::string> keys;  // each is good; none: requests are not signed
+  // A signature by any of these keys is valid. If there are none, requests are not signed.
+  std::vector<std::string> keys;
   std::string header = "X-Signature";
   std::string prefix = "sha256=";
-  std::string timestamp_header;  // "": no time is signed
-  std::string text;              // what is signed, with {body}, {timestamp} and {Name-Of-A-Header};
-                                 // "": the body, behind "{timestamp}." if there is one
-  Millis window{300'000};        // how old or new the time may be
+  // The header with the signed timestamp, or "" if no timestamp is signed.
+  std::string timestamp_header;
+  // The template of the signed text, with {body}, {timestamp} and {Name-Of-A-Header}. If it is "",
+  // the text is the body, prefixed with "{timestamp}." if there is a timestamp.
+  std::string text;
+  Millis window{300'000};  // The most that the timestamp may differ from the current time.
 };
 
-// The key in a file. One that begins with "whsec_" may be meant as it stands there (Stripe) or as
-// its base64 says (Standard Webhooks): both.
+// Returns the possible keys in the content of a secret file. A secret that starts with "whsec_" is
+// used literally by Stripe and base64-decoded by Standard Webhooks, so both forms are returned.
 std::vector<std::string> keys_in(std::string text);
 
-// Nothing: it is signed, by one of the signatures that stand there, and now. Else what to tell the
-// sender. Takes as long for a wrong signature as for a nearly right one.
+// Returns nullopt if one of the request's signatures is valid and its timestamp is within the
+// window. Otherwise, it returns the error text for the sender. Signatures are compared in constant
+// time.
 std::optional<std::string> wrong_signature(const http::Request& request,
                                            const SignatureRules& rules, WallTime now);
 

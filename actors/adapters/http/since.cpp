@@ -22,15 +22,16 @@ namespace {
 
 using std::chrono::seconds;
 
-// A time as it was written.
+// A parsed time with the details of its format, so that it can be printed in the same way.
 struct Written {
   std::chrono::sys_seconds local;
-  std::string_view dash;  // of the date: "-", "/" or ""
-  std::string fraction;   // its digits
-  std::string between;    // of date and time of day; "" with one of them alone, or in one run
+  std::string_view dash;  // The separator in the date, which is "-", "/" or "".
+  std::string fraction;   // The digits of the fractional seconds.
+  // The separator between the date and the time of day, or "" if there is none.
+  std::string between;
   bool has_time = false;
   bool has_seconds = false;
-  std::string zone;  // "Z", "+01:00", ""
+  std::string zone;  // For example, "Z", "+01:00" or "".
   seconds offset{0};
 
   auto moment() const { return std::tuple{local - offset, fraction}; }
@@ -75,7 +76,7 @@ std::string to_text(const Written& time) {
   return text + time.zone;
 }
 
-// Since 1970: what has so many digits counts in these.
+// Converts a duration to the unit of a Unix time with this many digits.
 std::int64_t units_in(std::size_t digits, Millis time) {
   if (digits <= 11) return time.count() / 1'000;
   if (digits <= 14) return time.count();
@@ -134,9 +135,9 @@ std::optional<std::pair<std::string, std::string>> period_to_repeat(const std::s
 std::string sortable_since(const std::string& since, const std::string& example) {
   if (!since.starts_with("/Date(") && !since.starts_with("\\/Date(")) return since;
   auto time = integration::date_text(since, {});
-  // Of the two meanings of an offset such as +0300, the earlier time skips no change. East of UTC,
-  // that is OData's, which three digits select. West of UTC, it is .NET's, which ignores the
-  // offset.
+  // An offset such as +0300 has two interpretations. The one with the earlier time is used, so that
+  // no change is skipped. East of UTC, that is OData's interpretation, which a three-digit offset
+  // selects. West of UTC, it is that of .NET, which ignores the offset.
   if (const std::size_t end = since.find(')'); !time && end != since.npos && end > 11) {
     std::string earlier = since;
     if (since.compare(end - 5, 2, "+0") == 0) earlier.erase(end - 4, 1);
@@ -154,13 +155,15 @@ std::string sortable_since(const std::string& since, const std::string& example)
 
 HighWater::HighWater(WallTime now, std::optional<seconds> offset, const std::string& known)
     : now_millis_{std::chrono::floor<Millis>(now.time_since_epoch()).count()},
+      // UTC+14 is the largest offset in use, so it treats the fewest times as future ones.
       offset_{offset.value_or(std::chrono::hours{14})} {
   add(known);
   past_.clear();
   left_out_.clear();
 }
 
-// Nothing for a token, and for a number that is too small to be a Unix time after 2001.
+// Returns how far the value lies in the future. Returns nullopt for a token, and for a number that
+// is too small to be a Unix time after 2001.
 std::optional<Millis> HighWater::ahead(const std::string& since) const {
   constexpr std::size_t unix_digits_min = 10;
   if (const auto time = parse_time(since)) {
@@ -176,7 +179,7 @@ std::optional<Millis> HighWater::ahead(const std::string& since) const {
 }
 
 void HighWater::add(const std::string& since) {
-  constexpr Millis date_resolution{1'000};  // Of the Date header.
+  constexpr Millis date_resolution{1'000};  // The resolution of the HTTP Date header.
   const auto lead = ahead(since);
   const bool is_future = lead && *lead > date_resolution;
   has_unix_times_ = has_unix_times_ || (lead && !is_future && !parse_time(since));

@@ -1,5 +1,5 @@
-// How far a counterpart's changes have been read: a time or a counter, in the counterpart's own
-// form. Pure.
+// Compares and adjusts "since" values. Such a value records how far an external system's changes
+// have been read. It is a time, a counter or an opaque token, in that system's own format.
 #pragma once
 
 #include <chrono>
@@ -13,38 +13,41 @@
 
 namespace mainstay::adapters {
 
-// Errors: invalid_argument for a time whose form cannot be put in order, such as 31.12.2026. Other
-// texts are tokens, which are.
+// Errors: invalid_argument for a time in a format that cannot be sorted, such as 31.12.2026. Any
+// other text is accepted as a sortable token.
 Result<void> check_since(const std::string& since);
 
-// Whether `a` is behind `b`: times by their moment, numbers by size, else as text.
+// Returns true if `a` is later than `b`. Times are compared as instants, numbers by value, and all
+// other values as text.
 bool is_later(const std::string& a, const std::string& b);
 
-// So much earlier, in the same form: ISO 8601 with or without zone, also 20261231 and
-// 20261231235900; seconds, milli-, micro- or nanoseconds since 1970. A token stays as it is.
+// Subtracts `by` from a time and keeps its format. Supported formats are ISO 8601 with or without a
+// zone, 20261231, 20261231235900, and Unix times in seconds, milliseconds, microseconds or
+// nanoseconds. A token is returned unchanged.
 std::string earlier(const std::string& since, Millis by);
 
-// For a time without a zone that is near a change of the clocks, the start and the end of the
-// period that must be read again, in the same form.
+// If `since` has no zone and is near a daylight saving change, returns the start and end of the
+// period that must be read again. Both have the format of `since`.
 std::optional<std::pair<std::string, std::string>> period_to_repeat(const std::string& since,
                                                                     Millis overlap);
 
-// OData 2's /Date(1740988800000)/ as ISO 8601, which its filters expect. The result ends in "Z" if
-// `example` has a time zone, or, without an example, if the value has one. Other texts stay as they
-// are.
+// Converts OData 2's /Date(1740988800000)/ to ISO 8601, which its filters expect. The result ends
+// in "Z" if `example` has a time zone. Without an example, it does so if the value has a zone.
+// Other texts are returned unchanged.
 std::string sortable_since(const std::string& since, const std::string& example);
 
-// The greatest of some since values, without those that lie in the future. If such a value became
+// Tracks the greatest "since" value, ignoring values that lie in the future. If such a value became
 // the read position, no change would be read until that time.
 class HighWater {
  public:
-  // `now` is the server's time. `offset` is that of its times without a zone; if it is unknown, any
-  // offset is possible. `known` is an earlier value, which shows whether numbers are Unix times.
+  // `now` is the server's time. `offset` is the UTC offset of its times without a zone. If it is
+  // unknown, any offset is assumed possible. `known` is an earlier value, which shows whether
+  // numbers are Unix times.
   HighWater(WallTime now, std::optional<std::chrono::seconds> offset, const std::string& known);
 
   void add(const std::string& since);
   std::string value() const;
-  // The greatest value that was left out, if it is at least `margin` ahead. Otherwise empty.
+  // Returns the greatest ignored value if it is at least `margin` in the future, and "" otherwise.
   std::string future(Millis margin) const;
 
  private:
@@ -58,7 +61,8 @@ class HighWater {
   std::string left_out_;
 };
 
-// A moment: seconds or milliseconds since 1970, or ISO 8601 with its zone. Nothing: it is none.
+// Parses a Unix time in seconds or milliseconds, or ISO 8601 with a zone. Returns nullopt for any
+// other text.
 std::optional<std::int64_t> millis_since_1970(const std::string& text);
 
 }  // namespace mainstay::adapters

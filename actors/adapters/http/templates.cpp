@@ -21,7 +21,7 @@ std::string json_escaped(std::string_view text) {
   return quoted.substr(1, quoted.size() - 2);
 }
 
-// Which quotes are open at a place in a template.
+// Tracks whether the current position in a template is inside single or double quotes.
 struct Quotes {
   bool single = false;
   bool twin = false;

@@ -1,8 +1,8 @@
-// Texts with places to fill in: "/orders/{key}", "FModifyDate >= '{since}'". Pure.
+// Fills the placeholders in templates such as "/orders/{key}" or "FModifyDate >= '{since}'".
 //
-// Between single quotes a value has its own quotes doubled, as OData and SQL want it, so that no
-// number or name can end the text that it stands in. Between double quotes it is escaped as in
-// JSON.
+// Within single quotes, a value's own quotes are doubled, as OData and SQL require. A value can
+// therefore not end the string literal that contains it. Within double quotes, a value is escaped
+// as in JSON.
 #pragma once
 
 #include <functional>
@@ -15,31 +15,35 @@
 
 namespace mainstay::adapters {
 
-// What a name stands for; nothing: the braces stay as they are. Errors: go to who fills.
+// The value that replaces one placeholder.
 struct Filling {
   std::string text;
-  // A body's text that is nothing but this place becomes a number, or null without a text.
+  // If a string in a JSON body consists only of this placeholder, it becomes a number, or null if
+  // `text` is empty.
   bool is_number = false;
-  // If set, a body's text that is nothing but this place becomes this value.
+  // If this is set, a string in a JSON body that consists only of this placeholder becomes this
+  // value.
   std::optional<json::Value> value = std::nullopt;
 };
+// Returns the value for a placeholder's name, or nullopt to leave the placeholder unchanged. Its
+// errors are passed on to the caller that fills the template.
 using Fillings = std::function<Result<std::optional<Filling>>(std::string_view name)>;
 
-// The field of `document` at the pointer `name`; nothing if the name is no pointer. Errors:
-// invalid_argument: the document has no such field.
+// Returns the field of `document` at the JSON pointer `name`, or nullopt if `name` is not a
+// pointer. Errors: invalid_argument if the document has no such field.
 Result<std::optional<Filling>> field_filling(const json::Value& document, std::string_view name);
-// The same fillings, but a body gets numbers as strings.
+// Wraps `fillings` so that a document's numbers are inserted into a body as strings.
 Fillings as_text(Fillings fillings);
 
-// The name of the placeholder that begins at this position. Empty if none does, as at the brace of
-// a JSON object.
+// Returns the name of the placeholder that starts at `at`. Returns "" if none does, for example at
+// the brace of a JSON object.
 std::string_view placeholder_at(std::string_view text, std::size_t at);
 
-// Each value as it is.
+// Inserts the values without escaping them.
 Result<std::string> fill_text(std::string_view text, const Fillings& fillings);
-// Each value percent-encoded, as a part of a path or query.
+// Inserts the values percent-encoded, for a path or query.
 Result<std::string> fill_path(std::string_view text, const Fillings& fillings);
-// All texts in a JSON value.
+// Fills all strings in a JSON value.
 Result<json::Value> fill_body(const json::Value& value, const Fillings& fillings);
 
 }  // namespace mainstay::adapters

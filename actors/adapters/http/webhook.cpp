@@ -27,7 +27,8 @@ std::string header(const http::Request& request, std::string_view name) {
   return std::string{request.headers.find(name).value_or("")};
 }
 
-// Whether this place wants events at all (HTTP 1.1 Web Hooks for Event Delivery 1.0, 4).
+// Returns the response that permits a CloudEvents sender to deliver (HTTP 1.1 Web Hooks for Event
+// Delivery 1.0, section 4).
 http::Response permission(const std::string& origin) {
   http::Response response{.status = 200};
   response.headers = {
@@ -118,7 +119,8 @@ void Webhook::expire() {
           503, "the cluster has not yet confirmed that it stored the message. Retry the request"));
       each.responder.reset();
     }
-    // Those that were given out are still going to be committed; the others come again.
+    // A timed-out message that take() has returned is kept, because it may still be committed. The
+    // others are dropped, and their senders retry.
     const auto gone = [this](const Waiting& each) {
       return !each.responder && each.taken.number > given_;
     };

@@ -1,6 +1,6 @@
-// What a counterpart sends by itself: a listener that keeps each request waiting until what it
-// brought is committed. Only then it is answered with success; 503 when that takes too long, so
-// that the sender repeats it. Nothing is lost with this process, because nothing was promised.
+// The HTTP listener for webhooks. It holds each request open until its message is committed, and
+// only then responds with success. If that takes too long, it responds with 503 so that the sender
+// retries. A crash therefore loses no acknowledged message.
 #pragma once
 
 #include <condition_variable>
@@ -23,54 +23,64 @@ namespace mainstay::adapters {
 struct WebhookOptions {
   config::Endpoint listen;
   std::string path;
-  std::string type;  // of the messages, or a pointer to it; "": what type_header says, or the event
+  // The message type, or a JSON pointer to it. If it is "", the type comes from `type_header` or
+  // from the CloudEvent.
+  std::string type;
   std::string type_header;
-  std::string id;  // pointer; "": id_header, the event's own, the body's hash
+  // A JSON pointer to the ID. If it is "", the ID comes from `id_header`, the CloudEvent or the
+  // body's hash, in that order.
+  std::string id;
   std::string id_header;
-  std::string delivery_header;  // the same when a delivery is repeated, and only then
-  std::string subject;          // pointer
+  // A header whose value is unique to a delivery and stays the same in its retries.
+  std::string delivery_header;
+  std::string subject;  // A JSON pointer to the ordering key.
   SignatureRules signature;
   Millis answer_within{10'000};
-  int success = 202;             // the status of the answer
-  bool permits_origins = false;  // answers CloudEvents' question whether events are wanted
+  int success = 202;  // The status of a successful response.
+  // Accepts the validation request with which a CloudEvents sender asks for permission to deliver.
+  bool permits_origins = false;
   std::size_t waiting_max = 1'000;
   std::size_t body_bytes_max = 1U << 20;
   std::string tls_certificate;
   std::string tls_key;
 };
 
-// Thread-safe.
+// The class is thread-safe.
 class Webhook {
  public:
-  // `clock` must outlive it. Errors: those of http::Server::start.
+  // `clock` must outlive the webhook. Errors: those of http::Server::start.
   static Result<std::unique_ptr<Webhook>> start(const WebhookOptions& options,
                                                 const sys::Clock& clock);
   ~Webhook();
 
   config::Endpoint endpoint() const { return server_->endpoint(); }
 
+  // A received message with its sequence number.
   struct Taken {
     std::uint64_t number = 0;
     integration::RawMessage message;
   };
-  // Those that wait behind `number`, in the order they came.
+  // Returns the waiting messages with sequence numbers greater than `number`, in arrival order.
   std::vector<Taken> take(std::uint64_t number, std::size_t messages_max);
-  // Until one came that was never taken, at most so long. False: none did.
+  // Waits at most `longest` for a message that take() has not returned yet. Returns false on
+  // timeout.
   bool wait(Millis longest);
-  // Everything up to `number` is committed.
+  // Responds with success to all requests up to `number`, whose messages have been committed.
   void acknowledge(std::uint64_t number);
 
  private:
   struct Waiting {
     Taken taken;
-    std::optional<http::Responder> responder;  // none: it was told to come again
+    // This is empty after the request has timed out with 503.
+    std::optional<http::Responder> responder;
     MonotonicTime until;
   };
 
   Webhook(const WebhookOptions& options, const sys::Clock& clock)
       : options_{options}, clock_{clock} {}
   void handle(http::Request request, const http::Responder& responder);
-  // What is wrong with it: status and detail.
+  // Returns an immediate response for an invalid request, a ping or a validation request. Returns
+  // nullopt for a request that carries a message.
   std::optional<http::Response> check(const http::Request& request) const;
   void expire();
 
@@ -78,10 +88,10 @@ class Webhook {
   const sys::Clock& clock_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::deque<Waiting> waiting_;  // guarded by mutex_
-  std::uint64_t last_ = 0;       // guarded by mutex_
-  std::uint64_t given_ = 0;      // guarded by mutex_: taken up to here
-  bool stopping_ = false;        // guarded by mutex_
+  std::deque<Waiting> waiting_;  // `mutex_` guards this member and the next three.
+  std::uint64_t last_ = 0;       // The last sequence number that was assigned.
+  std::uint64_t given_ = 0;      // The highest sequence number that take() has returned.
+  bool stopping_ = false;
   std::thread expirer_;
   std::unique_ptr<http::Server> server_;
 };

@@ -26,7 +26,7 @@ bool is_form(const http::Request& request) {
   return lower(field(request, "Content-Type")).starts_with("application/x-www-form-urlencoded");
 }
 
-// An attribute as its header carries it (HTTP binding 1.0, 3.1.3.2).
+// Decodes a CloudEvents attribute from its header value (HTTP binding 1.0, 3.1.3.2).
 Result<std::string> attribute(std::string_view text) {
   std::string plain;
   bool quoted = false;
@@ -38,7 +38,7 @@ Result<std::string> attribute(std::string_view text) {
     else
       plain += text[at];
   }
-  // A '%' that encodes nothing was meant as one.
+  // If percent-decoding fails, the '%' characters are taken literally.
   std::string value = http::percent_decode(plain).value_or(plain);
   if (well_formed(value) != value)
     return fail(Errc::invalid_argument,
@@ -46,7 +46,7 @@ Result<std::string> attribute(std::string_view text) {
   return value;
 }
 
-// CloudEvents in binary mode, as the structured mode has it.
+// Converts a CloudEvent from binary mode (attributes in headers) to structured mode.
 Result<Value> structured(const http::Request& request, Value data) {
   Value event = Value::object();
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
@@ -60,7 +60,8 @@ Result<Value> structured(const http::Request& request, Value data) {
   return event;
 }
 
-// Of a form: its one field `payload`, which is JSON, or all of them.
+// Converts a form to JSON. If it has a field `payload`, that field is the JSON text. Otherwise, all
+// fields form an object.
 std::string json_of_form(const std::string& body) {
   const auto fields = http::parse_query(body);
   if (!fields) return body;
@@ -72,7 +73,7 @@ std::string json_of_form(const std::string& body) {
   return json::to_text(all);
 }
 
-// WooCommerce: webhook_id=3
+// Detects the ping that WooCommerce sends when a webhook is saved. Its body is like "webhook_id=3".
 bool is_saved_webhook(const http::Request& request) {
   constexpr std::string_view saved = "webhook_id=";
   const std::string_view body = request.body.view();
@@ -84,7 +85,7 @@ bool is_saved_webhook(const http::Request& request) {
 }  // namespace
 
 std::optional<http::Response> answer_to_ping(const http::Request& request) {
-  constexpr std::size_t bytes_max = 4'096;  // of a question
+  constexpr std::size_t bytes_max = 4'096;  // A larger request is not a ping.
   const std::string_view body = request.body.view();
   if (field(request, "X-GitHub-Event") == "ping" || is_saved_webhook(request))
     return http::Response{.status = 200};
@@ -113,7 +114,7 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
   message.body = utf8_body(std::move(message.body), request.headers);
   if (is_form(request)) message.body = json_of_form(message.body);
   message.version = content_hash(message.body);
-  auto body = json::parse(message.body);  // what is no JSON is a dead letter later
+  auto body = json::parse(message.body);  // A body that is not JSON later becomes a dead letter.
   message.type = options.type.empty() ? field(request, options.type_header) : options.type;
   if (options.type.starts_with('/')) message.type = body ? text_at(*body, options.type) : "";
   if (body && request.headers.find("ce-id")) {
@@ -123,12 +124,13 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
   const bool event = body && body->is(Type::object) && body->find("specversion") != nullptr;
   if (event) {
     message.id = text_at(*body, "/source") + "/" + text_at(*body, "/id");
-    message.version.clear();  // source and id are unique: CloudEvents 1.0
+    message.version.clear();  // CloudEvents 1.0 guarantees that source and ID are unique.
     if (message.type.empty()) message.type = text_at(*body, "/type");
     message.subject = text_at(*body, "/subject");
   }
-  // What is sent again is the same delivery; the same content in another one is news: it holds
-  // again. Some number them by the second, so the content counts, too.
+  // A retry has the same delivery ID. The same content with another delivery ID is not a duplicate,
+  // because the object may have returned to that state. The content hash is included because some
+  // senders derive delivery IDs from the time in seconds.
   const std::string delivery = field(request, options.delivery_header);
   if (!delivery.empty())
     message.version = delivery + "/" + content_hash(message.body).substr(0, 16);

@@ -1,4 +1,4 @@
-// What a sender's request says: a ping, or the message in it. Pure.
+// Interprets a webhook request, which is either a ping or carries a message.
 #pragma once
 
 #include <optional>
@@ -9,14 +9,15 @@
 
 namespace mainstay::adapters {
 
-// What a question whether anybody listens, which brings nothing, wants to hear: of WooCommerce when
-// a webhook is saved, GitHub's ping, a token that has to come back (Microsoft's validationToken,
-// hub.challenge of WebSub, url_verification of Slack and Feishu). Nothing: it is no such question.
+// Returns the response to a ping, which only tests the endpoint, or nullopt for any other request.
+// It recognizes the pings of WooCommerce and GitHub. It also echoes the verification tokens of
+// Microsoft (validationToken), WebSub (hub.challenge), and Slack and Feishu (url_verification).
 std::optional<http::Response> answer_to_ping(const http::Request& request);
 
-// JSON or a form, packed or not; one CloudEvent, structured or binary (HTTP binding 1.0, 3). What
-// is none of them becomes a message as it came, which parks. Errors: invalid_argument: the request
-// breaks the binding.
+// Converts a request into a message. The body may be JSON, a form or one CloudEvent in structured
+// or binary mode (HTTP binding 1.0, section 3), and it may be compressed. Any other body is passed
+// on unchanged and becomes a dead letter. Errors: invalid_argument if the request violates the
+// binding.
 Result<integration::RawMessage> message_of(const http::Request& request,
                                            const WebhookOptions& options);
 

@@ -14,7 +14,7 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-// So many messages fit into one transaction of the hub.
+// The most messages that fit into one transaction of the hub.
 constexpr std::size_t one_commit_messages_max = 50;
 
 bool number_of(const json::Value* value, std::uint64_t& number) {
@@ -59,13 +59,14 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
   }
 }
 
-// Release 0.5 drops the extension, but keeps every node and leaves a dead one alone. So the name of
-// a dead node carries the series whose totals would stand still without their offsets. No real
-// node's name has a '#'.
+// Preserves counter series across a rollback to release 0.5. That release drops the position's
+// extension, but keeps all entries in "nodes" and never changes a dead node. The series are
+// therefore also encoded in the name of a fake dead node, if their totals would stall without their
+// offsets. A real node's name never contains '#'.
 constexpr std::string_view rollback_node_prefix = "#counters:";
 constexpr std::size_t rollback_node_bytes_max = 64 * 1024;
 
-// Returns "" if no series needs it.
+// Returns the name of that fake node, or "" if no series needs it.
 std::string rollback_node_of(const SeriesStates& states) {
   json::Value kept = json::Value::object();
   std::size_t bytes = 0;
@@ -80,8 +81,8 @@ std::string rollback_node_of(const SeriesStates& states) {
   return kept.members().empty() ? "" : std::string{rollback_node_prefix} + json::to_text(kept);
 }
 
-// Leaves out a series whose edge node has reconnected since, because release 0.5 has then begun
-// another session.
+// Restores the series from the fake node's name. A series whose edge node has reconnected since is
+// skipped, because release 0.5 has then started another session.
 SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessions) {
   SeriesStates states;
   const auto value = json::parse(kept);
@@ -166,8 +167,9 @@ integration::Page Arrivals::page_after(const ArrivalPosition& position, const Se
   ArrivalPosition reached{life_, taken(position), sessions, position.series};
   auto entry = std::find_if(waiting_.begin(), waiting_.end(),
                             [&reached](const Entry& one) { return one.number > reached.number; });
-  // The position is saved with the last transaction of a page. If a session began in an earlier
-  // one, a crash could make the adapter forget the session and count its output again.
+  // The position is saved with the last transaction of a page. If a counting session began in an
+  // earlier transaction, a crash could make the adapter forget the session and count its output
+  // again. The page therefore ends early after such a message.
   bool has_beginning = false;
   std::set<std::pair<std::string_view, std::string_view>> subjects;
   for (; entry != waiting_.end() && page.messages.size() < messages_max; ++entry) {
@@ -191,7 +193,7 @@ std::vector<Acknowledgement> Arrivals::acknowledge(
   while (!waiting_.empty() && waiting_.front().number <= taken(position)) {
     Entry entry = std::move(waiting_.front());
     waiting_.pop_front();
-    // Reports with one ID and version can differ in content, so the body decides.
+    // Reports with the same ID and version can differ in content, so the body's hash is compared.
     if (!entry.acknowledgement.topic.empty() &&
         !truncated.body_hashes.contains(hex_of(xxh3_128(entry.message.body))))
       all.push_back(std::move(entry.acknowledgement));

@@ -1,5 +1,5 @@
-// What has arrived and is not acknowledged yet, in order, and the position that names how far it
-// was taken. Passive. One thread.
+// The queue of received MQTT messages that the hub has not acknowledged yet, and the adapter's read
+// position in it. The code does no network I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,32 +16,40 @@
 
 namespace mainstay::adapters::mqtt {
 
-// The state of each series of counters (counter_series.hpp), by its name.
+// The serialized state of each CounterSeries (counter_series.hpp), by name.
 using SeriesStates = std::map<std::string, json::Value>;
-// The position is one record, so it keeps only so much of the series that changed last.
+// The size limit for the series in a position, which must fit into one record. The series that
+// changed most recently are kept.
 inline constexpr std::size_t series_bytes_max = 400 * 1024;
 
-// What a message does to a series. It is committed together with the message.
+// The state of a counter series after one message. It is committed together with the message.
 struct SeriesChange {
-  std::string name;     // "": the message belongs to no series
-  json::Value state;    // an object with the member "time"
-  bool begins = false;  // the message is the first of a counting session
+  std::string name;     // This is "" if the message belongs to no series.
+  json::Value state;    // A JSON object that includes the field "time".
+  bool begins = false;  // The message is the first of a counting session.
 };
 
-// {"life":"5f…","n":12,"nodes":{"plant1/edge1":[3,1764321000000,false]}}. A broker keeps no place
-// for us: the number counts what arrived within one life of the adapter, and means nothing in the
-// next. The sessions do: with them a rebirth is told from a new session. So do the series, in the
-// position's extension, which release 0.5 does not read.
+// The MQTT adapter's read position, for example:
+//
+//   {"life":"5f…","n":12,"nodes":{"plant1/edge1":[3,1764321000000,false]}}
+//
+// A broker stores no position for us. `number` therefore only counts the messages of one adapter
+// instance, which `life` identifies, and is meaningless to the next instance.
+//
+// `sessions` and `series` remain valid across instances. The sessions distinguish a Sparkplug
+// rebirth from a new session. The series are stored in the position's extension, which release 0.5
+// ignores.
 struct ArrivalPosition {
   std::string life;
   std::uint64_t number = 0;
   Sessions sessions;
   SeriesStates series = {};
 };
-Result<ArrivalPosition> parse_arrival_position(const std::string& text);  // "" is the beginning
+// The text "" is the initial position.
+Result<ArrivalPosition> parse_arrival_position(const std::string& text);
 std::string to_string(const ArrivalPosition& position);
 
-// Published when the message is committed.
+// An MQTT message that is published after an inbound message has been committed.
 struct Acknowledgement {
   std::string topic;
   std::string payload;
@@ -55,14 +63,15 @@ class Arrivals {
            SeriesChange change = {});
   std::size_t size() const { return waiting_.size(); }
 
-  // What lies behind the position; if that is of another life, everything.
-  // `unsaved` receives the names of the series for which the page's position has no room.
+  // Returns the messages after the position, or all messages if the position is from another
+  // adapter instance. `unsaved` receives the names of the series that did not fit into the page's
+  // position.
   integration::Page page_after(const ArrivalPosition& position, const Sessions& sessions,
                                std::size_t messages_max,
                                std::vector<std::string>* unsaved = nullptr) const;
   bool any_after(const ArrivalPosition& position) const;
-  // Lets go of everything up to the position; what is to be published for it. A report in
-  // `truncated` is not acknowledged, so that its sender keeps it.
+  // Removes all messages up to the position, and returns the acknowledgements to publish for them.
+  // A report in `truncated` is not acknowledged, so that its sender keeps it.
   std::vector<Acknowledgement> acknowledge(const ArrivalPosition& position,
                                            const integration::TruncatedMessages& truncated = {});
 
@@ -70,7 +79,7 @@ class Arrivals {
   struct Entry {
     std::uint64_t number = 0;
     integration::RawMessage message;
-    Acknowledgement acknowledgement;  // topic "": none
+    Acknowledgement acknowledgement;  // The topic is "" if there is no acknowledgement.
     SeriesChange change;
   };
 

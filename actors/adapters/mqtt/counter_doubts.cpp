@@ -11,7 +11,8 @@ namespace {
 
 using integration::Notice;
 
-// A smaller counter often returns to its earlier value in one step.
+// Counts below this value cause no dead letter, because a small counter often returns to its
+// earlier value in one step.
 constexpr Decimal letter_count_min{20, 0};
 // A counter that falls below this share of its value may also have been reset.
 constexpr Decimal correction_share_min{9, 1};
@@ -22,14 +23,16 @@ Decimal sum_of_readings(const CounterReadings& readings) {
   return sum;
 }
 
-// Whether a reset began in the last eighth of a small counter's range.
+// Returns true if the supposed reset of an 8-bit or 16-bit counter started in the last eighth of
+// its range.
 bool may_be_overflow(const CounterJump& jump, DataType type) {
   return jump.kind == CounterJump::Kind::reset &&
          ((type == DataType::uint8 && jump.from >= Decimal{0xE0, 0}) ||
           (type == DataType::uint16 && jump.from >= Decimal{0xE000, 0}));
 }
 
-// Whether a counter was never seen at 0, and a higher one counts on.
+// Returns true if a supposed reset may be a correction instead. That is the case if the counter was
+// never seen at 0, and a higher counter kept counting.
 bool may_be_correction(const CounterJump& jump, const CounterStep& step) {
   return jump.kind == CounterJump::Kind::reset && step.jumps.size() == 1 && !jump.to.is_zero() &&
          !step.readings.at(jump.counter).follows_zero &&
@@ -38,8 +41,9 @@ bool may_be_correction(const CounterJump& jump, const CounterStep& step) {
          });
 }
 
-// With kind = "running", a 0 is a dropout if the highest counter then returns to its earlier value.
-// The machine may also have been cleared, and have made as much again.
+// With kind = "running", a 0 is treated as a missing value if the highest counter then returns to
+// at least its earlier value. This returns a notice for that case, because the machine may instead
+// have been reset and have produced as much again.
 std::optional<Notice> notice_of_bridged_zero(const CounterStep& last, const CounterStep& step,
                                              const CounterSeries& series) {
   if (step.is_final || step.order != last.order || step.order == no_order) return std::nullopt;
@@ -57,7 +61,7 @@ std::optional<Notice> notice_of_bridged_zero(const CounterStep& last, const Coun
                   now->first, before->second.value.to_string(), now->second.value.to_string())};
 }
 
-// The hub drops further messages about the machine as duplicates.
+// The ID and version are fixed, so the hub drops further messages for this machine as duplicates.
 integration::RawMessage doubt_message(const CounterStep& step) {
   integration::RawMessage message{
       step.machine + "/kind",
@@ -122,7 +126,8 @@ void CounterDoubts::judge_unassigned(const CounterStep& step, const CounterSerie
   }
 }
 
-// A count that a new order inherits may be its final count, unless the counter is seen to run.
+// Returns true if the machine may be sending final counts. A count that a new order seems to
+// inherit may be its final count, unless the counter is seen to count piece by piece.
 bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& series,
                                  std::vector<Notice>& notices) {
   if (!last_ || is_running_) return false;
@@ -130,7 +135,8 @@ bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& s
   if (step.order == last_->order) {
     const bool is_cleared = std::ranges::none_of(
         step.readings, [&series](const auto& one) { return series.is_uncleared(one.first); });
-    // One step after a change of order may be the final count, in a message of its own.
+    // A single change after a change of order proves nothing, because the final count may arrive in
+    // a separate message.
     is_running_ = has_moved && ((is_withheld_ && is_cleared) || std::exchange(has_stepped_, true));
     if (is_running_ && is_withheld_) notices.push_back({"counter_inherited", step.label});
     return false;
@@ -151,8 +157,8 @@ std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& s
                                                             const CounterSeries& series,
                                                             std::vector<Notice>& notices) {
   bool needs_kind = !step.is_declared && may_be_final(step, series, notices);
-  // After a failover, the peak is at most the sum of all falls higher, which is half of
-  // corrected().
+  // After a failover, the peak is unknown. Its upper bound is the current sum plus all decreases,
+  // which add up to half of corrected().
   if (!last_ && step.loses_corrections && !series.corrected().is_zero()) {
     const Decimal falls = series.corrected().times(Decimal{5, 1}).value_or(series.corrected());
     if (const auto peak = sum_of_readings(step.readings).plus(falls)) peak_ = *peak;

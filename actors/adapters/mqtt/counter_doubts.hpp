@@ -1,6 +1,7 @@
-// Reports the totals of one machine that rest on a guess. Each doubtful order gets a notice. A
-// machine whose kind of counter should be declared also gets one dead letter. Not saved. One
-// thread.
+// Reports the production totals of one machine that depend on a guess about its counters. Each
+// affected order gets a notice. If the ambiguity could be resolved by configuring the kind of
+// counter, the machine also gets one dead letter. The state is not saved, and the class is not
+// thread-safe.
 #pragma once
 
 #include <optional>
@@ -14,24 +15,27 @@
 
 namespace mainstay::adapters::mqtt {
 
-// The type of a message that only becomes a dead letter. Its body is the reason.
+// The type of a message whose only purpose is to become a dead letter. Its body is the reason.
 inline constexpr std::string_view doubt_type = "counter_doubt";
 
-// One reading of a machine, and what its series made of it.
+// One reading of a machine's counters, with the interpretation by its CounterSeries.
 struct CounterStep {
   std::string machine;
-  std::string label;  // The machine and the order, as people know them.
-  std::string order;  // As CounterSeries knows it.
+  std::string label;  // The machine and the order, in human-readable form.
+  std::string order;  // The order's identifier in CounterSeries.
   CounterReadings readings;
   std::vector<CounterJump> jumps = {};
-  bool is_declared = false;        // The kind of counter is set.
-  bool loses_corrections = false;  // The mapping keeps the highest count.
+  bool is_declared = false;  // The kind of counter is configured instead of detected.
+  // The mapping keeps the highest count, so it ignores downward corrections.
+  bool loses_corrections = false;
+  // The counters are configured to hold the final count of each order.
   bool is_final = false;
 };
 
 class CounterDoubts {
  public:
-  // Adds to `notices`. Returns the message for a dead letter, if one is due.
+  // Examines a reading and appends to `notices`. Returns the message for a dead letter, if one is
+  // needed.
   std::optional<integration::RawMessage> judge(const CounterStep& step, const CounterSeries& series,
                                                std::vector<integration::Notice>& notices);
 
@@ -43,11 +47,16 @@ class CounterDoubts {
                     std::vector<integration::Notice>& notices);
 
   std::optional<CounterStep> last_;
-  std::string unassigned_;    // Names the notice about pieces that the next order may still get.
-  bool has_stepped_ = false;  // A counter has moved within the current order.
-  bool is_running_ = false;   // The counters are known not to hold final counts.
-  bool is_withheld_ = false;  // The current order's first count was taken for the previous order's.
-  std::optional<Decimal> peak_;  // The sum of the readings before a correction that is reported.
+  // The subject of the open notice about pieces made without an order, or "". The next order may
+  // still get these pieces.
+  std::string unassigned_;
+  bool has_stepped_ = false;  // A counter has changed within the current order.
+  // The counters are known to count piece by piece instead of holding final counts.
+  bool is_running_ = false;
+  // The current order's first count was attributed to the previous order.
+  bool is_withheld_ = false;
+  // The sum of the readings before a correction for which a notice is open.
+  std::optional<Decimal> peak_;
 };
 
 }  // namespace mainstay::adapters::mqtt

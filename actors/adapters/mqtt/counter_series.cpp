@@ -10,12 +10,13 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr std::size_t earlier_contexts_max = 4;
-// A counter that returns from 0 to at most a twentieth above its earlier value was not reset. A
-// small counter may well get that far in one step.
+// If a counter returns from 0 to at most 5% above its earlier value, the 0 was a dropout and not a
+// reset. The rule does not apply to small counters, which can reach that value again in one step.
 constexpr Decimal dropout_value_min{20, 0};
 constexpr Decimal dropout_rise_max{105, 2};
 
-// Readings have far fewer digits than a Decimal can hold (see counters.cpp).
+// The sum cannot overflow, because readings have far fewer digits than a Decimal (see
+// counters.cpp).
 Decimal decimal_sum(const Decimal& a, const Decimal& b) {
   return a.plus(b).value_or(a);
 }
@@ -35,14 +36,15 @@ unsigned bits_of(DataType type) {
   return type == DataType::int32 || type == DataType::uint32 ? 32 : 0;
 }
 
-// Returns the size of the type's range if a small step past its end explains the reading. A reset
-// from a high value looks the same, so the step must be small unless the sign changes.
+// Returns the size of the data type's range if a small increase past its maximum explains the
+// reading. A reset from a high value looks the same, so the increase must be small unless the sign
+// changes.
 std::optional<Decimal> wrapped_range(const Decimal& before, const CounterReading& reading) {
   const unsigned bits = bits_of(reading.type);
   if (bits == 0 || reading.value >= before) return std::nullopt;
   const Decimal range{Decimal::Units{1} << bits, 0};
   const Decimal step = decimal_sum(decimal_sum(reading.value, range), before.negated());
-  // Some gateways send the lowest number when they have no reading.
+  // Some gateways send the type's minimum when they have no reading.
   const bool changes_sign =
       reading.value.is_negative() && decimal_sum(reading.value, reading.value) != range.negated();
   const Decimal step_max{Decimal::Units{1} << (changes_sign ? bits - 2 : bits / 2), 0};
@@ -76,14 +78,16 @@ CounterSeries::CounterSeries(Session session, std::string context, const Counter
 
 CounterSeries CounterSeries::next_session(Session session, std::string context,
                                           const CounterReadings& readings) const {
-  // Without timestamps, two connections can have the same name.
+  // Without timestamps, two connections can have equal sessions, so the birth time is changed to
+  // distinguish them.
   if (session == session_ && has_counted()) ++session.birth;
   CounterSeries next{session, std::move(context), readings};
   next.previous_session_ = session_;
   return next;
 }
 
-// The gateway may not know the order yet either, so the values wait under their own context.
+// A starting gateway may not report the order yet either. In that case, the values are stored under
+// their old context until it returns.
 void CounterSeries::expect_return_to(const CounterSeries& before) {
   Counts waiting;
   for (const auto& [counter, count] : counts_) {
@@ -177,7 +181,7 @@ void CounterSeries::set_order(const std::string& order) {
     orders_[context_] = order;
 }
 
-// Returns the count with which the machine last left the current order, or null.
+// Returns the count that the machine had when it last left the current order, or nullptr.
 const CounterSeries::Count* CounterSeries::earlier_count(const std::string& counter) const {
   const std::string order = order_in(context_);
   const Count* last = nullptr;
@@ -189,7 +193,8 @@ const CounterSeries::Count* CounterSeries::earlier_count(const std::string& coun
   return last;
 }
 
-// A machine that returns to an earlier order either restores its counter or starts it again.
+// Returns the offset for a counter when the machine returns to an earlier order. The machine either
+// restores the counter's old value or restarts it from 0.
 Decimal CounterSeries::resumed_offset(const std::string& counter,
                                       const CounterReading& reading) const {
   const Decimal& value = reading.value;
@@ -201,8 +206,9 @@ Decimal CounterSeries::resumed_offset(const std::string& counter,
   return restarts ? decimal_sum(then->offset, then->value) : then->offset;
 }
 
-// At a change of order, subtracts the pieces that the counter still shows of the previous one.
-// Pieces that were made without an order go to the next order. Returns false if there are none.
+// At a change of order, subtracts the previous order's pieces that the counter still includes.
+// Pieces that were made without an order are credited to the next order. Returns false if there is
+// nothing to subtract.
 bool CounterSeries::inherit(const std::string& counter, const CounterReading& reading,
                             bool had_order) {
   Count& count = counts_[counter];
@@ -217,7 +223,8 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
   return true;
 }
 
-// Whether the first change of an inherited value clears the counter or loads the order's own count.
+// Returns true if the first change of an inherited value clears the counter or loads the order's
+// own count.
 bool CounterSeries::ends_inheritance(const std::string& counter,
                                      const CounterReading& reading) const {
   const Decimal& before = counts_.at(counter).value;
@@ -227,7 +234,8 @@ bool CounterSeries::ends_inheritance(const std::string& counter,
   return !wrapped_range(before, reading) && !is_just_above(before, reading.value);
 }
 
-// Changes of a machine's state within one order must not push the other orders out.
+// Drops one earlier context, preferably one whose order has another context. Otherwise, state
+// changes within one order could evict all other orders.
 void CounterSeries::forget_oldest_context() {
   auto oldest =
       std::adjacent_find(earlier_.begin(), earlier_.end(), [this](const auto& a, const auto& b) {
@@ -239,6 +247,8 @@ void CounterSeries::forget_oldest_context() {
   earlier_.erase(oldest);
 }
 
+// Switches to another context, and decides for each counter whether it continues, restarts or
+// resumes an earlier count.
 void CounterSeries::enter(const std::string& context, const CounterReadings& readings,
                           const std::string& order) {
   const std::string previous = order_in(context_);
@@ -263,14 +273,16 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
     const bool carried = !reading.value.is_zero() && reading.value == count.value;
     count = {reading.value, resumed_offset(counter, reading), {}, carried};
     if (carried) continue;
-    // A counter that was left at 0 may still turn out to have dropped out.
+    // If the counter was 0 when the machine left this order, that 0 may still turn out to be a
+    // dropout.
     if (const Count* then = earlier_count(counter); then != nullptr && !then->before_zero.is_zero())
       count = *then;
   }
   if (earlier_.size() > earlier_contexts_max) forget_oldest_context();
 }
 
-// One counter is evidence for all that return with it.
+// Returns true if any counter has returned from a dropout. That also counts as evidence for the
+// other counters that return with it.
 bool CounterSeries::ends_dropout(const CounterReadings& readings) const {
   return std::any_of(readings.begin(), readings.end(), [this](const auto& one) {
     const auto count = counts_.find(one.first);
@@ -304,7 +316,7 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
     return CounterJump{Kind::wrap, counter, before.value, value};
   }
   if (before.carried &&
-      !is_inherited) {  // The machine changed the order first, and resets the counter now.
+      !is_inherited) {  // The machine changed the order first, and this reading is the late reset.
     count.offset = resumed_offset(counter, reading);
     ++returns_;
     return std::nullopt;
@@ -420,7 +432,7 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
   }
 }
 
-// Each count is [value, offset, before_zero, carried, inherited], without the zeros at the end.
+// Each count is [value, offset, before_zero, carried, inherited]. Trailing zeros are omitted.
 json::Value CounterSeries::counts_to_json(const Counts& counts) {
   json::Value all = json::Value::object();
   for (const auto& [counter, count] : counts) {
@@ -469,7 +481,8 @@ json::Value CounterSeries::to_json() const {
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
   if (has_final_counts_) value.set("final", json::Value::boolean(true));
-  // One text keeps the position small: the orders of the earlier contexts, then the current one.
+  // To keep the position small, the orders form one comma-separated string. The earlier contexts
+  // come first, and the current one is last.
   std::string orders;
   for (const auto& [context, counts] : earlier_) orders.append(order_in(context)).append(",");
   if (!orders_.empty()) value.set("orders", json::Value::string(orders + order_in(context_)));

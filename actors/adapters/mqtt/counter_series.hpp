@@ -1,5 +1,9 @@
-// Turns the readings of one machine's counters into totals that do not go down when a counter wraps
-// or is reset. A plain value that is saved in the adapter's read position.
+// Turns the readings of one machine's production counters into totals that do not decrease when a
+// counter wraps or is reset. A total is the reading plus an offset. A CounterSeries is a plain
+// value that is saved in the adapter's read position.
+//
+// A context identifies the values of the metrics that describe the current job, such as its order
+// number. Several contexts may belong to the same order.
 #pragma once
 
 #include <cstdint>
@@ -20,20 +24,21 @@ namespace mainstay::adapters::mqtt {
 struct CounterReading {
   Decimal value;
   DataType type = DataType::unknown;
-  bool is_own = false;        // It is known not to be left over from the previous order.
-  bool follows_zero = false;  // The previous reading was a 0 that bridge_zeros() has replaced.
+  bool is_own = false;        // The value is known not to be left over from the previous order.
+  bool follows_zero = false;  // The previous reading was a 0 that bridge_zeros() replaced.
 };
-using CounterReadings = std::map<std::string, CounterReading>;  // by the field's name
+using CounterReadings = std::map<std::string, CounterReading>;  // The readings by field name.
 
-// A change of a counter other than a rise, and how the series has interpreted it.
+// A change of a counter other than a normal increase, with its interpretation.
 struct CounterJump {
   enum class Kind : std::uint8_t {
-    wrap,        // it overflowed its data type
-    reset,       // it fell to half or less, and counts on from 0
-    correction,  // it fell a little
-    dropout,     // it was 0 for a moment, so the reset before was none
-    doubtful,    // it returned from 0 to its earlier value or more, but a reset may explain that
-    uncleared,   // it counts on from the value of the previous order
+    wrap,        // The counter overflowed its data type.
+    reset,       // The counter fell to half or less, so it is assumed to have restarted from 0.
+    correction,  // The counter fell slightly.
+    dropout,     // The counter was briefly 0, so the supposed reset before this reading is undone.
+    // The counter returned from 0 to at least its earlier value, which may or may not be a reset.
+    doubtful,
+    uncleared,  // The counter continues from the value of the previous order.
   };
   Kind kind = Kind::reset;
   std::string counter;
@@ -41,45 +46,48 @@ struct CounterJump {
   Decimal to;
 };
 
-// An order is a short text that names the record to which the hub credits the counts. It is empty
-// if that is unknown, and this text while the hub credits them to no record.
+// An order is a short text that identifies the record to which the hub credits the counts. It is ""
+// if that record is unknown, and `no_order` while the counts are credited to no record.
 inline constexpr std::string_view no_order = "-";
 
 class CounterSeries {
  public:
-  // `context` is a short text that changes with the order, or whatever else the counts belong to.
+  // `context` is a short text that changes whenever the job that is being counted changes.
   CounterSeries(Session session, std::string context, const CounterReadings& readings);
 
-  // Returns nothing if the value is not what to_json() writes.
+  // Parses the output of to_json(). Returns nullopt for any other value.
   static std::optional<CounterSeries> parse(const json::Value& value);
   json::Value to_json() const;
 
+  // Updates the series with the next readings, and returns the irregular changes.
   std::vector<CounterJump> advance(const std::string& context, const CounterReadings& readings,
                                    const std::string& order = {});
-  // Takes the readings as the whole counts of their context.
+  // Works like advance() for final counts, where each reading is the complete count of its context.
   std::vector<CounterJump> replace(const std::string& context, const CounterReadings& readings);
-  // Remembers the order that a machine with final counts leaves. Returns whether it has made
-  // `order` before another one.
+  // For a machine with final counts, records the order that it is leaving. Returns true if the
+  // machine is returning to `order` after working on another order.
   bool resumes(const std::string& order);
-  // The highest counter shows best whether a machine was reset. If it was, so were all that are or
-  // were 0. Call this before bridge_zeros().
+  // If the highest counter shows that the machine was reset, this also treats all counters that are
+  // or were 0 as reset. Call it before bridge_zeros().
   void share_reset(const std::string& context, const std::string& order,
                    const CounterReadings& readings);
-  // Puts the last value in the place of each 0 that a change of order does not explain. The next
-  // value then shows whether the counter was reset.
+  // Replaces each 0 with the counter's last value, unless a change of order explains the 0. The
+  // next reading then shows whether the counter was really reset.
   void bridge_zeros(const std::string& context, const std::string& order,
                     CounterReadings& readings);
-  void set_order(const std::string& order);  // of the current context
+  void set_order(const std::string& order);  // Sets the order of the current context.
   // Returns the series that follows this one after the machine has restarted.
   CounterSeries next_session(Session session, std::string context,
                              const CounterReadings& readings) const;
-  // Lets a new session recognize a counter that was only 0 while the gateway started.
+  // Copies the last values from the previous session's series. The new session can then recognize a
+  // counter that was 0 only while the gateway was starting.
   void expect_return_to(const CounterSeries& before);
 
-  // Whether a counter is lower than it was, and has not wrapped.
+  // Returns true if any counter has decreased without wrapping.
   bool falls(const CounterReadings& readings) const;
   bool rises(const CounterReadings& readings) const;
-  // Whether the highest counter has not fallen, and is too high to have got there by chance.
+  // Returns true if the highest counter has not decreased, and is too high to have reached that
+  // value again by chance.
   bool keeps_highest(const CounterReadings& readings) const;
   std::string order() const { return order_in(context_); }
   bool has_counted() const;
@@ -88,31 +96,33 @@ class CounterSeries {
     return is_in(context) || (!order.empty() && order == order_in(context_));
   }
   bool is_bridged(const std::string& counter) const { return bridged_.contains(counter); }
-  // Whether a total is higher than its counter, after a reset or an overflow.
+  // Returns true if any total is higher than its counter, because of a reset or an overflow.
   bool exceeds_readings() const;
 
-  // What to add to a reading of this counter.
+  // Returns the amount to add to a reading of this counter to get its total.
   Decimal offset(const std::string& counter) const;
-  // Whether the counter still includes pieces of an earlier order.
+  // Returns true if the counter still includes pieces of an earlier order.
   bool is_uncleared(const std::string& counter) const;
   bool was_never_cleared() const;
   const Session& session() const { return session_; }
   // Returns the session that the series had during this connection of the edge node.
   Session session_during(const Session& connection) const;
-  // Grows whenever the totals may repeat an earlier state, which is then no duplicate.
+  // Increases whenever the totals may repeat an earlier state. The number becomes part of the
+  // message version, so that the repeated state is not dropped as a duplicate.
   std::uint64_t returns() const { return returns_; }
-  // Grows by more than each correction takes away, so that its sum with the totals always rises.
+  // Increases by twice the amount of each downward correction, so its sum with the totals always
+  // increases.
   const Decimal& corrected() const { return corrected_; }
 
-  Session connection;      // of the edge node, at the last reading
-  std::uint64_t time = 0;  // of the last reading
+  Session connection;      // The edge node's session at the last reading.
+  std::uint64_t time = 0;  // The time of the last reading, in milliseconds since 1970.
 
  private:
   struct Count {
     Decimal value;
     Decimal offset;
-    Decimal before_zero;     // the value before a reset to 0, until the next change
-    bool carried = false;    // the value is still that of the previous context
+    Decimal before_zero;     // The value before a reset to 0. It is kept until the next change.
+    bool carried = false;    // The value has not changed since the previous context.
     Decimal inherited = {};  // The part of the value that belongs to earlier orders.
   };
   using Counts = std::map<std::string, Count>;
@@ -137,12 +147,14 @@ class CounterSeries {
   std::optional<Session> previous_session_;
   std::string context_;
   Counts counts_;
-  std::vector<std::pair<std::string, Counts>> earlier_;  // the last contexts, oldest first
-  std::map<std::string, std::string> orders_;            // by context
+  // The counts of the most recent earlier contexts, oldest first.
+  std::vector<std::pair<std::string, Counts>> earlier_;
+  std::map<std::string, std::string> orders_;  // The order of each context.
   std::uint64_t returns_ = 0;
   Decimal corrected_;
   std::set<std::string> bridged_;  // The counters whose last reading was a replaced 0.
-  // An order arrived together with its count, and no counter has moved within an order since.
+  // The machine seems to send final counts. An order arrived together with its count, and no
+  // counter has changed within an order since.
   bool has_final_counts_ = false;
 };
 

@@ -13,7 +13,7 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-// Larger values are no counts, and their sums might not fit a Decimal.
+// A larger value is not a plausible count, and sums of such values might overflow a Decimal.
 constexpr Decimal reading_max{Decimal::Units{1} << 64, 0};
 constexpr std::size_t context_hash_digits = 10;
 constexpr std::size_t order_hash_digits = 8;
@@ -36,7 +36,7 @@ bool has_changed(const SparkplugEvent& event, const Names& names) {
                      [&event](const auto& name) { return event.changed.contains(name.second); });
 }
 
-// Returns a counter that the device lacks, or null.
+// Returns the name of a counter metric that the device lacks, or nullptr.
 const std::string* missing_counter(const SparkplugEvent& event, const CounterRule& rule) {
   for (const auto& [member, metric] : rule.counters)
     if (!has_metric(event, metric)) return &metric;
@@ -78,7 +78,7 @@ SparkplugEvent narrowed(const SparkplugEvent& event, const CounterRule& rule) {
   return part;
 }
 
-// Returns why the event gives no message, or "".
+// Returns the reason why the event cannot be counted, or "".
 std::string obstacle_of(const SparkplugEvent& event, const CounterRule& rule) {
   const bool has_session = event.session_known || event.metrics.contains(rule.session);
   if (!event.unknown.empty() || !has_session)
@@ -113,7 +113,7 @@ std::string valueless_context(const SparkplugEvent& event, const CounterRule& ru
   return "";
 }
 
-// Leaves out a value that is no count. It is passed on as it is.
+// Skips implausible values, which are passed on to the mapping unchanged.
 CounterReadings readings_of(const SparkplugEvent& event, const CounterRule& rule) {
   CounterReadings readings;
   for (const auto& [member, metric] : rule.counters) {
@@ -136,9 +136,10 @@ std::string context_of(const SparkplugEvent& event, const CounterRule& rule) {
   return hex_of(xxh3_128(text)).substr(0, context_hash_digits);
 }
 
-// Only the mapping knows whether a context field names an order or, for example, the machine's
-// state. The order is the record that keeps the highest count, because nothing can lower that count
-// later.
+// Determines the order by running the mapping with two different counts. Only the mapping defines
+// whether a context field names an order or, for example, the machine's state. The order is the
+// record whose sequence number follows the count. That record keeps the highest count, so its count
+// cannot be lowered later.
 std::string order_by(const integration::Mapping& mapping, SparkplugEvent event,
                      const CounterRule& rule) {
   event.session = {};
@@ -194,7 +195,8 @@ void add_offsets(const CounterSeries& series, const CounterRule& rule,
   }
 }
 
-// Other context fields are left out, because they may name a person.
+// Returns the machine and its order for use in notices. Other context fields are omitted, because
+// they may identify a person.
 std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
   for (const auto& [member, metric] : rule.context)
     if (const auto order = event.metrics.find(metric);
@@ -205,8 +207,9 @@ std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
   return event.path;
 }
 
-// A birth follows a time without readings. Returns the notice for what may have been lost in it.
-// `is_watched`: the adapter was running, and the machine itself has reconnected.
+// A birth message follows a period without readings. Returns a notice if counts may have been lost
+// in that period. `is_watched` means that the adapter kept running and only the machine
+// reconnected.
 std::optional<integration::Notice> gap_before(const CounterStep& step, const CounterSeries& series,
                                               const std::string& context, bool is_watched) {
   if (step.order == no_order || series.order() == no_order) return std::nullopt;
@@ -233,8 +236,8 @@ void add_corrected(integration::RawMessage& message, const Decimal& corrected) {
   message.body = json::to_text(document);
 }
 
-// Explains a device that announces itself and that no rule counts. An edge node often has no
-// counters of its own, so it is named only if one of its metrics resembles a counter.
+// Returns the reason why no rule counts a device that has announced itself. An edge node often has
+// no counters of its own, so it is reported only if one of its metrics resembles a counter.
 std::string mismatch_of(const SparkplugEvent& event, const std::vector<CounterRule>& rules) {
   for (const CounterRule& rule : rules)
     for (const auto& [member, metric] : rule.counters)
@@ -285,7 +288,7 @@ Counted Counters::on_event(const SparkplugEvent& event) {
   return counted;
 }
 
-// Tells rules of the same message type apart. The first one has no suffix.
+// Returns a suffix that distinguishes rules with the same message type. The first rule has none.
 std::string Counters::rule_suffix(std::size_t rule_number) const {
   std::size_t before = 0;
   for (std::size_t number = 0; number < rule_number; ++number)
@@ -303,7 +306,8 @@ std::string Counters::order_of(const std::string& name, const SparkplugEvent& ev
   return order;
 }
 
-// The resets of that time are unknown, so nothing is added, and the value is never too high.
+// Handles historical values. The resets at that time are unknown, so no positive offset is added,
+// and the total is never too high.
 void Counters::follow_history(const std::string& name, SparkplugEvent& event,
                               const CounterRule& rule) {
   CounterReadings readings = readings_of(event, rule);
@@ -329,7 +333,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   const std::string context = context_of(event, rule);
   const auto known = series_.find(name);
   if (known == series_.end()) {
-    // After an upgrade, the counts so far are stored under the session that the rebirth ended.
+    // After an upgrade, the existing counts are stored under the session that the rebirth ended, so
+    // the series continues that session.
     series_.emplace(name, CounterSeries{event.resumes.value_or(event.session), context, readings});
     return true;
   }
@@ -376,8 +381,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
           "resets = \"on_connect\" in [[settings.counters]]",
           event.path, to_string(event.session)));
   }
-  // After a gap in the readings, or under a new session name, a counter can be near its last value
-  // by chance.
+  // After a gap in the readings or a change of session, a counter may be near its last value by
+  // chance. It is then not treated as left over from the previous order.
   const bool has_gap = is_birth && (series.falls(readings) ||
                                     (series.rises(readings) && !series.was_never_cleared()));
   for (const auto& [member, metric] : rule.counters)
@@ -414,12 +419,14 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   const CounterRule& rule = rules_[rule_number];
   SparkplugEvent event = narrowed(whole, rule);
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
-  // A new value of the session metric alone is no news: the counters may not have been reset yet.
+  // A change of only the session metric is ignored, because the counters may not have been reset
+  // yet.
   if (!is_birth && !has_changed(event, rule.counters) && !has_changed(event, rule.context)) return;
   std::string suffix = rule_suffix(rule_number);
   const std::string name = rule.type + suffix + " " + event.path;
   const std::string obstacle = obstacle_of(event, rule);
-  // Later values make up for a gap in the readings, but not for skipped history.
+  // Later values make up for a gap in live readings, but not for skipped history. A notice about
+  // history is therefore never withdrawn.
   if (!event.historical || !obstacle.empty())
     tell_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
   if (!obstacle.empty()) return;

@@ -1,6 +1,6 @@
-// Applies the counter rules to the events of edge nodes. It decides from the counters themselves
-// when a machine has started again, and it explains every machine that it cannot count. Passive.
-// One thread.
+// Applies the [[settings.counters]] rules to the events from Sparkplug edge nodes, and produces
+// messages with running totals. It infers restarts of a machine from the counter values, and
+// reports each machine that it cannot count. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <map>
@@ -23,16 +23,18 @@ struct CountedMessage {
   SeriesChange change;
 };
 
+// The output for one event.
 struct Counted {
   std::vector<CountedMessage> messages;
-  std::vector<std::string> warnings;  // sentences for an operator
+  std::vector<std::string> warnings;  // Log messages for the operator.
   std::vector<integration::Notice> notices;
-  std::vector<integration::RawMessage> doubts;  // These become dead letters.
+  // Messages about ambiguous counters, which become dead letters.
+  std::vector<integration::RawMessage> doubts;
 };
 
 class Counters {
  public:
-  // `known` comes from the read position. A position of release 0.5 has none.
+  // `known` holds the series from the read position. A position from release 0.5 has none.
   Counters(std::vector<CounterRule> rules, const SeriesStates& known,
            integration::MappingsByType mappings = {});
 
@@ -40,13 +42,13 @@ class Counters {
 
  private:
   void count(const SparkplugEvent& event, std::size_t rule_number, Counted& counted);
-  // Brings the series up to the event. Returns whether a counting session began.
+  // Updates the series with the event. Returns true if a counting session began.
   bool follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
               CounterStep& step, Counted& counted);
-  // Turns the event's readings into totals.
+  // Replaces the event's readings with totals.
   SeriesChange add_up(const std::string& name, SparkplugEvent& event, const CounterRule& rule,
                       Counted& counted);
-  // Reports why a machine is not counted, or withdraws that with "".
+  // Reports why a machine is not counted. An empty `why` withdraws the notice.
   void tell_uncounted(const std::string& machine, std::string why, Counted& counted);
   void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
   std::string order_of(const std::string& name, const SparkplugEvent& event,
@@ -54,12 +56,15 @@ class Counters {
   std::string rule_suffix(std::size_t rule_number) const;
 
   std::vector<CounterRule> rules_;
-  std::map<std::string, CounterSeries> series_;   // by message type and device
-  std::map<std::string, CounterSeries> history_;  // The same for historical values. Not saved.
+  std::map<std::string, CounterSeries> series_;  // The series by message type and device.
+  // Separate series for historical values. They are not saved.
+  std::map<std::string, CounterSeries> history_;
   integration::MappingsByType mappings_;
-  std::set<std::string> correcting_;  // The types whose mappings read the field "corrected".
+  // The message types whose mappings read the field "corrected".
+  std::set<std::string> correcting_;
   std::map<std::string, CounterDoubts> doubts_;
-  std::map<std::string, std::string> uncounted_;  // What tell_uncounted() has said last.
+  // The last reason that was reported for each machine.
+  std::map<std::string, std::string> uncounted_;
   // A cache of the last context of each series, with its order.
   std::map<std::string, std::pair<std::string, std::string>> orders_;
 };

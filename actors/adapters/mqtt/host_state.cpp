@@ -12,7 +12,7 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr std::uint64_t time_ms_max =
-    253'402'300'799'999;  // the year 9999: what is later is no time
+    253'402'300'799'999;  // The end of the year 9999. Later timestamps are invalid.
 
 std::string state_payload(bool online, std::uint64_t time_ms) {
   return fmt::format(R"({{"online":{},"timestamp":{}}})", online, time_ms);

@@ -1,6 +1,9 @@
-// What a host application says of itself on spBv1.0/STATE/<host_id> (Sparkplug 3.0, chapters 4 and
-// 5). Edge nodes believe only what is not older than what they heard before, whoever said it. So
-// the times that are told never go back, even if our clock is behind. Passive. One thread.
+// Builds the online and offline messages that a Sparkplug host application publishes on
+// spBv1.0/STATE/<host_id> (Sparkplug 3.0, chapters 4 and 5).
+//
+// Edge nodes ignore a state message that is older than the last one they received, from any sender.
+// The published timestamps therefore never decrease, even if our clock is slow. The class does no
+// I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,21 +19,25 @@ class HostState {
 
   const std::string& topic() const { return topic_; }
 
-  // For the next connection: its will. What is said on it has the will's time.
+  // Returns the MQTT will for the next connection. The online message on that connection has the
+  // same timestamp.
   MqttMessage will(std::uint64_t now_ms);
   MqttMessage online() const;
-  MqttMessage offline(std::uint64_t now_ms) const;  // before a farewell
+  // Returns the message to publish before a clean disconnect.
+  MqttMessage offline(std::uint64_t now_ms) const;
 
-  // A state was heard on our topic. True: it contradicts what we said on this connection.
+  // Records a state message that was received on our topic. Returns true if it does not report us
+  // as online.
   bool contradicted_by(const std::string& payload);
-  // What was heard is later than our word, so nodes do not believe us: only another connection,
-  // with another will, may have another time.
+  // Returns true if a received state message is newer than ours, so that edge nodes ignore ours. A
+  // later timestamp requires another connection with another will.
   bool is_outdated() const { return heard_ms_ > said_ms_; }
 
  private:
   std::string topic_;
+  // The timestamp of our current will.
   std::uint64_t said_ms_ = 0;
-  std::uint64_t heard_ms_ = 0;  // the latest
+  std::uint64_t heard_ms_ = 0;  // The latest timestamp that was received.
 };
 
 }  // namespace mainstay::adapters::mqtt

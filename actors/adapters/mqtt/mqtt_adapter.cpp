@@ -29,15 +29,17 @@ namespace {
 
 using namespace integration;
 
+// The longest wait for the broker to confirm the offline message.
 constexpr Millis farewell{500};
-// A receiver need not support queries, and then gets the job again after this time.
+// The longest wait for the response to a status query. A receiver need not support queries, and
+// then gets the job again after this time.
 constexpr Millis query_wait_max{1000};
-// Every page rewrites the position, which grows with the number of machines. A large position
-// therefore makes the adapter collect messages for a moment, instead of committing each one.
+// Every page rewrites the position, which grows with the number of machines. With a large position,
+// the adapter therefore collects messages briefly instead of committing each one.
 constexpr std::size_t small_position_bytes = 4096;
 constexpr std::size_t position_bytes_per_ms = 16;
 constexpr Millis collect_max{1000};
-// A warning is repeated after this time, or after so many other warnings.
+// An identical warning is logged again only after this time, or after this many other warnings.
 constexpr std::chrono::hours warning_pause{1};
 constexpr std::size_t warnings_remembered_max = 10'000;
 
@@ -88,7 +90,8 @@ class MqttAdapter final : public Adapter,
   Result<void> acknowledge(const std::string& position) override;
   void keep_truncated(const TruncatedMessages& messages) override { truncated_ = messages; }
   void take_mappings(const MappingsByType& mappings) override { mappings_ = mappings; }
-  // A broker cannot send anything again, so the totals are all that a position means.
+  // Keeps the saved position if it holds counter totals. A broker cannot replay messages, so a
+  // different position would only lose these totals.
   std::string with_totals_of(const std::string& saved, const std::string& asked) const override {
     return !settings_.counters.empty() && !saved.empty() && parse_arrival_position(saved) ? saved
                                                                                           : asked;
@@ -111,8 +114,8 @@ class MqttAdapter final : public Adapter,
   Result<void> publish_acknowledgements();
 
   Result<void> open_calls();
-  // Publishes, and waits for an answer on `answer_topic` whose member `name` is `value`.
-  // `published`: whether it left us; then it may have been heard.
+  // Publishes `question` and waits for a response on `answer_topic` whose field `name` equals
+  // `value`. Sets `published` once the request may have been delivered.
   Result<json::Value> ask(const std::string& topic, const std::string& question,
                           const std::string& answer_topic, const std::string& name,
                           const std::string& value, bool& published, bool is_query = false);
@@ -122,26 +125,29 @@ class MqttAdapter final : public Adapter,
   Arrivals arrivals_;
   TruncatedMessages truncated_;
   MappingsByType mappings_;
-  ArrivalPosition fetched_;  // the position of the last fetch
+  ArrivalPosition fetched_;  // The position that was passed to the last fetch.
   MonotonicTime collect_until_{};
   std::vector<Acknowledgement> to_publish_;
-  std::unique_ptr<MqttLink> source_;  // with the fixed client id: of the one that fetches
+  // The connection for inbound messages, which uses the configured client ID.
+  std::unique_ptr<MqttLink> source_;
   HostState state_;
   std::unique_ptr<SparkplugHost> host_;
   std::unique_ptr<Counters> counters_;
   std::uint64_t reported_gaps_ = 0;
-  std::vector<Notice> notices_;  // Until the next fetch stores them.
+  std::vector<Notice> notices_;  // Notices that the next fetch will store.
   std::set<std::string> warned_;
   MonotonicTime warned_since_{};
-  std::unique_ptr<MqttLink> calls_;  // with a name of its own
+  // The connection for requests and their responses, which has a random client ID.
+  std::unique_ptr<MqttLink> calls_;
 };
 
-// --- in ---
+// --- Inbound messages ---
 
 void MqttAdapter::make_source() {
   LinkOptions options = settings_.link;
   options.client_id = settings_.client_id;
-  // A Sparkplug host begins anew: what a broker kept for it is older than the births it asks for.
+  // A Sparkplug host starts with a clean session, because any messages that the broker has kept are
+  // older than the births that it requests.
   options.clean_session = !settings_.groups.empty() || !settings_.host_id.empty();
   for (const std::string& group : settings_.groups)
     options.subscriptions.push_back("spBv1.0/" + group + "/#");
@@ -161,7 +167,8 @@ void MqttAdapter::say_online() {
              sent.error().message);
 }
 
-// A broker tells the will only of those that break off.
+// A broker publishes the will only after an unclean disconnect, so this publishes the offline state
+// explicitly.
 void MqttAdapter::say_offline() {
   if (settings_.host_id.empty() || !source_ || !source_->connected()) return;
   const MqttMessage offline = state_.offline(wall_ms());
@@ -180,7 +187,7 @@ Result<void> MqttAdapter::listen(const ArrivalPosition& known) {
   make_source();
   TRY_ASSIGN(const bool is_new, source_->connect());
   if (is_new) host_->connected();
-  // The state that the broker keeps, before ours takes its place.
+  // Reads the state message that the broker has retained, before ours replaces it.
   source_->receive_more();
   take_received();
   if (!state_.is_outdated()) say_online();
@@ -197,7 +204,8 @@ void MqttAdapter::take_received() {
 
 void MqttAdapter::take(const MqttMessage& message) {
   if (!settings_.host_id.empty() && message.topic == state_.topic()) {
-    // The will of an earlier connection came after our word: nodes would hold back their data.
+    // The will of an earlier connection may arrive after our online message. Edge nodes would then
+    // withhold their data, so the online message is repeated.
     if (state_.contradicted_by(message.payload) && !state_.is_outdated()) say_online();
     return;
   }
@@ -228,11 +236,11 @@ void MqttAdapter::warn(const std::string& text) {
 }
 
 void MqttAdapter::take_sparkplug(const SparkplugTopic& topic, const std::string& bytes) {
-  if (topic.kind == SparkplugKind::other) return;  // a command
+  if (topic.kind == SparkplugKind::other) return;  // Commands (NCMD and DCMD) are ignored.
   const auto payload = decode_payload(bytes);
   if (!payload) {
     warn(fmt::format("cannot read a message of {}: {}", topic.path(), payload.error().message));
-    // Its sequence number is missing, so the next message of the node shows a gap.
+    // This message's sequence number is lost, so the node's next message will show a gap.
     RawMessage message;
     message.id = topic.path() + "/" + hex_of(xxh3_128(bytes));
     message.type = "unreadable";
@@ -273,7 +281,7 @@ void MqttAdapter::ask_for_rebirths() {
 Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t messages_max) {
   TRY_ASSIGN(fetched_, parse_arrival_position(position));
   TRY(listen(fetched_));
-  // What is not acknowledged is bounded: beyond it the socket is left alone.
+  // The number of unacknowledged messages is limited. At the limit, the adapter stops reading.
   const std::size_t most = std::min(messages_max, settings_.unacknowledged_max);
   source_->run(std::max(sys::monotonic_now(), collect_until_), [this, most] {
     take_received();
@@ -324,14 +332,15 @@ Result<std::vector<json::Value>> MqttAdapter::decode(const RawMessage& message) 
 
 Result<void> MqttAdapter::acknowledge(const std::string& position) {
   TRY_ASSIGN(const ArrivalPosition upto, parse_arrival_position(position));
-  // So many are taken by nobody; their senders ask again.
+  // Drops the acknowledgements if too many could not be published. The senders will repeat their
+  // reports.
   if (to_publish_.size() >= settings_.unacknowledged_max) to_publish_.clear();
   std::vector<Acknowledgement> more = arrivals_.acknowledge(upto, truncated_);
   std::move(more.begin(), more.end(), std::back_inserter(to_publish_));
   return publish_acknowledgements();
 }
 
-// One that is lost is asked for again by its sender, who repeats the report.
+// A lost acknowledgement is harmless, because the sender repeats its report.
 Result<void> MqttAdapter::publish_acknowledgements() {
   if (to_publish_.empty()) return {};
   if (!source_ || !source_->connected())
@@ -354,7 +363,7 @@ Result<void> MqttAdapter::publish_acknowledgements() {
   return {};
 }
 
-// --- out ---
+// --- Outbound operations ---
 
 Result<void> MqttAdapter::open_calls() {
   if (!calls_) {
@@ -367,7 +376,7 @@ Result<void> MqttAdapter::open_calls() {
   }
   TRY_ASSIGN(const bool is_new, calls_->connect());
   static_cast<void>(is_new);
-  // A connection that broke while nobody used it shows now, before anything depends on it.
+  // Detects a connection that broke while it was idle, before a request depends on it.
   calls_->receive_more();
   if (!calls_->connected()) TRY(calls_->connect());
   while (!calls_->received().empty()) calls_->received().clear();
@@ -387,7 +396,7 @@ Result<json::Value> MqttAdapter::ask(const std::string& topic, const std::string
   calls_->run(sys::monotonic_now() + wait, [this, &answer_topic, &name, &value, &answer, is_query] {
     for (auto& received = calls_->received(); !received.empty(); received.pop_front()) {
       auto candidate = json::parse(received.front().payload);
-      // A late response to a query is no response to the job that was sent after it.
+      // Skips a late response to an earlier status query, which does not refer to this job.
       if (!is_query && candidate && text_of(*candidate, "status") == "unknown") continue;
       if (received.front().topic == answer_topic && candidate && text_of(*candidate, name) == value)
         answer = std::move(*candidate);
@@ -434,8 +443,8 @@ EffectResult MqttAdapter::apply(const Effect& effect) {
                                   "Expected accepted, refused, conflict or busy");
 }
 
-// The question reaches the counterpart behind the dispatch it asks about: a broker keeps the order
-// of what it hands to one subscriber.
+// The query reaches the external system after the dispatch that it refers to, because a broker
+// delivers messages to a subscriber in order.
 Result<std::optional<json::Value>> MqttAdapter::lookup(const Effect& effect) {
   const DispatchRule* rule = table_of(settings_.dispatches, effect.type);
   if (rule == nullptr || rule->query_topic.empty())
@@ -455,7 +464,7 @@ Result<std::optional<json::Value>> MqttAdapter::lookup(const Effect& effect) {
                                      status + "'. Expected 'accepted' or 'unknown'");
 }
 
-// --- looking ---
+// --- Reconciliation ---
 
 Result<ObservedPage> MqttAdapter::observe(const std::string& kind, const std::string& after) {
   const auto rule = std::find_if(settings_.lists.begin(), settings_.lists.end(),

@@ -1,5 +1,6 @@
-// Listens to machines and a MES behind an MQTT broker (Sparkplug B counters, JSON reports) and
-// dispatches work to them. docs/integration/adapters/mqtt.md.
+// The `mqtt` adapter exchanges data with machines and an MES through an MQTT broker. It reads
+// Sparkplug B counters and JSON production reports, and dispatches jobs. See
+// docs/integration/adapters/mqtt.md.
 #pragma once
 
 #include <memory>
@@ -8,7 +9,8 @@
 
 namespace mainstay::adapters {
 
-// Errors: invalid_argument, not_found (a file named in the settings). Does not connect yet.
+// Creates the adapter without connecting to the broker. Errors: invalid_argument, and not_found if
+// a file named in the settings is missing.
 Result<std::unique_ptr<integration::Adapter>> make_mqtt_adapter(
     const integration::AdapterContext& context);
 

@@ -16,11 +16,12 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-// The longest wait inside the library, so that `stop` is asked and deadlines are kept.
+// The longest wait inside the library, so that `stop` and the deadline are checked regularly.
 constexpr Millis step{20};
-// Between two looks at a connection that nobody drives: far below the least keepalive, 5 s.
+// The interval at which the background thread services an idle connection. It is far below the
+// minimum keepalive of 5 s.
 constexpr Millis beat{200};
-// With so many messages that nobody took, such a connection is left alone.
+// The background thread stops reading when this many messages are waiting.
 constexpr std::size_t untaken_max = 10'000;
 
 struct Destroy {
@@ -41,15 +42,18 @@ const char* or_null(const std::string& text) {
 struct MqttLink::Impl {
   LinkOptions options;
   std::unique_ptr<mosquitto, Destroy> client;
-  bool up = false;           // CONNACK came, and the connection has not broken since
-  int connack = -1;          // its code
-  std::set<int> subscribed;  // requests that the broker answered
+  bool up = false;   // A successful CONNACK has arrived, and the connection has not broken since.
+  int connack = -1;  // The CONNACK's return code, or -1 before it arrives.
+  // The IDs of the subscription requests that the broker has responded to.
+  std::set<int> subscribed;
   std::set<int> delivered;
-  bool refused = false;              // a subscription
-  std::deque<MqttMessage> arrived;   // not yet given to the caller
-  std::deque<MqttMessage> received;  // the caller's
-  // Of all above but the caller's. Taken again by what `stop` calls within run().
+  bool refused = false;              // The broker rejected a subscription.
+  std::deque<MqttMessage> arrived;   // Messages that have not been handed to the caller yet.
+  std::deque<MqttMessage> received;  // Messages that belong to the caller.
+  // Guards all members above except `received`. It is recursive, because the `stop` callback of
+  // run() calls other functions of the link.
   std::recursive_mutex driving;
+  // The background thread that keeps an idle connection alive.
   std::jthread keeper;
 
   Result<void> make();

@@ -1,6 +1,8 @@
-// One connection to an MQTT broker; the only class that sees libmosquitto. Used by one thread,
-// which drives it in its calls; none takes longer than it was given. While it does something else,
-// a thread of the link keeps the connection: a broker gives up who is silent.
+// One connection to an MQTT broker. Only this class uses libmosquitto.
+//
+// Use it from one thread, whose calls drive the network I/O and return within their time limits.
+// Between calls, a background thread keeps the connection alive, because a broker disconnects a
+// silent client.
 #pragma once
 
 #include <deque>
@@ -28,13 +30,13 @@ struct LinkOptions {
   bool clean_session = true;
   std::string username;
   std::string password;
-  std::string ca_file;  // "": no TLS
+  std::string ca_file;  // If this is "", TLS is not used.
   std::string certificate_file;
   std::string key_file;
   int keepalive_seconds = 10;
   Millis connect_timeout{};
-  std::vector<std::string> subscriptions;  // QoS 1
-  std::optional<MqttMessage> will;         // retained, QoS 1
+  std::vector<std::string> subscriptions;  // The topic filters to subscribe to, with QoS 1.
+  std::optional<MqttMessage> will;         // The will is retained and has QoS 1.
 };
 
 class MqttLink {
@@ -44,24 +46,26 @@ class MqttLink {
   MqttLink(const MqttLink&) = delete;
   MqttLink& operator=(const MqttLink&) = delete;
 
-  // Connected and subscribed: at once if it is, else within the connect time-out. True: it has just
-  // been made. Errors: unavailable, unauthorized.
+  // Connects and subscribes within the connect timeout. Returns true if it made a connection, and
+  // false if one was already open. Errors: unavailable, unauthorized.
   Result<bool> connect();
   bool connected() const;
 
-  // Sends and receives until `stop` is true or the deadline passed; it is asked after each step.
-  // False: the connection broke, or the deadline passed. At least one step is made.
+  // Sends and receives until `stop` returns true, checking it before and after each step. Returns
+  // false if the connection broke or the deadline passed. A deadline in the past still allows one
+  // step.
   bool run(MonotonicTime deadline, const std::function<bool()>& stop);
 
-  // Takes what lies ready, without waiting. False: nothing did.
+  // Receives the available data without waiting. Returns false if no message arrived.
   bool receive_more();
 
-  // With the QoS of the topic. Handed to the operating system when run() has been called after it;
-  // the broker has it when delivered() says so. Errors: unavailable.
+  // Queues a message with the QoS for its topic, and returns the message's ID. The next run() sends
+  // it, and delivered() reports when the broker has it. Errors: unavailable.
   Result<int> publish(const std::string& topic, const std::string& payload, bool retain = false);
   bool delivered(int message) const;
 
-  // What has arrived; the caller takes from the front. When it is empty, the next call gives more.
+  // Returns the queue of received messages, from whose front the caller removes them. Once it is
+  // empty, the next call refills it.
   std::deque<MqttMessage>& received();
 
  private:

@@ -1,4 +1,5 @@
-// The [settings] of an mqtt adapter: docs/integration/adapters/mqtt.md. Plain values.
+// The parsed [settings] table of an `mqtt` adapter. docs/integration/adapters/mqtt.md describes the
+// settings.
 #pragma once
 
 #include <cstdint>
@@ -13,52 +14,60 @@
 
 namespace mainstay::adapters::mqtt {
 
+// Pairs of a document's field name and the Sparkplug metric that supplies its value.
 using Names = std::vector<std::pair<std::string, std::string>>;
 
-// When the counters of a machine start again from 0.
+// How the adapter determines that a machine's counters have restarted from 0.
 enum class CounterResets : std::uint8_t {
-  detect,      // their values show it
-  on_connect,  // also with every new connection of the edge node
-  ignore,      // the values are passed on as they are
+  detect,      // Resets are inferred from the values.
+  on_connect,  // Each new connection of the edge node is also a reset.
+  ignore,      // The values are passed on unchanged.
 };
 
-// What the values of a counter mean.
+// The meaning of a counter's values.
 enum class CounterKind : std::uint8_t {
-  detect,   // The adapter guesses, and reports its doubts.
-  running,  // The counter rises piece by piece, so a 0 alone is no reset.
-  final,    // Each value is the whole count of its order.
+  detect,   // The adapter infers the kind, and reports ambiguous cases.
+  running,  // The counter increases piece by piece, so a single 0 is not a reset.
+  final,    // Each value is the complete count of its order.
 };
 
-// Devices that have all these counters give messages of this type.
+// One [[settings.counters]] table. Each device that has all these counters produces messages of
+// this type.
 struct CounterRule {
   std::string type;
-  Names counters;       // member of the document, metric: cumulative numbers
-  Names context;        // member, metric: what they count for ("order")
-  std::string session;  // a metric that changes when the counters start again; "": none
+  Names counters;       // The cumulative counters.
+  Names context;        // The metrics that identify the job being counted, such as its order.
+  std::string session;  // A metric that changes when the counters restart, or "" if there is none.
   CounterResets resets = CounterResets::detect;
   CounterKind kind = CounterKind::detect;
 };
 
-// JSON messages that their sender repeats until they are acknowledged.
+// One [[settings.reports]] table. It describes JSON messages that their sender repeats until they
+// are acknowledged.
 struct ReportRule {
   std::string type;
-  std::string topic;    // a filter
-  std::string id;       // pointer
-  std::string version;  // pointer; "": none
-  std::string subject;  // pointer; "": the id
+  std::string topic;    // An MQTT topic filter.
+  std::string id;       // A JSON pointer to the report's ID.
+  std::string version;  // A JSON pointer to its version, or "" if it has none.
+  std::string subject;  // A JSON pointer to its ordering key. If it is "", the ID is used.
   std::string acknowledge_topic;
 };
 
-// Effects that are published and answered on another topic, by their key.
+// One [[settings.dispatch]] table. It describes outbound operations that are published on one
+// topic. The responses arrive on another topic and carry the operation's key.
 struct DispatchRule {
   std::string type;
-  std::string topic;     // may contain {/pointer} into the document
-  bool command = false;  // a Sparkplug command, its metrics are the document's scalars; else JSON
+  // The topic may contain placeholders such as {/pointer} for fields of the document.
+  std::string topic;
+  // Sends a Sparkplug command with the document's scalar fields as metrics, instead of JSON.
+  bool command = false;
   std::string answer_topic;
-  std::string query_topic;  // asks what became of a key; "": lookup is not possible
+  // The topic for querying an operation's status by its key. If it is "", lookups are not possible.
+  std::string query_topic;
 };
 
-// A list that the counterpart gives page by page when asked.
+// One [[settings.lists]] table. It describes a list that the external system returns page by page
+// on request, for reconciliation.
 struct ListRule {
   std::string kind;
   std::string request_topic;
@@ -66,11 +75,13 @@ struct ListRule {
 };
 
 struct MqttSettings {
-  LinkOptions link;  // without what a use of it adds
+  // The options that all connections share. Each adds its client ID, subscriptions and will.
+  LinkOptions link;
   std::string client_id;
-  std::vector<std::string> groups;  // of Sparkplug
-  std::string host_id;              // primary host; "": no STATE is published
-  std::string equipment;            // type of births and deaths; "": none
+  std::vector<std::string> groups;  // The Sparkplug groups to subscribe to.
+  std::string host_id;  // The ID of the Sparkplug primary host. If it is "", no STATE is published.
+  // The message type for births and deaths. If it is "", they produce no such messages.
+  std::string equipment;
   Millis rebirth_every{};
   Millis answer_timeout{};
   std::size_t unacknowledged_max = 0;
@@ -80,7 +91,7 @@ struct MqttSettings {
   std::vector<ListRule> lists;
 };
 
-// Errors: invalid_argument, naming the setting and what is expected.
+// Errors: invalid_argument, with a message that names the setting and the expected value.
 Result<MqttSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::mqtt

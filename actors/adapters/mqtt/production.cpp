@@ -28,7 +28,8 @@ std::string session_of(const SparkplugEvent& event, const CounterRule& rule) {
   return own == nullptr ? to_string(event.session) : json::canonical_text(*own);
 }
 
-// Of a time that is past not everything is known: counts go to no order and no session by guess.
+// Returns false if a historical event lacks a value that the rule needs. Counts are never assigned
+// to an order or a session by guessing.
 bool knows_all(const SparkplugEvent& event, const CounterRule& rule) {
   for (const Names* names : {&rule.counters, &rule.context})
     for (const auto& [member, metric] : *names)
@@ -165,7 +166,7 @@ Payload command_of(const integration::Effect& effect, std::uint64_t time_ms) {
   if (!effect.document.is(json::Type::object)) return payload;
   for (const auto& [name, value] : effect.document.members()) {
     if (value.is(json::Type::boolean)) add(name, DataType::boolean, value.as_boolean());
-    // Numbers go as their digits: a floating point number would not be the same one.
+    // Numbers are sent as strings, because floating point would change their value.
     if (value.is(json::Type::string) || value.is(json::Type::number))
       add(name, DataType::string, value.text());
   }

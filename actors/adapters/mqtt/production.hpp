@@ -1,5 +1,5 @@
-// What the events of edge nodes mean as messages of the hub: states of counters, births and deaths.
-// Pure.
+// Converts between the MQTT adapter's data and the hub's messages. Inbound, these are counter
+// states, births and deaths of devices, and JSON reports. Outbound, they are Sparkplug commands.
 #pragma once
 
 #include <vector>
@@ -10,26 +10,31 @@
 
 namespace mainstay::adapters::mqtt {
 
-// A message of a rule is known by device, session and the values of its counters and context: the
-// same state told twice is the same message, and a state that was lost is covered by the next. The
-// event's values are taken as they are. Counters (counters.hpp) first turns them into totals.
+// Returns the hub messages for an event. A counter message is identified by its device, session,
+// counter values and context. A repeated state is therefore a duplicate, and the next state makes
+// up for a lost one. The event's values are used unchanged, so Counters (counters.hpp) must first
+// turn them into totals.
 std::vector<integration::RawMessage> messages_of(const SparkplugEvent& event,
                                                  const std::vector<CounterRule>& rules,
                                                  const std::string& equipment_type);
 
-// A JSON report. Without an id it is what it is, under a name of its bytes: decoding parks it.
+// Converts a JSON report into a message. A report without an ID is named after the hash of its
+// bytes, and later becomes a dead letter.
 integration::RawMessage report_of(const ReportRule& rule, std::string payload);
-// What nobody can read, kept for people: as text if it is plain text, else in hexadecimal digits.
+// Stores an undecodable payload so that an operator can inspect it. Plain text is kept, and
+// anything else is written in hexadecimal.
 void set_unreadable_body(integration::RawMessage& message, std::string_view bytes);
-// The text that acknowledges it; "" if it has no id. It names the report's topic, if one is given.
+// Returns the JSON text that acknowledges a report, or "" if the report has no ID. It includes
+// `topic` if that is given.
 std::string acknowledgement_of(const ReportRule& rule, const std::string& payload,
                                const std::string& topic = "");
 
-// Whether a topic fits a filter with + and # (MQTT 3.1.1, 4.7).
+// Returns true if a topic matches a filter with the wildcards + and # (MQTT 3.1.1, section 4.7).
 bool topic_matches(std::string_view filter, std::string_view topic);
-// An effect as a Sparkplug command: a metric for each scalar member of its document, and its key.
+// Converts an outbound operation into a Sparkplug command, with one metric for its key and one for
+// each scalar field of its document.
 Payload command_of(const integration::Effect& effect, std::uint64_t time_ms);
-// "jobs/{/line}" with the values of the document. Errors: invalid_argument.
+// Fills a pattern such as "jobs/{/line}" with values from the document. Errors: invalid_argument.
 Result<std::string> filled_topic(std::string_view pattern, const json::Value& document);
 
 }  // namespace mainstay::adapters::mqtt

@@ -13,8 +13,9 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr std::uint64_t sequence_size = 256;
-constexpr std::size_t sessions_max = 16;  // of a node, to know whose its late values are
-// After so many useless requests for a rebirth, the pause doubles up to a limit.
+// The most sessions that are remembered per node, to assign historical values to them.
+constexpr std::size_t sessions_max = 16;
+// After this many ineffective rebirth requests, the pause doubles each time, up to a limit.
 constexpr unsigned prompt_requests_max = 5;
 constexpr int rebirth_slowdown_max = 32;
 
@@ -53,7 +54,8 @@ std::vector<std::string> SparkplugHost::rebirths_due(MonotonicTime now) {
     const Millis wait = backoff_after(node.requests - std::min(node.requests, prompt_requests_max),
                                       rebirth_every_, rebirth_slowdown_max * rebirth_every_);
     if (node.in_order || (node.asked && now - *node.asked < wait)) continue;
-    // A node that is dead will be born by itself; if it speaks, it was, and nobody heard it.
+    // A dead node sends a birth by itself when it returns, so it needs no request. If it is sending
+    // data, that birth was missed.
     if (const auto session = sessions_.find(path);
         session != sessions_.end() && session->second.ended && !node.speaks)
       continue;
@@ -92,12 +94,13 @@ std::vector<SparkplugEvent> SparkplugHost::on_message(const SparkplugTopic& topi
   return {event_of(SparkplugEvent::Kind::death, topic, payload, device)};
 }
 
-// Whether the message is the next one of its node. If one was missed, what follows cannot be
-// trusted: it may belong to another session. Cumulative counters make waiting for the rebirth free.
+// Returns true if the message is the next in its node's sequence. After a gap, messages are ignored
+// until the rebirth, because they may belong to another session. No counts are lost by waiting,
+// because the counters are cumulative.
 bool SparkplugHost::takes_sequence(Node& node, const Payload& payload) {
   if (!node.in_order) return false;
   const std::uint64_t last = (node.next_seq + sequence_size - 1) % sequence_size;
-  // Some encoders omit a number that is 0.
+  // Some encoders omit a sequence number of 0.
   const std::uint64_t seq = payload.seq.value_or(0);
   if (seq == last && payload.time == node.last_time) {
     ++duplicates_;
@@ -131,7 +134,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_birth(const SparkplugTopic& t
       node.resumes = Session{session->second.bd_seq, session->second.birth, false};
     session->second = born;
   }
-  for (auto& [name, device] : node.devices) device.online = false;  // they have to be born again
+  // Each device must send its own birth again.
+  for (auto& [name, device] : node.devices) device.online = false;
   node.sessions[session->second.birth] = session->second;
   if (node.sessions.size() > sessions_max) node.sessions.erase(node.sessions.begin());
   node.in_order = true;
@@ -165,7 +169,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_death(const SparkplugTopic& t
   return events;
 }
 
-// A member has the time of its template instance, unless it has its own.
+// Returns a metric with its full name. A member of a template instance inherits the instance's
+// timestamp, unless it has its own.
 SparkplugHost::Named SparkplugHost::member_of(const Named& parent, const Metric& metric) {
   const bool is_top = parent.name.empty() || metric.name.empty();
   return {is_top ? metric.name : parent.name + "/" + metric.name, &metric,
@@ -178,7 +183,8 @@ void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Me
     const Named one = member_of(parent, metric);
     if (metric.alias) {
       device.aliases.insert_or_assign({parent.name, *metric.alias}, one.name);
-      device.aliases.try_emplace({"", *metric.alias}, one.name);  // a member may be sent alone
+      // A member may also be sent without its template instance.
+      device.aliases.try_emplace({"", *metric.alias}, one.name);
     }
     if (one.name.empty()) {
       warnings_.push_back(fmt::format(
@@ -200,7 +206,7 @@ bool SparkplugHost::name_data(const SparkplugTopic& topic, const std::vector<Met
     Named one = member_of(parent, metric);
     if (const auto alias = device.aliases.find({parent.name, metric.alias.value_or(0)});
         one.name.empty() && metric.alias && alias != device.aliases.end()) {
-      if (alias->second.empty()) continue;  // name_birth has reported it
+      if (alias->second.empty()) continue;  // name_birth() has reported this metric.
       one.name = alias->second;
     }
     if (!device.metrics.contains(one.name)) {
@@ -261,7 +267,7 @@ std::vector<SparkplugEvent> SparkplugHost::on_data(const SparkplugTopic& topic,
         "rebirth",
         topic.path()));
   if (!device.online || !name_data(topic, payload.metrics, top, device, named)) {
-    node.in_order = false;  // a birth was missed
+    node.in_order = false;  // A birth message was missed.
     return {};
   }
   node.requests = 0;
@@ -278,9 +284,10 @@ std::vector<SparkplugEvent> SparkplugHost::on_data(const SparkplugTopic& topic,
   return events;
 }
 
-// A message may hold several values of a metric, in the order of their times ("Data Publish"). Each
-// of them is a state of the device, with what else was read until then: a counter that starts again
-// with the next order must not be shown with the order before.
+// Splits readings into consecutive states of the device. A message may hold several values of one
+// metric, in time order (Sparkplug's "Data Publish"). Each value is combined with the other
+// readings up to its time. A counter that restarts for the next order is thus never paired with the
+// previous order.
 std::vector<SparkplugHost::Step> SparkplugHost::steps_of(const Readings& readings) {
   std::vector<Step> steps;
   Step open;
@@ -305,7 +312,7 @@ void SparkplugHost::remember(Device& device, const std::string& name, const Know
   if (!is_new && known->second.since <= value.since) known->second = value;
 }
 
-// Null: nobody told it.
+// Returns the metric's value at the given time, or nullptr if it is unknown.
 const SparkplugHost::Known* SparkplugHost::value_at(const Device& device, const std::string& name,
                                                     std::uint64_t time) {
   const Known* found = nullptr;
@@ -340,8 +347,8 @@ std::vector<SparkplugEvent> SparkplugHost::present_events(const SparkplugTopic& 
   return events;
 }
 
-// What a node stored while it was cut off (is_historical): states of that time, which leave
-// alone what is known of the present.
+// Creates events for the values that a node stored while it was disconnected (is_historical). They
+// do not change the device's current values.
 std::vector<SparkplugEvent> SparkplugHost::past_events(const SparkplugTopic& topic,
                                                        const Node& node, Device& device,
                                                        Readings readings) const {

@@ -1,6 +1,8 @@
-// What a host application knows of the edge nodes it listens to (Sparkplug 3.0): who lives, in
-// which session, with which metrics; and whom it must ask for a rebirth because something was
-// missed. Passive: messages and time in, events out. One thread.
+// The state of a Sparkplug 3.0 host application. It tracks which edge nodes and devices are online,
+// with their sessions and metrics. It also determines which nodes must be asked for a rebirth (a
+// resend of their full state) because a message was missed.
+//
+// The class turns messages into events and does no I/O. It is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,51 +19,58 @@
 
 namespace mainstay::adapters::mqtt {
 
-// One connection of an edge node to its broker. bdSeq alone wraps at 255, so the time of the first
-// birth belongs to it; a rebirth within the session does not change it.
+// Identifies one connection of an edge node to its broker. Sparkplug's bdSeq wraps after 255, so
+// the time of the first birth is included. A rebirth within the session changes neither value.
 struct Session {
   std::uint64_t bd_seq = 0;
-  std::uint64_t birth = 0;  // milliseconds since 1970, by the node's clock
-  bool ended = false;       // its death was heard: the same bdSeq again is another session
+  std::uint64_t birth = 0;  // Milliseconds since 1970, on the node's clock.
+  // The node's death message was received, so a later birth with the same bdSeq starts another
+  // session.
+  bool ended = false;
 
   bool operator==(const Session&) const = default;
 };
-std::string to_string(const Session& session);    // "3@1764321000000"
-using Sessions = std::map<std::string, Session>;  // by group/node
+std::string to_string(const Session& session);    // Returns a text such as "3@1764321000000".
+using Sessions = std::map<std::string, Session>;  // The sessions by "group/node".
 
+// The state of one node or device at one time, as derived from a message.
 struct SparkplugEvent {
   enum class Kind { birth, data, death };
   Kind kind = Kind::data;
-  std::string path;  // group/node or group/node/device
+  std::string path;  // The path is "group/node" or "group/node/device".
   Session session;
-  std::uint64_t time = 0;                      // of the payload
-  std::map<std::string, json::Value> metrics;  // all of them, as they were at that time
-  std::set<std::string> changed;               // names of those that changed then
-  // A node may tell later what it measured while nobody heard it. Of that time the values of some
-  // metrics, and the session, may be unknown: they are not guessed.
+  std::uint64_t time = 0;  // The payload's timestamp, in milliseconds since 1970.
+  std::map<std::string, json::Value> metrics;  // The values of all metrics at that time.
+  std::set<std::string> changed;               // The names of the metrics that changed.
+  // A node can later send historical values that it measured while it was disconnected. The values
+  // of the other metrics at that time may be unknown, and so may the session. `unknown` and
+  // `session_known` record this, because nothing is guessed.
   std::set<std::string> unknown;
   bool session_known = true;
   bool historical = false;
-  std::map<std::string, DataType> types = {};  // of the metrics; empty in a historical event
-  // The node ended this earlier session only to answer the host's request for a rebirth.
+  // The data type of each metric. It is empty in a historical event.
+  std::map<std::string, DataType> types = {};
+  // The previous session, if the node ended it only because the host requested a rebirth.
   std::optional<Session> resumes = std::nullopt;
 };
 
 class SparkplugHost {
  public:
-  // `known`: sessions of an earlier life, so that a rebirth is not taken for a new session.
+  // `known` holds the sessions that an earlier instance saved, so that a rebirth is not mistaken
+  // for a new session.
   SparkplugHost(Sessions known, Millis rebirth_every);
 
-  // A connection to the broker was made: whatever was said meanwhile was missed.
+  // Call this after connecting to the broker. Messages may have been missed, so every node needs a
+  // rebirth.
   void connected();
 
   std::vector<SparkplugEvent> on_message(const SparkplugTopic& topic, const Payload& payload);
 
-  // Nodes (group/node) to be asked for a rebirth now; each at most once in `rebirth_every`, and
-  // less often if the requests do not help.
+  // Returns the nodes ("group/node") that should be asked for a rebirth. Each node is returned at
+  // most once per `rebirth_every`, and less often if the requests have no effect.
   std::vector<std::string> rebirths_due(MonotonicTime now);
 
-  // Returns the problems that the host found since the last call, as sentences for an operator.
+  // Returns the problems found since the last call, as log messages for the operator.
   std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
 
   const Sessions& sessions() const { return sessions_; }
@@ -69,35 +78,38 @@ class SparkplugHost {
   std::uint64_t duplicates() const { return duplicates_; }
 
  private:
+  // One value of a metric.
   struct Known {
     DataType type = DataType::unknown;
     json::Value value;
-    std::uint64_t since = 0;  // by the node's clock
+    std::uint64_t since = 0;  // The time from which the value applies, on the node's clock.
   };
   struct Reading {
     std::string name;
     Known what;
   };
   using Readings = std::vector<Reading>;
-  using Step = std::map<std::string, Known>;  // what was read before any of it was read again
+  // Readings that form one state of a device, with at most one value per metric.
+  using Step = std::map<std::string, Known>;
   struct Device {
     bool online = false;
     std::map<std::string, Known> metrics;
-    std::map<std::string, Known> earlier;  // the value before that, of some
-    // By the enclosing template instance ("" if none) and the alias. A name is "" if the birth
-    // gave none.
+    std::map<std::string, Known> earlier;  // The previous value of each metric, if it is known.
+    // Maps the enclosing template instance ("" if none) and an alias to the metric's name. The name
+    // is "" if the birth message gave none.
     std::map<std::pair<std::string, std::uint64_t>, std::string> aliases;
   };
   struct Node {
-    bool in_order = false;  // born, and nothing missed since
-    bool speaks = false;    // something else than a death came last
+    bool in_order = false;  // The node's birth was received, and no message has been missed since.
+    bool speaks = false;    // The node's last message was neither its birth nor its death.
     std::uint64_t next_seq = 0;
-    std::optional<std::uint64_t> last_time;     // of the payload before
-    std::map<std::string, Device> devices;      // "": the node itself
-    std::map<std::uint64_t, Session> sessions;  // the last ones, by their birth
+    std::optional<std::uint64_t> last_time;     // The timestamp of the previous payload.
+    std::map<std::string, Device> devices;      // The key "" stands for the node itself.
+    std::map<std::uint64_t, Session> sessions;  // The most recent sessions, by birth time.
+    // The time of the last rebirth request.
     std::optional<MonotonicTime> asked;
-    unsigned requests = 0;      // for a rebirth, since the last usable data
-    bool awaits_birth = false;  // the last request has not been answered
+    unsigned requests = 0;      // The number of rebirth requests since the last usable data.
+    bool awaits_birth = false;  // No birth has arrived since the last request.
     bool died_on_request = false;
     std::optional<Session> resumes;
   };
@@ -133,7 +145,7 @@ class SparkplugHost {
 
   Sessions sessions_;
   Millis rebirth_every_;
-  std::map<std::string, Node> nodes_;  // by group/node
+  std::map<std::string, Node> nodes_;  // The nodes by "group/node".
   std::vector<std::string> warnings_;
   std::uint64_t gaps_ = 0;
   std::uint64_t duplicates_ = 0;

@@ -9,7 +9,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/http/gzip.hpp"
 
-// Generated code is not held to our warnings.
+// The generated protobuf code does not compile cleanly with our warning flags.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wshadow"
 #pragma GCC diagnostic ignored "-Wold-style-cast"
@@ -26,7 +26,7 @@ using WireParameter = sparkplug_b::Payload::Template::Parameter;
 
 constexpr std::string_view compressed_uuid = "SPBV1.0_COMPRESSED";
 constexpr std::size_t uncompressed_bytes_max = 16 * limits::mib;
-// The name of a template instance is repeated in the name of each of its members.
+// The path is limited because it is repeated in the name of each member of a template instance.
 constexpr std::size_t template_path_bytes_max = 1024;
 
 constexpr std::array kinds{
@@ -125,7 +125,7 @@ Metric metric_of_parameter(const WireParameter& wire) {
   return metric;
 }
 
-// The parser of protobuf limits the depth of the recursion.
+// The recursion is bounded, because the protobuf parser limits the nesting depth.
 Result<Metric> decode_metric(const WireMetric& wire, std::size_t path_bytes) {
   Metric metric;
   metric.name = wire.name();
@@ -156,7 +156,8 @@ Result<sparkplug_b::Payload> parse_wire(std::string_view bytes) {
   return wire;
 }
 
-// The data itself shows the algorithm, so the envelope's metric "algorithm" is not needed.
+// The compression algorithm is detected from the data, so the envelope's metric "algorithm" is
+// ignored.
 Result<sparkplug_b::Payload> uncompressed(const sparkplug_b::Payload& envelope) {
   const auto bytes = http::unpack(envelope.body(), uncompressed_bytes_max);
   if (!bytes)
@@ -191,7 +192,7 @@ void encode_metric(const Metric& metric, WireMetric& to) {
 
 template <class T>
 json::Value float_value(T value) {
-  // JSON has no words for what is not a number.
+  // JSON cannot represent NaN or infinity, so they become null.
   return std::isfinite(value) ? json::Value::number(fmt::format("{}", value)) : json::Value{};
 }
 

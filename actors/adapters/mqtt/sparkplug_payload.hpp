@@ -1,4 +1,5 @@
-// Sparkplug B topics and payloads as plain values; the only place that sees protobuf. Pure.
+// Parses and encodes Sparkplug B topics and payloads as plain values. Only this module uses
+// protobuf.
 #pragma once
 
 #include <cstdint>
@@ -15,23 +16,25 @@ namespace mainstay::adapters::mqtt {
 
 enum class SparkplugKind { nbirth, ndata, ndeath, dbirth, ddata, ddeath, other };
 
-// spBv1.0/<group>/<kind>/<node>[/<device>]
+// A topic of the form spBv1.0/<group>/<kind>/<node>[/<device>].
 struct SparkplugTopic {
   std::string group;
   SparkplugKind kind = SparkplugKind::other;
   std::string node;
-  std::string device;  // "": the node itself
+  std::string device;  // This is "" for the node itself.
 
   std::string node_path() const { return group + "/" + node; }
   std::string path() const { return device.empty() ? node_path() : node_path() + "/" + device; }
 };
-// Nothing: not a Sparkplug B topic.
+// Returns nullopt if the text is not a Sparkplug B topic.
 std::optional<SparkplugTopic> parse_topic(std::string_view topic);
-std::string rebirth_topic(const std::string& node_path);  // REQUIRES: group/node
-// With which a host publishes there: 0 for commands, which must not come late, else 1.
+// REQUIRES: `node_path` has the form "group/node".
+std::string rebirth_topic(const std::string& node_path);
+// Returns the QoS for publishing on this topic. It is 0 for Sparkplug commands, which must not be
+// delivered late, and 1 otherwise.
 int quality_of_service(std::string_view topic);
 
-// Numbers of the specification's data types, as far as they matter.
+// The Sparkplug data types that the adapter distinguishes, with their numbers in the specification.
 enum class DataType : std::uint32_t {
   unknown = 0,
   int8 = 1,
@@ -46,17 +49,17 @@ enum class DataType : std::uint32_t {
 };
 
 struct Metric {
-  // As it stood in the payload: without its data type it cannot be told what it means. Bytes, and
-  // texts that are not UTF-8, are hexadecimal digits.
+  // A value as it is encoded in the payload. value_of() interprets it with the data type. Byte
+  // arrays and strings that are not UTF-8 are converted to hexadecimal.
   using Raw =
       std::variant<std::monostate, std::uint32_t, std::uint64_t, float, double, bool, std::string>;
 
-  std::string name;  // "": only the alias is given
+  std::string name;  // This is "" if the payload has only the alias.
   std::optional<std::uint64_t> alias;
-  std::optional<std::uint64_t> time;  // milliseconds since 1970
+  std::optional<std::uint64_t> time;  // Milliseconds since 1970.
   DataType type = DataType::unknown;
   bool historical = false;
-  Raw raw;  // monostate: null
+  Raw raw;  // A null value is std::monostate.
   // The members and parameters of a template instance. A template definition has none.
   std::vector<Metric> members = {};
 };

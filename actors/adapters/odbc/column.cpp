@@ -14,12 +14,13 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-constexpr std::size_t date_length = 10;     // "2026-01-02"
-constexpr std::size_t minutes_length = 16;  // "2026-01-02T03:04"
+constexpr std::size_t date_length = 10;     // The length of "2026-01-02".
+constexpr std::size_t minutes_length = 16;  // The length of "2026-01-02T03:04".
 
 struct TypeRow {
-  std::string_view names;  // each between spaces
-  std::string_view type;   // as sql::exact_text() calls it; "{}" takes the limits, such as "(10,2)"
+  std::string_view names;  // The databases' names for the type, each surrounded by spaces.
+  // The value for Column::type. "{}" is replaced by the limits, such as "(10,2)".
+  std::string_view type;
   Kind kind;
   bool narrow = false;
 };
@@ -47,7 +48,7 @@ std::string_view without_padding(std::string_view text) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
 
-// Drivers write ".5", "-.5" and "007", which JSON does not allow.
+// Normalizes numbers such as ".5", "-.5" and "007", which drivers return but JSON does not allow.
 std::string canonical_number(std::string text) {
   const std::size_t start = text.starts_with('-') ? 1 : 0;
   while (text.size() > start + 1 && text[start] == '0' && is_digit(text[start + 1]))
@@ -57,14 +58,14 @@ std::string canonical_number(std::string text) {
   return text;
 }
 
-// The shortest text for a single-precision number, which may have been read as a double.
+// Returns the shortest text for a single-precision number, which may have been read as a double.
 std::string canonical_float(const std::string& text) {
   float value = 0;
   const auto parsed = std::from_chars(text.data(), text.data() + text.size(), value);
   return json::is_number(text) && parsed.ec == std::errc{} ? fmt::format("{}", value) : text;
 }
 
-// With a "T", with seconds, and without zeros at the end of the fraction.
+// Normalizes a time so that it has a "T" and seconds, and no trailing zeros in its fraction.
 std::string canonical_time(std::string text) {
   if (text.ends_with("infinityZ")) text.pop_back();
   if (text.ends_with(" BCZ")) text = text.substr(0, text.rfind(' ')) + "Z BC";
@@ -87,7 +88,8 @@ std::string local_time(const std::string& value) {
   return text;
 }
 
-// Always with a fraction and a numeric offset. A time without an offset is in UTC.
+// Normalizes a time so that it has a fraction and a numeric offset. A time without an offset is
+// taken as UTC.
 std::string zoned_time(const std::string& value) {
   std::string text = local_time(value);
   if (text.size() <= minutes_length || text.ends_with(" BC")) return text;

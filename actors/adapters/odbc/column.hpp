@@ -1,5 +1,5 @@
-// Columns and their values. Every value travels as text, so that no digit passes through floating
-// point and no character through a locale. Pure.
+// Describes database columns and converts their values. All values are handled as text, so numbers
+// never pass through floating point and characters never depend on a locale.
 #pragma once
 
 #include <cstdint>
@@ -12,56 +12,62 @@
 
 namespace mainstay::adapters::odbc {
 
+// The category of a column's type. It determines the canonical text of its values.
 enum class Kind : std::uint8_t {
   text,
-  boolean,    // "1" or "0"
-  number,     // exact
-  real,       // floating point
-  date,       // "2026-01-02"
-  timestamp,  // "2026-01-02T03:04:05.6", in the database's local time
-  instant,    // a timestamp with a time zone, read in UTC: "2026-01-02T03:04:05.6Z"
-  binary,     // in hexadecimal
-  rowversion  // SQL Server's binary counter, read as a number
+  boolean,    // The text is "1" or "0".
+  number,     // An exact number.
+  real,       // A floating-point number.
+  date,       // For example, "2026-01-02".
+  timestamp,  // A time in the database's local zone, such as "2026-01-02T03:04:05.6".
+  instant,    // A time with a zone, which is read in UTC, such as "2026-01-02T03:04:05.6Z".
+  binary,     // The text is hexadecimal.
+  rowversion  // SQL Server's binary counter, which is read as a number.
 };
 
 struct Column {
   std::string name;
-  std::string type;  // in the spelling of sql::exact_text(): "numeric(10,2)"
+  // The type in PostgreSQL's spelling, such as "numeric(10,2)", which the checks in
+  // actors/adapters/sql expect.
+  std::string type;
   Kind kind = Kind::text;
-  bool narrow = false;  // text in a character set that may lack some characters
+  bool narrow = false;  // The column's character set may lack some Unicode characters.
   bool nullable = true;
   // MySQL's declared type, such as "enum('a','b')", or SQL Server's "smalldatetime".
   std::string declared = {};
-  bool auto_increments = false;  // MySQL only
+  bool auto_increments = false;  // This is set only for MySQL.
 };
 
-// MySQL's ENUM and SET, which sort by the number of a member but compare as text.
+// Returns true for MySQL's ENUM and SET, which sort by member number but compare as text.
 bool has_members(const Column& column);
 bool is_padded(const Column& column);
-// MySQL's TIMESTAMP is an instant, but the server shows and takes it in the session's time zone.
+// Returns true for MySQL's TIMESTAMP. It stores an instant, but the server reads and writes it in
+// the session's time zone.
 bool is_local_instant(const Column& column);
 
-// `type` may be in the spelling of any supported database: "decimal(10,2)", "datetime2(3)".
+// `type` may use the spelling of any supported database, such as "decimal(10,2)" or "datetime2(3)".
 Column column_of(std::string name, std::string_view type);
 
-using Cell = std::optional<std::string>;  // nothing: NULL
+using Cell = std::optional<std::string>;  // A value as text, or nullopt for NULL.
 using Row = std::vector<Cell>;
 
 struct Parameter {
   enum class Binding : std::uint8_t { wide, narrow, binary };
-  Cell value;  // for binary, the bytes
+  Cell value;  // For Binding::binary, this holds the raw bytes.
   Binding binding = Binding::wide;
 };
 
-// A value as a driver returned it, in the form that Kind shows.
+// Converts a value from a driver to the canonical text for its Kind.
 std::string canonical(const Column& column, std::string text);
 // REQUIRES: the cell is canonical.
 json::Value to_json(const Column& column, const Cell& cell);
 
-// A canonical value or the text of a document field, as every supported database accepts it.
+// Converts a canonical value or a document field's text into a form that every supported database
+// accepts.
 Parameter parameter_of(const Column& column, const Cell& value);
 
-// Whether a column holds what was written to it. `stored` is canonical.
+// Returns true if the stored value is equivalent to the one that was written. `stored` is
+// canonical.
 bool holds_value(const Column& column, const Cell& stored, const Cell& written);
 
 }  // namespace mainstay::adapters::odbc

@@ -14,14 +14,16 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-// The server ends a slow statement itself. Silence for longer than that is a dead link.
+// The extra wait beyond a timeout. The server cancels a slow statement itself, so a longer silence
+// means that the connection is dead.
 constexpr Millis answer_grace{1000};
 constexpr Millis disconnect_wait{1000};
 constexpr std::size_t abandoned_max = 8;
 constexpr std::size_t password_bytes_max = 4096;
 constexpr std::string_view timeout_state = "HYT00";
 
-// Runs `work` on a thread of its own. The result is invalid if that takes longer than `timeout`.
+// Runs `work` on its own thread and returns a future. The future is invalid if the work takes
+// longer than `timeout`.
 template <class Work>
 auto finished_in(Millis timeout, Work work) {
   std::packaged_task<decltype(work())()> task{std::move(work)};
@@ -57,7 +59,7 @@ std::string text_of(const DriverFailure& failure) {
   return to_string(sql::SqlFailure{failure.sqlstate, failure.message});
 }
 
-// No failure to connect is the fault of one operation, so none is invalid_argument.
+// A failure to connect is never invalid_argument, because that would blame the current operation.
 Failure connect_failure(const DriverFailure& failure) {
   const bool lacks_driver = failure.sqlstate.starts_with("IM") || failure.sqlstate == "01000";
   return fail(failure.sqlstate.starts_with("28") ? Errc::unauthorized : Errc::unavailable,
@@ -145,7 +147,8 @@ Result<void> Connection::prepare_session() {
               "CHARSET=utf8mb4 to the setting 'connection'");
 }
 
-// Drivers report a lost connection under many states, so the connection itself is asked.
+// Classifies a failure. Drivers report a lost connection with many different SQLSTATEs, so the
+// connection is tested with a probe.
 Error Connection::error_for(const DriverFailure& failure) {
   if (failure.sqlstate.starts_with("HYT")) return {Errc::deadline_exceeded, text_of(failure)};
   Error error = sql::error_of({failure.sqlstate, failure.message});

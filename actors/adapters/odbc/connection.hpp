@@ -1,8 +1,9 @@
-// A connection to the database that is made when it is needed, and whose calls end in time.
+// An ODBC connection that opens on demand and enforces a timeout on every call. Use it from one
+// thread.
 //
-// Many ODBC drivers wait for a silent server forever. Each call therefore runs on a thread of its
-// own. If it misses its deadline, the connection is left to that thread, which closes it without
-// committing when the driver returns. Used by one thread.
+// Many ODBC drivers wait forever for a silent server, so each call runs on its own thread. If a
+// call misses its deadline, the connection is abandoned to that thread. The thread closes it
+// without committing when the driver returns.
 #pragma once
 
 #include <functional>
@@ -18,15 +19,16 @@
 namespace mainstay::adapters::odbc {
 
 struct ConnectionOptions {
-  std::string connection;     // an ODBC connection string
-  std::string password_file;  // "": none
-  std::string dialect;        // "": that of the product that the driver reports
+  std::string connection;     // An ODBC connection string.
+  std::string password_file;  // This is "" if there is no password file.
+  // If this is "", the dialect is chosen by the product name that the driver reports.
+  std::string dialect;
   sql::Timeouts timeouts;
 };
 
-// Errors of all calls: invalid_argument (the database rejects the statement), unauthorized,
-// unavailable and deadline_exceeded. After an error, the connection is closed and its transaction
-// is over.
+// All calls can fail with invalid_argument (the database rejects the statement), unauthorized,
+// unavailable or deadline_exceeded. After an error, the connection is closed and its transaction
+// has ended.
 class Connection {
  public:
   explicit Connection(ConnectionOptions options) : options_{std::move(options)} {}
@@ -36,14 +38,15 @@ class Connection {
 
   // Connects if necessary. The result is never null.
   Result<const Dialect*> open();
-  // Opens a session on which `statement` has run, and no other statement given here. "" asks for
-  // the login's own settings. REQUIRES: no transaction is open.
+  // Ensures a session on which the setup `statement` has run, and no other setup statement. It
+  // reconnects if necessary. "" requests the login's default settings. REQUIRES: no transaction is
+  // open.
   Result<void> open_with(const std::string& statement);
   // REQUIRES: open() has succeeded since the last error. A transaction is thus never continued on
   // another connection.
   Result<Rows> run(const Statement& statement);
   Result<void> begin();
-  // After any error but invalid_argument, the transaction may have been committed.
+  // After any error except invalid_argument, the transaction may have been committed.
   Result<void> commit();
   void close();
 
@@ -60,7 +63,8 @@ class Connection {
   std::shared_ptr<Driver> driver_;
   const Dialect* dialect_ = nullptr;
   std::string opened_with_;
-  std::vector<std::weak_ptr<Driver>> abandoned_;  // still held by calls that missed their deadline
+  // Drivers that are still held by calls that missed their deadline.
+  std::vector<std::weak_ptr<Driver>> abandoned_;
 };
 
 }  // namespace mainstay::adapters::odbc

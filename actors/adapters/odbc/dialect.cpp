@@ -13,7 +13,7 @@ Dialect mysql_dialect() {
   dialect.name = "mysql";
   dialect.products = {"mysql", "mariadb"};
   dialect.quotes = "``";
-  // Without strict mode, the server cuts text and replaces characters with only a warning.
+  // Without strict mode, the server truncates text and replaces characters with only a warning.
   dialect.session = {
       "set session sql_mode = concat_ws(',', nullif(@@sql_mode, ''), 'STRICT_ALL_TABLES'), "
       "innodb_lock_wait_timeout = {seconds}, lock_wait_timeout = {seconds} /*M!100300 , "
@@ -127,7 +127,8 @@ Dialect sqlserver_dialect() {
       "declare @result int; exec @result = sp_getapplock ?, 'Exclusive', 'Session'; select case "
       "when @result >= 0 then 1 else 0 end";
   dialect.unlock = "exec sp_releaseapplock ?, 'Session'";
-  // The server silently cuts text that is too long for a parameter.
+  // The declared lengths are needed because the server silently truncates text that is too long for
+  // a parameter.
   dialect.parameter_types =
       "select case when name in ('decimal', 'numeric', 'money', 'smallmoney') then "
       "concat('numeric(', digits, ',', scale, ')') when name = 'datetime' then 'datetime(2)' when "
@@ -214,7 +215,7 @@ std::string as_text(const Dialect& dialect, const Column& column, const std::str
   switch (column.kind) {
     case Kind::boolean:
       return around(dialect.boolean_text, expression);
-    case Kind::number:  // PostgreSQL prints money with a currency sign and separators
+    case Kind::number:  // PostgreSQL prints money with a currency sign and separators.
       if (column.declared.starts_with("bit(")) return around(dialect.boolean_text, expression);
       return around(dialect.number_text,
                     around(column.type == "money" ? "cast({0} as numeric)" : "", expression));

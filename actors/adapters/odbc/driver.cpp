@@ -15,8 +15,8 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-// Text crosses the driver manager as UTF-16. Narrow text would be converted by the process's
-// locale.
+// Text is passed to the driver manager as UTF-16, because narrow text would be converted according
+// to the process's locale.
 using Wide = std::vector<SQLWCHAR>;
 static_assert(sizeof(SQLWCHAR) == 2);
 
@@ -25,14 +25,14 @@ constexpr std::uint32_t low_surrogate = 0xDC00;
 constexpr std::uint32_t surrogate_mask = 0xFC00;
 constexpr std::uint32_t second_plane = 0x10000;
 constexpr std::uint32_t replacement_character = 0xFFFD;
-constexpr std::size_t short_text_max = 2000;  // longer parameters need a "long" type
+constexpr std::size_t short_text_max = 2000;  // A longer parameter needs a "long" SQL type.
 constexpr std::size_t chunk_bytes = 8192;
 constexpr SQLSMALLINT diagnostics_max = 100;
 constexpr std::int32_t mysql_error_min = 1000;
 constexpr SQLSMALLINT sql_server_time = -154;
 constexpr SQLSMALLINT sql_server_datetimeoffset = -155;
 
-// With a terminating zero.
+// Converts UTF-8 to UTF-16 and appends a terminating zero.
 Wide wide_of(std::string_view text) {
   Wide wide;
   for (std::size_t at = 0; at < text.size();) {
@@ -99,7 +99,8 @@ bool has_failed(SQLRETURN result, SQLHSTMT statement, const Quirks& quirks) {
       });
 }
 
-// The first error decides. Warnings (class 01), such as a procedure's output, may come before it.
+// Returns the first error among the diagnostics. Warnings (SQLSTATE class 01), such as a
+// procedure's output, may precede it.
 tl::unexpected<DriverFailure> failure_at(SQLSMALLINT type, SQLHANDLE handle) {
   DriverFailure failure;
   for (DriverFailure& record : diagnostics_of(type, handle))
@@ -109,7 +110,7 @@ tl::unexpected<DriverFailure> failure_at(SQLSMALLINT type, SQLHANDLE handle) {
   return tl::unexpected(std::move(failure));
 }
 
-// ODBC passes small numbers in place of pointers.
+// ODBC passes integer attributes as pointer values.
 SQLPOINTER as_attribute(std::uintptr_t value) {
   return reinterpret_cast<SQLPOINTER>(value);  // NOLINT(performance-no-int-to-ptr)
 }
@@ -123,7 +124,7 @@ struct FreeStatement {
   void operator()(SQLHSTMT statement) const { SQLFreeHandle(SQL_HANDLE_STMT, statement); }
 };
 
-// The memory that a driver reads when the statement runs.
+// The buffers of a bound parameter, which must stay alive while the statement runs.
 struct Bound {
   Wide text;
   std::string bytes;
@@ -159,7 +160,7 @@ struct Described {
   SQLSMALLINT type = 0;
   SQLULEN size = 0;
   SQLSMALLINT digits = 0;
-  std::string type_name;  // the database's own, in lower case
+  std::string type_name;  // The database's own name for the type, in lower case.
 };
 
 std::string time_type_of(const Described& column, bool is_sql_server) {
@@ -172,7 +173,8 @@ std::string time_type_of(const Described& column, bool is_sql_server) {
   return fmt::format("{}({})", zoned ? "timestamptz" : "timestamp", digits);
 }
 
-// Lengths of text are left to the database, which rejects what is too long.
+// Returns the column's type for column_of(). Text lengths are omitted, because the database itself
+// rejects text that is too long.
 std::string type_of(const Described& column, bool is_sql_server) {
   if (column.type_name == "bool") return "boolean";
   if (column.type_name.starts_with("json")) return "json";
@@ -236,7 +238,8 @@ std::optional<Column> describe_column(SQLHSTMT statement, SQLUSMALLINT number, b
   return column;
 }
 
-// Reads a value of any length in chunks. `terminator`: the units that the driver appends to each.
+// Reads a value of any length in chunks. `terminator` is the number of units that the driver
+// appends to each chunk.
 template <class Unit>
 bool read_units(SQLHSTMT statement, SQLUSMALLINT number, SQLSMALLINT type, std::size_t terminator,
                 std::optional<std::vector<Unit>>& units) {
@@ -267,7 +270,7 @@ bool read_cell(SQLHSTMT statement, SQLUSMALLINT number, const Column& column, co
     return true;
   }
   if (quirks.cuts_at_nul && (column.type == "text" || column.type.starts_with("character"))) {
-    // Connection has checked that the session's character set is UTF-8.
+    // The bytes are UTF-8, because Connection has verified the session's character set.
     std::optional<std::vector<char>> bytes;
     if (!read_units(statement, number, SQL_C_BINARY, 0, bytes)) return false;
     if (bytes) cell = well_formed({bytes->data(), bytes->size()});

@@ -1,5 +1,5 @@
-// One connection through the ODBC driver manager; the only class that sees unixODBC. Its calls
-// block for as long as the driver likes. One thread at a time.
+// A thin wrapper for one connection through the ODBC driver manager. Only this class uses unixODBC.
+// Its calls may block indefinitely. Use it from one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace mainstay::adapters::odbc {
 
-// SQL, and a value for each "?" in it.
+// An SQL statement with a value for each "?" in it.
 struct Statement {
   std::string sql;
   std::vector<Parameter> parameters = {};
@@ -23,12 +23,13 @@ struct Statement {
 struct Rows {
   std::vector<Column> columns;
   std::vector<Row> rows;
-  std::int64_t affected = -1;  // -1: the driver does not say
+  // The number of changed rows, or -1 if the driver does not report it.
+  std::int64_t affected = -1;
 };
 
 struct DriverFailure {
   std::string sqlstate;
-  std::int32_t native = 0;  // the database's own error number
+  std::int32_t native = 0;  // The database's own error number.
   std::string message;
 };
 
@@ -39,17 +40,17 @@ struct Quirks {
   bool is_sql_server = false;
   bool is_mysql = false;
   bool sends_ntext = false;  // Microsoft's driver uses this legacy type for "long" parameters.
-  bool cuts_at_nul = false;  // MariaDB's driver ends UTF-16 text at its first NUL character.
+  bool cuts_at_nul = false;  // MariaDB's driver truncates UTF-16 text at its first NUL character.
 };
 
 class Driver {
  public:
   Driver() = default;
-  ~Driver();  // rolls back and disconnects
+  ~Driver();  // Rolls back any open transaction and disconnects.
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
 
-  // The answer has one cell, the name of the database product.
+  // On success, the result has one cell with the name of the database product.
   Answer connect(const std::string& connection, Millis timeout);
   // Fails if any of the statement's results is an error.
   Answer execute(const Statement& statement, Millis timeout);

@@ -16,7 +16,8 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-// Why the database would not reject this value, but store something else; "" if it would not.
+// Detects a value that the database would silently change instead of rejecting. Returns a
+// description of the expected value, or "" if this one is fine.
 std::string_view misfit(const Column& column, const std::string& value) {
   const auto is_hex = [](unsigned char c) { return std::isxdigit(c) != 0; };
   const bool is_flag = value == "true" || value == "false";
@@ -44,6 +45,8 @@ std::string_view misfit(const Column& column, const std::string& value) {
   return "";
 }
 
+// Converts a UTC time to the session's time zone for MySQL's TIMESTAMP. Fails if the conversion
+// cannot be reversed.
 Result<Cell> in_session_zone(Connection& connection, const std::string& target,
                              const Column& column, const std::string& value) {
   const bool in_utc = value.ends_with('Z') || value.ends_with("+00:00");
@@ -65,7 +68,8 @@ Result<Cell> in_session_zone(Connection& connection, const std::string& target,
 
 }  // namespace
 
-// A database reads any other form by its own settings, and may swap the day, month and year.
+// Other date formats are unsafe, because a database interprets them by its own settings and may
+// swap the day, month and year.
 bool starts_with_iso_date(std::string_view text) {
   constexpr std::string_view shape = "0000-00-00";
   const auto fits = [](char wanted, char c) { return wanted == '0' ? is_digit(c) : c == wanted; };
@@ -103,7 +107,8 @@ Result<Cell> exact_cell(Connection& connection, const std::string& target, Colum
   return in_session_zone(connection, target, column, exact);
 }
 
-// Any other difference is the deliberate work of a trigger.
+// A difference that rounding or truncation does not explain is assumed to be a trigger's deliberate
+// change.
 bool was_rounded(const Column& column, const Cell& stored, const Cell& written) {
   if ((column.kind != Kind::number && column.kind != Kind::real) || !stored || !written)
     return false;

@@ -10,15 +10,18 @@ namespace mainstay::adapters::odbc {
 
 bool starts_with_iso_date(std::string_view text);
 
-// MySQL's BIT(n) takes a number as a number, and a string as hexadecimal digits.
+// Adjusts the column's type for this value. MySQL's BIT(n) takes a JSON number as a number, and a
+// string as hexadecimal digits.
 Column column_for(Column column, const json::Value& value);
 
-// Returns the text to bind, and applies column_for() to `column`. Errors: those of Connection, and
-// invalid_argument naming `target` and `source`.
+// Validates a document field and returns the text to bind. It also applies column_for() to
+// `column`. `target` and `source` name the column and the field in error messages. Errors: those of
+// Connection, and invalid_argument.
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
                         const std::string& source, const json::Value& field);
 
-// REQUIRES: the column does not hold the written value.
+// Returns true if the stored number is the written number with fewer decimals. REQUIRES: the two
+// values differ.
 bool was_rounded(const Column& column, const Cell& stored, const Cell& written);
 
 }  // namespace mainstay::adapters::odbc

@@ -22,7 +22,7 @@ using integration::Effect;
 using integration::ObservedPage;
 using integration::Page;
 
-constexpr std::size_t observed_rows_max = 2000;  // of one page
+constexpr std::size_t observed_rows_max = 2000;  // The most rows in one page of observe().
 
 std::string no_write_for(const Effect& effect) {
   return "the adapter definition has no [[settings.write]] table that says where to write "
@@ -44,8 +44,8 @@ class OdbcAdapter final : public integration::Adapter,
         connection_{settings_.connection},
         poller_{name_, settings_.polls, connection_} {}
 
-  // Only a marker table is known to have a unique index. For the others, the hub first waits until
-  // an earlier call can no longer commit.
+  // Writes are idempotent only with a marker table, whose unique index rejects a repeated key.
+  // Otherwise, the hub must wait until an earlier call can no longer commit before it retries.
   integration::AdapterTraits traits() const override {
     const auto has_marker = [](const Write& write) { return !write.marker_table.empty(); };
     return {.has_source = !settings_.polls.empty(),
@@ -97,7 +97,8 @@ class OdbcAdapter final : public integration::Adapter,
   Result<bool> has_key(const Effect& effect) override {
     const Write* write = table_of(settings_.writes, effect.type);
     if (write == nullptr) return false;
-    Write key_only = *write;  // The document may be of another type, and not fit the columns.
+    // The columns are dropped, because the document may be of another type and not fit them.
+    Write key_only = *write;
     key_only.columns.clear();
     return Writer{settings_.marker_name, key_only, effect, connection_}.has_key();
   }

@@ -1,5 +1,5 @@
-// Reads and writes the tables of an SQL database through an ODBC driver, without changing its
-// schema. docs/integration/adapters/odbc.md.
+// The `odbc` adapter reads and writes the tables of an SQL database through an ODBC driver, without
+// changing the schema. See docs/integration/adapters/odbc.md.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace mainstay::adapters {
 
-// Errors: invalid_argument. Does not connect yet.
+// Creates the adapter without connecting to the database. Errors: invalid_argument.
 Result<std::unique_ptr<integration::Adapter>> make_odbc_adapter(
     const integration::AdapterContext& context);
 
