@@ -1,5 +1,6 @@
 // The routes that the other region uses for replication. It fetches pages of changes with a long
-// poll, and reads this region's duties (see region::duties_of()).
+// poll. It also reads this region's "duties", which are the adapters and services that it runs as
+// the primary.
 #include <algorithm>
 #include <limits>
 

@@ -1,4 +1,5 @@
-// GET /v1/region/unsent: this region's writes that the peer has not acknowledged.
+// The route GET /v1/region/unsent, which lists this region's writes that the other region has not
+// acknowledged.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -15,7 +16,7 @@ namespace mainstay::api {
 namespace {
 
 struct UnsentRequest {
-  std::string collection, key;  // the last record of the previous page
+  std::string collection, key;  // The last record of the previous page.
   std::optional<record::Revision> since;
   std::size_t limit = 0;
   ReadNeed need;
@@ -53,7 +54,8 @@ Result<void> check_own_revision(const record::StateReader& view, const record::P
 
 bool may_list_unsent(const Principal& principal, std::string_view collection, std::string_view key,
                      const record::Record& record) {
-  // A revocation shows only the ID of a dead token, and omitting it would revive that token.
+  // A revoked token is listed for every caller, because its tombstone reveals only the ID. If the
+  // revocation were omitted, it would be lost, and the token would be valid in the other region.
   if (collection == record::system_collection::tokens)
     return record.tombstone || principal.may_see(collection);
   if (collection != record::system_collection::collections) return true;
@@ -78,7 +80,9 @@ void append_unsent(std::string& out, std::string_view collection, std::string_vi
   out += '}';
 }
 
-// Beyond the timeline, only a paired region of a recent cluster version keeps unsent deletions.
+// Returns true if the tombstones of all deletions after `since` still exist. Tombstones normally
+// expire with the retention window. Only a paired region with a recent cluster version keeps the
+// unacknowledged ones for longer.
 bool has_all_deletions(const record::StateReader& view, const record::Pairing& pairing,
                        record::Revision since) {
   if (view.counters().floor <= since) return true;
@@ -87,7 +91,8 @@ bool has_all_deletions(const record::StateReader& view, const record::Pairing& p
          std::max(kept_since, pairing.acknowledged) <= since;
 }
 
-// The pairing keeps its last values after it has ended, so this also works on an opened backup.
+// The stored pairing keeps its last values after the regions are unpaired, so this route also works
+// on a cluster that was restored from a backup.
 Result<http::Response> unsent_response(const record::StateReader& view, const UnsentRequest& asked,
                                        const Principal& principal) {
   const record::Pairing pairing = record::read_pairing(view);

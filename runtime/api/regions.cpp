@@ -1,4 +1,4 @@
-// The pair of regions: its status, and the actions on it.
+// The routes that show the status of a pair of regions and run administrative actions on it.
 #include "runtime/api/regions.hpp"
 
 #include <algorithm>
@@ -41,7 +41,7 @@ void show_region(const CallPtr& call) {
        });
 }
 
-// --- carrying out a plan ---
+// --- Executing a plan ---
 
 json::Value planned_effects(const region::Plan& plan) {
   json::Array all;
@@ -76,7 +76,8 @@ http::Response carried_out_response(const std::string& result, record::Revision 
                                               {"effects", std::move(effects)}})));
 }
 
-// The plan for a retry would be a refusal, because the first attempt has changed the state.
+// Builds the response to a retry from the first attempt's stored outcome. Planning again would
+// reject the request, because the first attempt has already changed the state.
 http::Response retried_response(const Call& call, const record::Operation& first,
                                 const record::Command& identity) {
   record::Outcome outcome = record::answered_form(first.outcome);
@@ -111,7 +112,7 @@ void submit_plan(const CallPtr& call, const PlannedAction& action, region::Plan 
       audited(call, action.name, action.target));
 }
 
-// `identity` has only the operation id and the request hash.
+// `identity` carries only the idempotency key and the request hash.
 void plan_and_act(const CallPtr& call, const PlannedAction& action, bool is_dry_run,
                   const record::Command& identity) {
   auto view = call->backend().view();
@@ -125,9 +126,10 @@ void plan_and_act(const CallPtr& call, const PlannedAction& action, bool is_dry_
   submit_plan(call, action, *std::move(plan), identity);
 }
 
-// --- the actions ---
+// --- Parsing the actions ---
 
-// Unlike Members::flag, this accepts false.
+// Reads a boolean field that defaults to false. Unlike Members::flag(), it accepts an explicit
+// false.
 Result<bool> optional_boolean(Members& members, std::string_view name) {
   const json::Value* value = members.take(name);
   if (value == nullptr) return false;
@@ -270,7 +272,8 @@ record::RegionFacts region_facts_of(const Call& call) {
   record::ClusterVersion newest = record::newest_version();
   for (const MemberView& member : cluster.members)
     if (member.id != cluster.self) newest = std::min(newest, member.cluster_version_max);
-  // The published cluster time is a few ticks old, but its distance to the clock is steady.
+  // The published cluster time is a few ticks old, so the current time is computed from this node's
+  // clock and its stable offset from the cluster time.
   const WallTime now = call.context->clock.wall() - Millis{cluster.clock.difference_ms};
   return {to_string(cluster.cluster), cluster.cluster_version,
           std::max(newest, cluster.cluster_version), sys::millis_of(now)};
@@ -294,7 +297,8 @@ void run_planned_action(const CallPtr& call, ActionReader read_action) {
   record::Command identity;
   identity.kind = record::CommandKind::fence;
   identity.operation = *std::move(operation);
-  // The id is looked up before there is a command to validate, and a fence is only an id.
+  // The idempotency key is looked up before the real command exists, so it needs its own
+  // validation. A fence command serves for that, because it consists only of a key.
   if (auto valid = record::validate(identity); !valid) return call->refuse(valid.error());
   identity.request_hash =
       request_hash({http::to_string(request.method), request.path(), request.body.view()});

@@ -13,7 +13,7 @@ namespace mainstay::api {
 
 namespace {
 
-// What the state machine left to us to say.
+// Returns the rejection's detail, or a standard text if the state machine supplied none.
 std::string refusal_text(const record::Outcome& outcome) {
   if (!outcome.detail.empty()) return outcome.detail;
   switch (*outcome.refused) {

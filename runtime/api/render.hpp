@@ -1,4 +1,5 @@
-// Writes answers: JSON of the API's values, problems with what belongs to a request. Pure.
+// Builds the API's HTTP responses, both JSON results and problem documents (RFC 9457). These
+// functions do no I/O.
 #pragma once
 
 #include <string>
@@ -10,29 +11,34 @@
 
 namespace mainstay::api {
 
-// The outcome of a single write: 201 or 200 with its version and revision. REQUIRES: done.
+// Returns the response to a single write, with its version and revision. The status is 201 if the
+// record was created, and otherwise 200. REQUIRES: the write was not rejected.
 http::Response written_response(const record::Outcome& outcome, const std::string& operation);
 
-// Why a write was refused: with the version that was found, where there is one.
+// Returns the problem document for a rejected write. If the outcome has the record's current
+// version, it is sent as the ETag.
 http::Response refusal_response(const record::Outcome& outcome, const std::string& operation,
                                 const std::string& instance, const std::string& pointer);
 
-// A failed write or read; `operation` and `pointer` may be empty. `members`: further members of the
-// problem, name and JSON.
+// Returns the problem document for a failed read or write. `operation` (the idempotency key) and
+// `pointer` (a JSON pointer into the request body) may be empty. `members` lists additional fields,
+// each as a name and its JSON text.
 http::Response failure_response(const Error& error, const std::string& operation,
                                 const std::string& instance, const std::string& pointer = {},
                                 std::vector<std::pair<std::string, std::string>> members = {});
 
-std::string json_string(std::string_view text);  // quoted and escaped
+// Returns `text` as a quoted and escaped JSON string.
+std::string json_string(std::string_view text);
 
-// {"version":…,"created":…,"changed":…}
+// Returns {"version":…,"created":…,"changed":…}.
 std::string result_json(const record::ActionResult& result);
 
-// {"operation":…,"state":"committed"|"refused"|"fenced",…}; `recorded_millis` 0: not known. Without
-// `whole`, no more than that: neither what it changed nor what it met.
+// Returns {"operation":…,"state":"committed"|"refused"|"fenced",…}. `recorded_millis` is 0 if the
+// time is unknown. Unless `whole` is set, the results of a committed write and the detail of a
+// rejection are omitted.
 std::string operation_json(const std::string& id, const record::Outcome& outcome,
                            std::uint64_t recorded_millis, bool whole);
-// 200 or, when one of them fails, 503.
+// Returns the response of a health probe. Its status is 200 if all checks pass, and otherwise 503.
 http::Response checks_response(const std::vector<Check>& checks);
 
 }  // namespace mainstay::api

@@ -23,7 +23,7 @@ Result<std::uint64_t> number_of(std::string_view text, std::string_view what, st
   return number;
 }
 
-// A field that may be given once.
+// Returns the value of a header that may occur at most once.
 Result<std::optional<std::string_view>> single(const http::Request& request,
                                                std::string_view name) {
   if (request.headers.count(name) > 1)
@@ -31,8 +31,8 @@ Result<std::optional<std::string_view>> single(const http::Request& request,
   return request.headers.find(name);
 }
 
-// An entity tag of a record. Those on the way that change the bytes of an answer, to compress it,
-// make its tag a weak one.
+// A record's ETag. A proxy that changes a response's bytes, for example to compress it, turns the
+// tag into a weak one.
 struct EntityTag {
   record::Version version = 0;
   bool weak = false;
@@ -66,7 +66,7 @@ Result<std::vector<EntityTag>> entity_tags_of(std::string_view list, std::string
   }
 }
 
-// If-Match compares strongly (RFC 9110, 13.1.1): a weak tag matches nothing.
+// If-Match uses the strong comparison (RFC 9110, 13.1.1), so a weak tag never matches.
 Result<record::Version> version_to_match(std::string_view list) {
   TRY_ASSIGN(std::vector<EntityTag> tags, entity_tags_of(list, "If-Match"));
   tags.erase(std::remove_if(tags.begin(), tags.end(), [](const auto& tag) { return tag.weak; }),
@@ -224,7 +224,7 @@ Result<void> check_media(const http::Request& request, std::string_view also) {
   if (type) {
     const std::string_view media = trimmed(type->substr(0, type->find(';')), blanks);
     const std::string small = lower(media);
-    // What curl says when it is not told otherwise is taken too; the body decides.
+    // curl's default type, x-www-form-urlencoded, is accepted too. The body must still be JSON.
     const bool json = small == "application/json" || small == also ||
                       small == "application/x-www-form-urlencoded";
     if (!json)

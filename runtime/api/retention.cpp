@@ -1,4 +1,5 @@
-// Shows and sets the retention window.
+// The routes that show and set the retention window, which is how long idempotency keys, feed
+// changes and old record versions are kept.
 #include "runtime/record/retention.hpp"
 
 #include <fmt/format.h>
@@ -88,7 +89,8 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
   return write;
 }
 
-// If a downgrade wins the race, the collection of the setting no longer exists.
+// Wraps `audit` to give a clear error if a concurrent downgrade has removed the collection that
+// stores the setting.
 Afterwards reporting_downgrade(const CallPtr& call, Afterwards audit) {
   return [call, audit = std::move(audit)](const Result<record::Outcome>& outcome,
                                           const std::string& operation,

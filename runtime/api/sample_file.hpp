@@ -1,4 +1,4 @@
-// A file that somebody wants to test against an adapter's definition and mappings.
+// A sample file that a user submits for a test against an adapter's definition and mappings.
 #pragma once
 
 #include <string>
@@ -8,11 +8,12 @@
 namespace mainstay::api {
 
 struct SampleFile {
-  integration::DefinitionsPtr definitions;  // They include the adapter.
+  integration::DefinitionsPtr definitions;  // They include the definition of `adapter`.
   std::string adapter;
   std::string name, content;
-  // At most one of these says what the file is: a message of this type, a record of this exported
-  // collection, or the data for this reconciliation. Without any, it is an inbound file.
+  // At most one of these is set. The file is then a message of this `type`, a record of the
+  // `exported` collection, or the data for the reconciliation named `reconcile`. If none is set, it
+  // is an inbound file.
   std::string type, exported, reconcile;
   WallTime now;
 };

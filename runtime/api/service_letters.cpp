@@ -1,4 +1,5 @@
-// Dead letters of services: list, retry, discard.
+// The routes that list, retry and discard the dead letters ("letters") of services. A dead letter
+// is either a change that a service failed to process, or a failed message of a durable actor.
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
@@ -22,12 +23,14 @@ struct ServiceLettersRequest {
   std::string service;
   ListRequest list;
   ReadNeed need;
-  Result<void> sees_changes;  // Failed changes can come from any collection.
+  // Whether the caller may see failed changes, which can come from any collection.
+  Result<void> sees_changes;
 };
 
 Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
   const auto sees_changes = need_flows(call.principal, {dead_letters::collection});
-  // Access to a kind of actor includes its failed messages, as in GET /v1/actors/KIND/KEY.
+  // A token with access to an actor kind may see its failed messages, as in GET
+  // /v1/actors/KIND/KEY.
   if (!sees_changes && !call.principal.need_collection(call.request.captures.at(0)))
     return Failure{sees_changes.error()};
   TRY_ASSIGN(const std::string service, placed_name_of(call.request, placement::services));
@@ -38,7 +41,8 @@ Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
   return ServiceLettersRequest{service, list, list.need, sees_changes};
 }
 
-// The value is given as text, because it can be nested too deeply to become a field.
+// The record's value is returned as a string, because it may be nested too deeply to be embedded as
+// JSON.
 json::Value service_letter_value(const record::StateReader& view, dead_letters::Letter letter) {
   letter = dead_letters::with_values(view, std::move(letter));
   json::Value value = to_value(letter);
@@ -93,7 +97,8 @@ Result<std::string> service_of_letter(const Call& call, std::string& wrong_at) {
   return placed_name_of(call.request, placement::services);
 }
 
-// Returns nothing unless each of the comma-separated IDs names another letter.
+// Returns the dead letters for the comma-separated `ids`. The result is empty if any ID is unknown
+// or repeated.
 std::vector<mail::Row> actor_letters(const record::StateReader& view, const std::string& kind,
                                      const std::string& ids) {
   std::vector<mail::Row> rows;
@@ -125,7 +130,8 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
       write.command = mail::discard_and_note(view, service, rows.front());
       record::append(write.command, mail::pass_on_mark(view, service, rows));
     } else if (record::find_outcome(view, operation)) {
-      // The first attempt of this request has removed the letter. The command is not run again.
+      // This is a retry, whose first attempt has removed the dead letter. The command is only a
+      // placeholder, because deduplication returns the first outcome without running it.
       write.command = record::single(record::remove_action(dead_letters::collection, service));
     } else {
       const auto waiting = mail::find_waiting(view, service, id);

@@ -1,4 +1,5 @@
-// Services: where each runs and how it does; pause, resume, move.
+// The routes that list the services with their nodes and health, and that pause, resume, move and
+// forget a service.
 #include "runtime/api/services.hpp"
 
 #include "runtime/api/flows.hpp"
@@ -33,7 +34,8 @@ Value service_value(const std::string& name, const placement::Health& health,
   return value;
 }
 
-// No node runs a removed kind of actor, so none reports its backlog.
+// If the service is an actor kind that is no longer defined, adds a warning about its waiting
+// timers or messages. No node runs such a kind, so no node reports its backlog.
 placement::Health with_orphaned_mail(const record::StateReader& view, const std::string& name,
                                      placement::Health health) {
   if (health.cause != "not defined") return health;
@@ -50,7 +52,8 @@ placement::Health with_orphaned_mail(const record::StateReader& view, const std:
   return health;
 }
 
-// A pair of regions keeps the mail collection of a deleted kind, so turns can still send to it.
+// Adds the deleted actor kinds that have waiting timers or messages. Paired regions keep a deleted
+// kind's mail collection, so other actors can still send to it.
 void add_deleted_kinds(const record::StateReader& view,
                        std::map<std::string, placement::Health>& all) {
   if (placement::region_role(view).is_standby) return;
@@ -91,7 +94,7 @@ placement::Freshness freshness_of(const Context& context, ReadLevel level) {
   freshness.is_current = level == ReadLevel::linearizable || backend.check_current();
   for (const doctor::SurveyedNode& node : survey.nodes) {
     if (node.report) freshness.report_ages[node.member.id.value] = node.age;
-    // A node that has just connected has not reported yet.
+    // A connected node without a report is not counted as down, because it has only just connected.
     if ((node.report || !node.member.connected) && !doctor::is_up(evidence, node.member))
       freshness.silent.insert(node.member.id.value);
   }

@@ -1,4 +1,4 @@
-// Services as the API shows them; internal to runtime/api.
+// Helpers that report the status of services in the API. Internal to runtime/api.
 #pragma once
 
 #include <cstdint>
@@ -13,16 +13,18 @@
 
 namespace mainstay::api {
 
-// For a view that was read at this level. Doctor's rule decides which nodes are down.
+// Returns how current the data is for a view that was read at `level`, and which nodes are down by
+// the doctor's criteria.
 placement::Freshness freshness_of(const Context& context, ReadLevel level = ReadLevel::local);
 
 std::map<std::string, placement::Health> services_in(const record::StateReader& view,
                                                      const placement::Freshness& freshness = {});
 
-// The fields that the API shows for both a service and an adapter.
+// Adds the JSON fields about placement, which services and adapters have in common.
 void add_placement(json::Value& object, const placement::Health& health);
 
-// The status of a backup service. It reads at most `commits_max` of the unsaved commits.
+// Returns the status of a backup service. It reads at most `commits_max` of the commits that are
+// not yet backed up.
 cluster::backups::SavedState backup_status(const record::StateReader& view,
                                            const ClusterView& cluster, const std::string& name,
                                            const placement::Health& service,

@@ -25,7 +25,8 @@ namespace {
 constexpr std::size_t sign_in_bytes_max = 16 * limits::kib;
 constexpr std::size_t ended_sessions_max = 16;
 constexpr std::size_t stand_in_name_bytes_max = 64;
-constexpr record::ClusterVersion session_grants_version = 5;  // Earlier releases ignore them.
+// Earlier releases ignore a session's `grants`.
+constexpr record::ClusterVersion session_grants_version = 5;
 
 CallPtr sign_in_call(const ContextPtr& context, http::Request request,
                      const http::Responder& responder, Principal principal) {
@@ -52,7 +53,8 @@ record::Action session_removal(std::string_view id) {
   return {record::ActionKind::remove, record::system_collection::tokens, std::string{id}, {}};
 }
 
-// If another node removes the same rows now, this fails, and the next sign-in continues.
+// Deletes a few expired session tokens. If another node deletes the same rows concurrently, the
+// command fails, and the next sign-in continues the work.
 void remove_ended_sessions(const Call& call) {
   const auto view = call.backend().view();
   if (!view) return;
@@ -96,7 +98,8 @@ void answer_session(const CallPtr& call, const NewToken& made,
   const std::string target =
       fmt::format("{} ({}, subject {})", made.id, to_string(made.record.role), made.record.subject);
   if (!outcome) {
-    // The token may still be stored, although nobody gets its secret.
+    // The failure is audited, because the token may still be stored, although its secret is never
+    // returned.
     write_audit(sign_in_call(call->context, call->request, call->responder, call->principal),
                 {"sign in", target, outcome_text(outcome), ""}, [] {});
     return call->refuse({Errc::unavailable, "the cluster cannot store the sign-in: " +
@@ -112,7 +115,8 @@ void answer_session(const CallPtr& call, const NewToken& made,
   });
 }
 
-// The write gets a deadline of its own, because the provider may have used up that of `asked`.
+// Creates the session token. Its write gets a fresh deadline, because the exchange with the
+// identity provider may have used up the deadline of `asked`.
 void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::Person& person) {
   const auto call_with = [&](const std::string& token) {
     Principal caller{name_of_person(person), Role::open, {}, {}, token};
@@ -122,7 +126,8 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
   const NewToken made = session_token(person, sys::millis_of(asked.context->clock.wall()),
                                       asked.backend().cluster().cluster_version);
   const CallPtr call = call_with(made.id);
-  // One attempt gets one token, even if the provider accepts its code twice.
+  // The idempotency key is derived from the attempt, so that the attempt gets only one token, even
+  // if the provider accepts its code twice.
   record::Command command = made.write.command;
   command.operation = "sign-in-" + tls::hmac_sha256_hex(attempt.verifier, "operation");
   command.request_hash = request_hash({"sign-in", made.record.hash});
@@ -134,7 +139,8 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
   });
 }
 
-// A step responds unless it returns an error. `provider` is null if single sign-on is not set up.
+// The handler of one sign-in route. It sends the response itself, unless it returns an error.
+// `provider` is null if single sign-on is not configured.
 using SignInStep = Result<void> (*)(const CallPtr& call, oidc::Provider* provider,
                                     const Place& place);
 
@@ -143,7 +149,7 @@ Result<void> show_sign_in(const CallPtr& call, oidc::Provider* provider, const P
   return {};
 }
 
-// The provider accepts only the redirect URIs that are registered with it.
+// The client's redirect URI needs no check here, because the provider accepts only registered URIs.
 Result<void> start_sign_in(const CallPtr& call, oidc::Provider* provider, const Place& place) {
   TRY_ASSIGN(const json::Value body, sign_in_body(*call, provider));
   TRY_ASSIGN(Members members, Members::of(body, place));
@@ -180,7 +186,8 @@ Result<void> finish_sign_in(const CallPtr& call, oidc::Provider* provider, const
   return {};
 }
 
-// An API token stays valid, because an application may use it too.
+// Revokes the caller's session token. An API token is not revoked, because an application may use
+// it too.
 void sign_out(const CallPtr& call) {
   auto checked = check_query(call->request, {});
   if (checked) checked = check_no_body(call->request);
@@ -197,7 +204,8 @@ void sign_out(const CallPtr& call) {
 
 }  // namespace
 
-// Routes::add() would make the caller of an open route an admin. Here, the caller has no rights.
+// The sign-in routes bypass Routes::add(), which would give the caller of an open route the role
+// admin. Here, the caller has no permissions.
 void add_sign_in_routes(http::Router& router, const ContextPtr& context, oidc::Provider* provider) {
   const auto add = [&](http::Method method, std::string_view pattern, SignInStep step) {
     router.add(

@@ -1,4 +1,5 @@
-// The routes of single sign-on, which give a person an ordinary token that expires.
+// The routes for single sign-on. A successful sign-in gives the person an ordinary token with an
+// expiry time.
 #pragma once
 
 #include "runtime/api/context.hpp"
@@ -6,11 +7,12 @@
 
 namespace mainstay::api {
 
-// As in api.hpp, with single sign-on unless `provider` is null. It must outlive the router.
+// Like add_routes() in api.hpp, but with single sign-on unless `provider` is null. The provider
+// must outlive the router.
 void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
                 const ApiOptions& options, oidc::Provider* provider);
 
-// The part of add_routes() that this file implements.
+// Adds only the routes for signing in and out. add_routes() calls it.
 void add_sign_in_routes(http::Router& router, const ContextPtr& context, oidc::Provider* provider);
 
 }  // namespace mainstay::api

@@ -1,4 +1,4 @@
-// The monthly availability report with its error budget.
+// The route GET /v1/sla, which returns the monthly availability report with its error budget.
 #include "runtime/api/monitoring.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/base/time_text.hpp"

@@ -20,7 +20,8 @@ namespace {
 using json::Value;
 using placement::Tables;
 
-// `patch` of the thing's row, which is made for one that has not been placed yet.
+// Returns the write that applies `patch` to the placement row of the adapter or service. It creates
+// the row if there is none yet.
 Result<Write> placement_write(const record::StateReader& view, const Tables& tables,
                               const std::string& name, const Value& patch) {
   TRY(check_placed(view, tables, name));
@@ -85,7 +86,7 @@ Result<MoveRequest> move_request_of(const Call& call, const Tables& tables, std:
   return move;
 }
 
-// Errors: conflict.
+// Checks that the target node has the definition. Errors: conflict.
 Result<void> check_target(const record::StateReader& view, const Tables& tables,
                           const MoveRequest& move) {
   const std::string node = std::to_string(move.to);

@@ -1,5 +1,6 @@
-// What is asked of adapters and of services alike, since the cluster places both on nodes
-// (runtime/placement): pause, resume, move, and the query of their lists; internal to runtime/api.
+// Request handling that adapters and services share, because the cluster assigns both to nodes in
+// the same way (runtime/placement). It covers pausing, resuming, moving, forgetting and listing.
+// `tables` selects adapters or services. Internal to runtime/api.
 #pragma once
 
 #include <string>
@@ -12,22 +13,23 @@ namespace mainstay::api {
 
 struct Write;
 
-// The thing that the path names. Errors: invalid_argument.
+// Returns the name of the adapter or service in the request's path. Errors: invalid_argument.
 Result<std::string> placed_name_of(const http::Request& request, const placement::Tables& tables);
-// Errors: not_found: no node has it, nor files for it.
+// Checks that the adapter or service exists. Errors: not_found, if it has no placement and no node
+// has a definition file for it.
 Result<void> check_placed(const record::StateReader& view, const placement::Tables& tables,
                           const std::string& name);
 
 Result<ListRequest> placed_list_of(const Call& call, const placement::Tables& tables);
 
 void set_paused(const CallPtr& call, const placement::Tables& tables, bool paused);
-// Takes a removed adapter or service off its node, which tells the doctor that nobody misses it.
-// Its row stays for the epoch, and its data stays in case the definition returns.
-// Errors: conflict, not_found.
+// Returns the write that unassigns a removed adapter or service from its node, so that the doctor
+// no longer reports it as missing. Its placement row is kept to preserve the epoch. Its data is
+// kept in case the definition is added again. Errors: conflict, not_found.
 Result<Write> forget_write(const record::StateReader& view, const placement::Tables& tables,
                            const std::string& name);
 void forget_placed(const CallPtr& call, const placement::Tables& tables);
-// {"to": <node>}; 0: any.
+// Handles a move request with the body {"to": <node>}, where 0 means any node.
 void move_placed(const CallPtr& call, const placement::Tables& tables);
 
 }  // namespace mainstay::api

@@ -1,5 +1,5 @@
-// What callers without a valid token may cost a node: one for all its requests, on any thread.
-// Internal to runtime/api.
+// Limits the load that clients without a valid token can cause on a node. One instance serves all
+// requests, and is thread-safe. Internal to runtime/api.
 #pragma once
 
 #include <cstddef>
@@ -13,21 +13,23 @@ namespace mainstay::api {
 
 class StrangerLimits {
  public:
-  // A place for looking once more for an unknown token; false: there are too many. Each that was
-  // given is given back.
+  // Reserves a slot for a second lookup of an unknown token. Returns false if all slots are in use.
+  // Each successful call must be followed by `end_look()`.
   bool begin_look();
   void end_look();
 
-  // Whether the denial of an administrative call goes into the audit trail now: how many were left
-  // out since the last that did. Nothing: it is left out.
+  // Applies the rate limit for recording a denied call in the audit log. Returns nullopt if this
+  // denial must be skipped. Otherwise, returns the number of denials that were skipped since the
+  // last recorded one.
   std::optional<std::size_t> tell_denial(MonotonicTime now);
 
  private:
   std::mutex mutex_;
   std::size_t looks_ = 0;
+  // The number of denials that may still be recorded (a token bucket).
   std::size_t entries_ = limits::denial_entries_max;
   std::size_t left_out_ = 0;
-  MonotonicTime counted_{};  // up to here, time has been turned into entries
+  MonotonicTime counted_{};  // The time up to which `entries_` has been refilled.
 };
 
 }  // namespace mainstay::api

@@ -1,5 +1,6 @@
-// Recognizes an overload of the HTTP threads. If parsing is slower than applying, requests pile up
-// before the gateway, whose queues then stay short. Internal to runtime/api.
+// Detects an overload of the HTTP threads. If parsing requests is slower than applying them, they
+// pile up before they reach the gateway actor, whose own queues then stay short and show no
+// overload. Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"
@@ -7,12 +8,14 @@
 
 namespace mainstay::api {
 
-// Passive; one for each thread.
+// Each HTTP thread has its own instance.
 class ThreadBacklog {
  public:
   static constexpr Millis wait_max{100}, tolerated_for{1000};
 
-  // Whether to reject a request that has waited for the thread. A single stall rejects none.
+  // Returns true if a request that waited for the thread since `queued` should be rejected. That
+  // requires waits above `wait_max` to have continued for `tolerated_for`, so a single stall
+  // rejects no request.
   bool is_excess(MonotonicTime queued, MonotonicTime now) {
     if (now - queued <= wait_max) return false;
     if (queued - last_late_ > 3 * wait_max) late_since_ = now;
@@ -24,7 +27,8 @@ class ThreadBacklog {
   MonotonicTime late_since_, last_late_;
 };
 
-// Calls the handler of a request with many writes, unless the cluster or this thread is overloaded.
+// Calls the handler of a request with many writes, or rejects the request if the cluster or this
+// thread is overloaded.
 void run_unless_overloaded(const CallPtr& call, Handler handler);
 
 }  // namespace mainstay::api

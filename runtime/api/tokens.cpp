@@ -1,4 +1,4 @@
-// Tokens: made, listed, taken back. Only their hashes are kept.
+// The routes that create, list and revoke tokens. Only a token's hash is stored.
 #include "runtime/api/tokens.hpp"
 
 #include <algorithm>
@@ -26,13 +26,14 @@ using record::system_collection::tokens;
 constexpr std::size_t name_bytes_max = 64;
 constexpr std::size_t grants_max = 64;
 
-// `count` letters of the alphabet, each drawn alike.
+// Returns `count` characters, each chosen uniformly at random from `alphabet`.
 std::string drawn(std::size_t count, std::string_view alphabet) {
   std::string text;
   while (text.size() < count) {
     const std::uint64_t word = sys::system_random().next();
     for (int shift = 0; shift < 64 && text.size() < count; shift += 8)
-      // A byte beyond the last whole run of the alphabet would prefer its first letters.
+      // Bytes from the last multiple of the alphabet's size upwards are discarded, because they
+      // would favor the first characters (modulo bias).
       if (const std::size_t byte = word >> shift & 0xff;
           byte < 256 / alphabet.size() * alphabet.size())
         text += alphabet[byte % alphabet.size()];
@@ -78,7 +79,8 @@ Result<void> take_rights(TokenRecord& token, Members& members) {
     if (token.role == Role::region && members.has(field))
       return members.at(field).wrong(
           "is not allowed with the role region, because the link carries all collections");
-  // Whoever names only calls or readable collections does not mean that all are writable.
+  // A request that lists only calls or readable collections gets an empty `collections`. Leaving it
+  // unset would grant access to all collections.
   if (members.has("collections") || members.has("read") || members.has("calls"))
     TRY(take_grants(token.collections.emplace(), members, "collections"));
   if (const json::Value* given = members.take("audit")) {
@@ -137,14 +139,15 @@ Result<NewToken> new_token_of(const Call& call, std::string& wrong_at) {
   return made;
 }
 
-// The id was drawn for this very request. Its own write may come back as a repetition: the node
-// sent it again, because it could not tell what had become of it.
+// Returns true if the token that this request generated is stored. A replayed outcome can belong to
+// this very request, because the node resends a write whose outcome it did not learn.
 bool is_ours(const Call& call, const NewToken& made) {
   const auto found = call.backend().look_up(tokens, made.id);
   return found && found->record && !found->record->tombstone;
 }
 
-// Names are not unique, so the caller needs the ID of the token that `revision` created.
+// Returns the error for a retry whose first attempt created a token at `revision`. The message
+// gives that token's ID for revoking it, because names are not unique.
 Error lost_secret_error(const Call& call, record::Revision revision) {
   std::string id;
   if (const auto view = call.backend().view())
@@ -163,7 +166,7 @@ Error lost_secret_error(const Call& call, record::Revision revision) {
 
 Response made_response(const Call& call, const NewToken& made, const record::Outcome& outcome,
                        const std::string& operation) {
-  // The secret went with the first answer and is kept nowhere.
+  // An earlier request created the token. Its secret was only in that response and is not stored.
   if (outcome.replayed && !is_ours(call, made))
     return failure_response(lost_secret_error(call, outcome.revision), operation, call.instance());
   Response response = http::json_response(
@@ -174,7 +177,8 @@ Response made_response(const Call& call, const NewToken& made, const record::Out
   return response;
 }
 
-// A restricted admin manages only tokens that reach no other collections than its own.
+// An admin that is restricted to some collections may manage only tokens whose access does not
+// exceed its own.
 bool may_manage(const Principal& admin, const TokenRecord& token) {
   const auto grants = token.collections.value_or(std::vector<std::string>{"*"});
   return std::all_of(grants.begin(), grants.end(),
@@ -238,7 +242,7 @@ void delete_token(const CallPtr& call) {
     submit(call, write, written_response, audited(call, "delete token", id));
   };
   if (call->principal.covers("*") || id.size() != token_id_size) return revoke();
-  // Another node may have created the token a moment ago.
+  // A linearizable read is needed, because another node may have created the token a moment ago.
   when_shown(call, {ReadLevel::linearizable, 0}, [call, id, revoke] {
     const auto found = call->backend().look_up(tokens, id);
     if (!found) return call->refuse(found.error());

@@ -1,4 +1,4 @@
-// The parts of token management that single sign-on shares. Internal to runtime/api.
+// Token creation, which the token routes and single sign-on both use. Internal to runtime/api.
 #pragma once
 
 #include <string>
@@ -11,14 +11,16 @@ namespace mainstay::api {
 struct NewToken {
   std::string id, text;
   TokenRecord record;
-  Write write;  // It lacks the idempotency key and the request hash.
+  // The write that stores the token. The caller must add the idempotency key and the request hash.
+  Write write;
 };
+// Generates a random ID and secret for the token, and builds the write that stores it.
 NewToken draw_token(TokenRecord token);
 
-// Returns 43 characters of the URL-safe Base64 alphabet, which are 258 random bits.
+// Returns 43 random characters of the URL-safe Base64 alphabet, which amount to 258 bits.
 std::string make_secret();
 
-// Whether the audit log uses the name for callers without a stored token.
+// Returns true if the audit log uses this name for callers that have no stored token.
 bool is_reserved_name(std::string_view name);
 
 }  // namespace mainstay::api

@@ -1,4 +1,5 @@
-// The whole story of one thing, by any of the numbers that people follow it by.
+// The routes that return the trace of a business object, such as an order, through the integration
+// hub. The object can be identified by any of its business numbers.
 #include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"

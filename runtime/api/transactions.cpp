@@ -1,4 +1,5 @@
-// Several writes under conditions, all or nothing.
+// The route POST /v1/transactions, which applies several writes atomically if all of its conditions
+// hold.
 #include "runtime/api/commands.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"

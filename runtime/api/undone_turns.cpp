@@ -15,7 +15,8 @@ namespace {
 
 namespace mail = cluster::mail;
 
-// A commit of release 0.7 can hold the turns of several actors. Its writes count for all of them.
+// Adds the kinds of side effects in the commit to `effects`. A commit from release 0.7 can hold the
+// turns of several actors, and its writes are then attributed to all of them.
 void add_turn_effects(const record::StateReader& view, const record::Commit& commit,
                       const std::string& actor, std::set<std::string>& effects) {
   for (const record::Change& change : commit.changes) {
@@ -52,7 +53,9 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   const auto undo = [&](const record::Record& version) {
     if (version.revision <= target) return false;
     const auto author = record::decode_author(version.author.view());
-    // An operator's deletion takes the timers too, and their tombstones expire.
+    // Versions that no actor wrote have no side effects, except for a deletion by an operator,
+    // which also removes the timers. If that deletion is older than the retention window, the
+    // timers' tombstones may have expired, so its effects are unknown.
     const bool is_old_deletion = version.tombstone && version.revision <= view.counters().floor;
     if (author && author->kind != record::AuthorKind::actor && !is_old_deletion) return true;
     is_unknown = version.revision <= view.counters().floor;
@@ -64,7 +67,7 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
     return true;
   };
   if (undo(*current)) view.scan_history(kind, key, current->revision, undo);
-  // A timer that has fired or was cancelled is still there as a tombstone.
+  // A timer that has fired or was cancelled remains visible as a tombstone.
   view.scan_records(mail::collection_of(kind), mail::timer_name(key, ""), "",
                     [&](std::string_view, const record::Record& timer) {
                       if (timer.revision > target) effects.insert("timers");

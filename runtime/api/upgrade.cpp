@@ -1,4 +1,5 @@
-// The upgrade of the nodes to another release: what is under way, beginning one, steering it.
+// The routes that show, start, pause, resume, roll back and finalize a rolling upgrade of the
+// nodes.
 #include <algorithm>
 #include <array>
 
@@ -60,7 +61,8 @@ void show_upgrade(const CallPtr& call) {
   });
 }
 
-// Errors: corrupt: the row is of a later release.
+// Returns the plan of the current or last upgrade. Errors: corrupt, if a later release wrote the
+// row.
 Result<std::optional<upgrade::Plan>> last_upgrade_in(const record::StateReader& view) {
   const auto row = record::find_value(view, upgrade::rows, upgrade::plan_key);
   if (!row) return std::optional<upgrade::Plan>{};
@@ -86,7 +88,8 @@ Value release_comparison_value(const upgrade::Plan& plan, const upgrade::Facts& 
   const auto ratio = [](bool is_known, double times) {
     return is_known ? Value::number(fmt::format("{:.2f}", times)) : Value{};
   };
-  // A leak is found before the latency has been measured, which leaves both ratios at exactly 1.
+  // A memory leak can be detected before the latency has been measured. Both latency ratios are
+  // then exactly 1.
   const bool has_latency = judgement.verdict >= Verdict::as_good &&
                            (judgement.verdict != Verdict::leaking || judgement.reads != 1);
   return Value::object(
@@ -135,7 +138,7 @@ Result<http::Response> upgrade_progress_response(const Call& call, ReadLevel lev
   TRY_ASSIGN(const auto plan, last_upgrade_in(view));
   const ClusterView cluster = call.backend().cluster();
   std::vector<upgrade::Host> hosts = hosts_in(view);
-  // The row of a removed node stays.
+  // A removed node's row remains in the store, so only current members are kept.
   std::erase_if(hosts, [&cluster](const upgrade::Host& host) {
     return std::none_of(cluster.members.begin(), cluster.members.end(),
                         [&host](const MemberView& member) { return member.id.value == host.node; });
@@ -147,7 +150,8 @@ Result<http::Response> upgrade_progress_response(const Call& call, ReadLevel lev
   const upgrade::Health health =
       upgrade::health_of(plan, facts, sys::millis_of(call.context->clock.wall()),
                          freshness_of(*call.context, level).is_current);
-  // How an upgrade has ended does not go out of date.
+  // The outcome of a finished upgrade is computed without the nodes' current state, so that it
+  // never changes.
   const Value outcome =
       plan && !plan->is_open()
           ? Value::string(std::string{to_string(upgrade::health_of(plan, {}, 0).state)})
@@ -198,7 +202,7 @@ Result<Write> write_plan(const record::StateReader& view, const upgrade::Plan& p
   return write;
 }
 
-// As POST /v1/cluster/version would.
+// Applies the same checks to a downgrade as POST /v1/cluster/version does.
 Result<void> check_lowering(const Call& call, const upgrade::Plan& plan, std::uint32_t version) {
   TRY(call.principal.need(Role::admin));
   if (plan.accept_loss) return {};
@@ -279,7 +283,7 @@ void warn_about_followers(const record::StateReader& view, const std::string& re
                        release, kind)});
 }
 
-// Releases before 0.8.0 show no notices, and do not look for what a restore has undone.
+// Releases before 0.8.0 do not show notices, and do not detect documents that a restore has undone.
 void warn_about_open_reports(const Context& context, const record::StateReader& view,
                              const std::string& release, PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -306,11 +310,12 @@ void warn_about_open_reports(const Context& context, const record::StateReader& 
   }
 }
 
-// The warnings that a downgrade and a rollback share.
+// Adds the warnings that apply to both a downgrade and a rollback.
 void warn_about_return_to(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
   if (const record::Pairing pairing = record::read_pairing(view); pairing.is_paired()) {
-    // The caller has the warnings about the change of release. This adds only the peer's.
+    // Passing `release` twice yields only the warnings about the other region. The caller already
+    // has the warnings about the change of release.
     for (auto& warning : upgrade::older_release_warnings(release, release, pairing.peer_version))
       planned.warnings.push_back(std::move(warning));
     warn_about_followers(view, release, planned);
@@ -366,8 +371,9 @@ void begin_upgrade(const CallPtr& call) {
       });
 }
 
-// Finalizing ends the chance to roll back, so it must not start while it cannot finish. A silent
-// node does not report its versions, but runs the same release as the others.
+// Finalizing makes a rollback impossible, so it is rejected if the other region would keep it from
+// finishing. The highest reported version is used, because an unreachable node reports none but
+// runs the same release as the others.
 Result<void> check_peer_allows_finalizing(const Call& call, const record::StateReader& view) {
   const ClusterView cluster = call.backend().cluster();
   record::ClusterVersion newest = 0;

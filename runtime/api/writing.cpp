@@ -21,7 +21,8 @@ bool is_for_other_region(const Result<record::Outcome>& outcome) {
   return outcome && outcome->refused == Errc::wrong_region;
 }
 
-// The region that holds the home of the refused action, or "" if there is no such refusal.
+// If an action was rejected with wrong_region, returns the name of the region that may write its
+// collection (the holder of its home). Otherwise, returns "".
 std::string holder_for(const record::StateReader* view, const record::Command& command,
                        const Result<record::Outcome>& outcome) {
   if (view == nullptr || !is_for_other_region(outcome) || outcome->part != record::Part::action ||
@@ -31,7 +32,7 @@ std::string holder_for(const record::StateReader* view, const record::Command& c
   if (!pairing.is_paired()) return {};
   const std::string& collection = command.actions[outcome->position].collection;
   const record::RegionNumber holder = record::home_of(record::read_homes(*view), collection).holder;
-  // A silent peer may have taken over, so the holder is unknown.
+  // The other region has been unreachable and may have taken over, so the holder is unknown.
   if (holder == pairing.self && pairing.is_peer_silent(view->counters().stamp.millis)) return {};
   return pairing.name_of(holder);
 }
@@ -72,7 +73,8 @@ bool reject_if_overloaded(const Call& call) {
   return !admitted;
 }
 
-// A bulk request goes to the end of the thread's queue, which shows how long that queue is.
+// A bulk request is posted to the end of the thread's queue. The time that it waits there measures
+// the thread's backlog.
 void run_unless_overloaded(const CallPtr& call, Handler handler) {
   if (reject_if_overloaded(*call)) return;
   if (write_size_of(*call) == WriteSize::small) return handler(call);
@@ -111,7 +113,7 @@ std::string pointer_of(const Write& write, const record::Outcome& outcome) {
 Result<void> check_writable(const std::string& collection) {
   const record::InternalCollection* internal = record::find_internal(collection);
   if (internal == nullptr) return {};
-  // In the order of InternalCollection::Owner.
+  // The hints are in the order of InternalCollection::Owner.
   constexpr std::array routes{"another name, or /v1/adapters to manage the integration hub",
                               "PUT /v1/collections/NAME, /v1/tokens or /v1/cluster",
                               "/v1/region or /v1/conflicts",
@@ -188,7 +190,8 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
   std::function<void(Result<record::Outcome>)> done = [call,
                                                        kept](Result<record::Outcome> outcome) {
     const auto told = std::make_shared<Result<record::Outcome>>(std::move(outcome));
-    // Whoever tells the outcome has other things to do than to write answers.
+    // The response is built on the request's thread, to keep that work off the thread that reports
+    // the outcome.
     look_for_repetitions(
         call, refused_for_space(*told) || is_for_other_region(*told),
         [call, kept, told](const record::StateReader* view) {

@@ -1,4 +1,5 @@
-// Submits commands and answers with their outcomes; internal to runtime/api.
+// Submits the commands of write requests, and responds with their outcomes. Internal to
+// runtime/api.
 #pragma once
 
 #include <functional>
@@ -9,55 +10,61 @@
 
 namespace mainstay::api {
 
-// A command, and the places in the request's body that its parts come from (JSON pointers; none for
-// requests that are one write).
+// A command, together with the JSON pointers to the parts of the request body that its checks,
+// balance checks and actions come from. The lists are empty for a request that is a single write.
 struct Write {
   record::Command command;
   std::vector<std::string> checks, balances, actions;
 };
 
-// Where in the body the refused part stands; "" for the whole.
+// Returns the JSON pointer to the part of the body that was rejected, or "" for the whole body.
 std::string pointer_of(const Write& write, const record::Outcome& outcome);
 
-// What the client has seen with an outcome. One without a commit of its own shows what was there
-// before: as of now, at the latest. On any thread, without waiting.
+// Returns the revision for the client's session token after this outcome. An outcome without a
+// commit reflects earlier state, so the node's current revision is used as an upper bound. Any
+// thread may call it, and it does not block.
 record::Revision revision_seen(const Call& call, const record::Outcome& outcome);
 
-// Clients do not write to Mainstay's own collections. Errors: forbidden.
+// Rejects a client's write to one of Mainstay's internal collections. Errors: forbidden.
 Result<void> check_writable(const std::string& collection);
 
-// The operation id: Idempotency-Key, or one made here.
+// Returns the request's header Idempotency-Key, or a generated key if there is none.
 Result<std::string> operation_for(const Call& call);
 
-// A leader whose group is short of disk space refuses what needs some, without a look at whether it
-// was carried out before. `any_refused_so`: then there is a look. Calls `then` on the request's
-// thread, with a view of everything committed before, or with null.
+// Prepares the check for duplicates. When the cluster is low on disk space, the leader rejects
+// writes without checking whether they are retries of applied writes. Set `any_refused_so` if that
+// happened. `then` is called on the request's thread. It receives a linearizable view if
+// `any_refused_so` is set and the read succeeds, and otherwise null.
 void look_for_repetitions(const CallPtr& call, bool any_refused_so,
                           std::function<void(const record::StateReader*)> then);
 bool refused_for_space(const Result<record::Outcome>& outcome);
-// What a repetition is answered: the same as the first time. `view` from look_for_repetitions().
+// If the write was rejected for lack of space but is a retry, returns the outcome of its first
+// attempt. Otherwise, returns `outcome`. `view` comes from `look_for_repetitions()`.
 Result<record::Outcome> as_the_first_time(const record::StateReader* view,
                                           const record::Command& command,
                                           Result<record::Outcome> outcome);
 
-// Makes the answer of a write that was carried out.
+// A function that builds the response for a write that was applied.
 using Render =
     std::function<http::Response(const record::Outcome& outcome, const std::string& operation)>;
 
-// For writes to records: names this node and the leader by their IDs, so that a client can send its
-// next write to the leader. An address would be of no use behind NAT or a load balancer.
+// For writes to records, adds headers with the IDs of this node and of the leader, so that a client
+// can send its next write to the leader. IDs are used because an address would be useless through
+// NAT or a load balancer.
 void add_leader_headers(const Call& call, http::Response& response);
 
-// Runs it and answers: with `render`, or with a problem. REQUIRES: the command is complete but for
-// record::validate(), which is done here.
+// Validates and submits the write. It responds with the result of `render`, or with a problem
+// document. REQUIRES: the command is complete. The caller need not call record::validate().
 void submit(const CallPtr& call, Write write, Render render);
-// The same with what is done before the answer is given: it must call `answer` once.
+// The second submit() also calls `afterwards` with the outcome before it responds. `afterwards`
+// must call `answer` exactly once to send the response.
 using Afterwards = std::function<void(const Result<record::Outcome>& outcome,
                                       const std::string& operation, std::function<void()> answer)>;
 void submit(const CallPtr& call, Write write, Render render, Afterwards afterwards);
 
 WriteSize write_size_of(const Call& call);
-// For routes that write clients' data. If the cluster is overloaded, it responds and returns true.
+// If the cluster is overloaded, rejects the call and returns true. It is for routes that write
+// clients' data.
 bool reject_if_overloaded(const Call& call);
 
 }  // namespace mainstay::api

@@ -1,4 +1,5 @@
-// GET /v1/zones, and the isolation of a zone for a drill.
+// The routes that list the availability zones, and that isolate a zone from the network for a
+// failure drill.
 #include "runtime/doctor/zones.hpp"
 
 #include <algorithm>
@@ -60,18 +61,21 @@ void list_zones(const CallPtr& call) {
   call->answer(http::json_response(200, json::to_text(to_json(answer))));
 }
 
-// Status reports show an isolation only after a delay. Until then, a reservation keeps other drills
-// from starting. It is a record in upgrade::rows, whose readers ignore keys that they do not know.
+// The nodes' status reports show an isolation only after a delay. Until then, a reservation record
+// keeps other drills from starting. It is stored in the collection upgrade::rows, whose other
+// readers ignore unknown keys.
 constexpr const char* zone_reservation_key = "zone-drill";
 constexpr Millis zone_reservation_lasts{15'000};
-// The isolation starts within this time or not at all. The rest is left for the status reports.
+// The isolation must start within this time. The rest of the reservation's lifetime lets the status
+// reports catch up.
 constexpr Millis zone_isolation_starts_within{5'000};
 
 struct Isolation {
   cluster::Zone zone;
   std::uint32_t seconds = 0;
   bool is_dry_run = false;
-  record::Command reservation;  // Fails if another drill has made one since the checks.
+  // This command fails if another drill has made a reservation since the checks.
+  record::Command reservation;
   MonotonicTime start_by;
 };
 
@@ -79,7 +83,8 @@ Error isolation_error(Errc code, std::string_view zone, std::string_view reason)
   return Error{code, fmt::format("cannot isolate zone {}: {}", zone, reason)};
 }
 
-// Errors: conflict: the reservation of another drill has not expired.
+// Returns the command that reserves the drill. Errors: conflict, if another drill's reservation has
+// not expired.
 Result<record::Command> zone_reservation_for(const Call& call, const std::string& zone) {
   TRY_ASSIGN(const auto view, call.backend().view());
   const WallTime now =
@@ -99,7 +104,8 @@ Result<record::Command> zone_reservation_for(const Call& call, const std::string
   return record::guarded_put(*view, upgrade::rows, zone_reservation_key, to_json(row));
 }
 
-// An upgrade restarts nodes, and would roll back if a zone disappeared.
+// A drill is rejected during an upgrade, because the upgrade restarts nodes and would roll back if
+// a zone became unreachable.
 Result<void> check_not_upgrading(Backend& backend) {
   TRY_ASSIGN(const auto view, backend.view());
   const auto row = record::find_value(*view, upgrade::rows, upgrade::plan_key);
@@ -124,7 +130,8 @@ Result<Isolation> isolation_of(const Call& call, std::string& wrong_at) {
   TRY(members.finish());
   isolation.seconds = static_cast<std::uint32_t>(*seconds);
   isolation.start_by = call.context->clock.monotonic() + zone_isolation_starts_within;
-  // The status reports must be read after the previous reservation was seen to have expired.
+  // The order matters. The status reports must be read after the check that the previous
+  // reservation has expired, so that they show that drill's isolation.
   TRY_ASSIGN(isolation.reservation, zone_reservation_for(call, call.request.captures.at(0)));
   TRY_ASSIGN(isolation.zone,
              doctor::check_isolation(zone_evidence(*call.context), call.request.captures.at(0)));
@@ -144,7 +151,8 @@ void answer_isolation(const Call& call, const Isolation& isolation) {
   call.answer(http::json_response(200, json::to_text(to_json(answer))));
 }
 
-// The audit entry comes first, because this node may be unable to write afterwards.
+// The audit entry is written first, because this node may be unable to write once the zone is
+// isolated.
 void isolate_reserved_zone(const CallPtr& call, const Isolation& isolation) {
   const std::string target = fmt::format("{} for {} s", isolation.zone.name, isolation.seconds);
   write_audit(call, {"isolate zone", target, "asked", {}}, [call, isolation] {
@@ -167,8 +175,9 @@ Error zone_reservation_error(const std::string& zone, const Result<record::Outco
                                      outcome ? outcome->detail : outcome.error().message));
 }
 
-// Calls `then` if the command succeeds, and refuses the request otherwise. The client's idempotency
-// key is not used, because a replayed outcome would pass for a new reservation.
+// Submits the command and calls `then` if it succeeds. Otherwise, it rejects the request. The
+// client's idempotency key is not used, because a replayed outcome would be mistaken for a fresh
+// reservation.
 void write_before_isolation(const CallPtr& call, const Isolation& isolation,
                             record::Command command, std::function<void()> then) {
   command.operation = call->backend().make_operation_id();
@@ -196,7 +205,7 @@ void start_isolation(const CallPtr& call) {
                          reserve);
 }
 
-// The audit entry comes last, because an isolated node cannot write.
+// The audit entry is written last, because an isolated node cannot write.
 void end_isolation(const CallPtr& call) {
   if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
   const std::string& zone = call->request.captures.at(0);

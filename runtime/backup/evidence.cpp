@@ -8,7 +8,7 @@ Result<std::string> keep_evidence(Place& place, ClusterId cluster, WallTime at,
                                   const json::Value& evidence, const Sign& sign) {
   std::string name = to_string(cluster) + "/evidence/" + short_millis(at) + ".json";
   const std::string text = json::to_text(evidence) + "\n";
-  // First, so that whoever sees the text finds it.
+  // The signature is written first, so that a visible report always has its signature.
   if (sign) {
     TRY_ASSIGN(const std::string signature, sign(text));
     if (!signature.empty()) TRY(place.put(name + ".p7s", signature));

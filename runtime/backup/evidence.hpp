@@ -1,5 +1,6 @@
-// What came of a drill, kept in the repository for who has nothing else: <cluster>/evidence/
-// <time>.json, and its signature beside it. docs/formats/backup.md.
+// Stores the report of a restore drill in the backup repository, so that it is available even if
+// the cluster is lost. The file is <cluster>/evidence/<time>.json, with its signature next to it.
+// See docs/formats/backup.md.
 #pragma once
 
 #include <functional>
@@ -12,10 +13,11 @@
 
 namespace mainstay::backup {
 
-// Gives the signature of a text; "": nobody signs it.
+// A function that returns the signature of a text, or "" if signing is not configured.
 using Sign = std::function<Result<std::string>(std::string_view text)>;
 
-// Its name in the repository. `sign` may be empty. Errors: of Place::put() and of `sign`.
+// Writes the report, and returns its file name in the repository. `sign` may be empty. Errors:
+// those of Place::put() and of `sign`.
 Result<std::string> keep_evidence(Place& place, ClusterId cluster, WallTime at,
                                   const json::Value& evidence, const Sign& sign);
 

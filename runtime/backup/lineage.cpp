@@ -17,7 +17,8 @@ Result<void> add_end_of_log(Place& place, ClusterSeen& seen) {
     TRY_ASSIGN(seen.mark, read_mark(place, *head));
   }
   if (!seen.mark) {
-    // Older releases do not write a receipt for every promise.
+    // Older releases do not always write a receipt for the last log segment, so the segments
+    // themselves are listed too.
     TRY_ASSIGN(const auto newest, newest_segment(place, seen.cluster));
     if (newest && (!head || newest->end.entry > head->end.entry)) head = newest;
   }
@@ -28,14 +29,16 @@ Result<void> add_end_of_log(Place& place, ClusterSeen& seen) {
   return {};
 }
 
-// Release 0.6.0 records no restore point. Its restores keep the meaning that they had for it.
+// Decides the succession by timestamps. This is the rule of release 0.6.0, and it still applies to
+// that release's restores, which record no restore point.
 bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
   if (!later.has_backup) return later.last_activity > earlier.last_activity;
-  // The names of backups have whole seconds.
+  // The times in backup names are rounded down to whole seconds.
   return std::chrono::floor<std::chrono::seconds>(earlier.last_activity) <= later.first_backup;
 }
 
-// False if the restore recorded no position.
+// Returns true if `earlier` has archived user writes after the restore that `ancestry` describes.
+// Returns false if that restore recorded no position.
 bool wrote_since_restore(const ClusterSeen& earlier, const Ancestry& ancestry) {
   const auto ends_within = [&earlier](const Positions& positions) {
     const auto found = positions.find(earlier.cluster);
@@ -60,7 +63,8 @@ bool ClusterSeen::succeeds(const ClusterSeen& other) const {
   if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
   if (other.is_retired) return true;
   if (std::ranges::any_of(other.copies, is_origin)) return false;
-  // Even an idle cluster archives every hour, so this one has stopped while the other went on.
+  // Even an idle cluster archives every hour. After two hours without activity, this cluster has
+  // therefore stopped while `other` kept running.
   if (wrote_since_restore(other, ancestry) &&
       other.last_activity > last_activity + std::chrono::hours{2})
     return false;
@@ -79,7 +83,7 @@ Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
   TRY(add_end_of_log(place, seen));
   seen.has_backup = !listing.sets.empty();
   for (const SetName& set : listing.sets) {
-    seen.first_backup = set.taken_at;  // The oldest comes last.
+    seen.first_backup = set.taken_at;  // The list ends with the oldest backup.
     seen.last_activity = std::max(seen.last_activity, set.taken_at);
     if (set.entry > seen.end) seen.mark.reset();
     seen.end = std::max(seen.end, set.entry);
@@ -145,7 +149,8 @@ Result<std::vector<ClusterId>> find_rivals(Place& place, ClusterId own) {
         std::ranges::none_of(ancestry->inherited, is_in_line, &Positions::value_type::first))
       continue;
     TRY_ASSIGN(ClusterSeen seen, survey_cluster(place, id));
-    // A new cluster replaces its ancestor only with its first backup.
+    // A restored cluster replaces its ancestor only once it has made its first backup. Until then,
+    // no rivals are reported.
     if (id == own && !seen.has_backup) return rivals;
     family.push_back(std::move(seen));
   }

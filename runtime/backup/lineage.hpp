@@ -1,8 +1,12 @@
-// Decides which cluster in a repository has the current data. Every restore creates a cluster,
-// which records how much of each ancestor it took over. It replaces an ancestor that has archived
-// no writes of users since the restore, and has not seen it start as a copy. Otherwise, an operator
-// must choose. No key is needed, and all functions that take a Place can
-// fail with its errors.
+// Decides which of the clusters in a backup repository has the current data.
+//
+// Every restore creates a cluster with its own ID, which records how much of each ancestor's
+// history it inherited. The restored cluster replaces an ancestor if two conditions hold. The
+// ancestor has archived no user writes since the restore, and it has not recorded the restored
+// cluster as a copy that started while it was still running. Otherwise, an operator must choose.
+//
+// No private key is needed. All functions that take a Place (the backup storage) can fail with its
+// errors.
 #pragma once
 
 #include <optional>
@@ -12,40 +16,42 @@
 
 namespace mainstay::backup {
 
+// The information that the repository has about one cluster.
 struct ClusterSeen {
   ClusterId cluster;
   Ancestry ancestry;
   WallTime first_backup{}, last_activity{};
   bool has_backup = false;
-  consensus::Index end = 0;            // the last entry in its log or in a backup
-  std::optional<Mark> mark = {};       // at that entry, if it is known
-  std::vector<ClusterId> copies = {};  // as in write_copy()
+  consensus::Index end = 0;            // The last entry in its archived log or in a backup.
+  std::optional<Mark> mark = {};       // The Mark at that entry, if it is known.
+  std::vector<ClusterId> copies = {};  // Descendants that started while it was still archiving.
   bool is_retired = false;
 
-  // Whether the repository is known to have no write of this cluster's users after `position`.
+  // Returns true if the repository is known to have no user write of this cluster after `position`.
   bool ends_by(const Position& position) const;
   bool descends_from(ClusterId other) const;
-  // Whether this cluster was restored from `other`, and is not known to be a mere copy.
+  // Returns true if this cluster was restored from `other`, and is not known to be a mere copy.
   bool succeeds(const ClusterSeen& other) const;
-  // Whether it also has a backup, and `other` has archived no writes since the restore.
+  // Returns true if this cluster succeeds `other` and has a backup, and `other` has archived no
+  // user writes since the restore.
   bool replaces(const ClusterSeen& other) const;
 };
 using Clusters = std::vector<ClusterSeen>;
 
 Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster);
-// Where the cluster's archive ends now. Zero if it cannot be read.
+// Returns the current end of the cluster's archive, or zero if it cannot be read.
 Position archived_position(Place& place, ClusterId cluster);
-// Skips the folders that this user may not read.
+// Surveys all clusters in the repository, except those whose folder this user may not read.
 Result<Clusters> survey_clusters(Place& place);
 
-// Whether the cluster is neither retired nor replaced.
+// Returns true if the cluster is neither retired nor replaced.
 bool is_current(const Clusters& all, const ClusterSeen& one);
-// The only cluster with a backup, or the only current one among those. Null if the user must
-// choose.
+// Returns the cluster to restore by default. That is the only cluster with a backup or, if there
+// are several, the only current one among them. Returns null if the user must choose.
 const ClusterSeen* find_default(const Clusters& all);
-// A successor that has archived writes, but has no complete backup. Null if there is none.
+// Returns a successor of `own` that has archived writes but has no complete backup, or null.
 const ClusterSeen* find_successor_without_backup(const Clusters& all, const ClusterSeen& own);
-// The other current clusters that share a part of their history with `own`.
+// Returns the other current clusters that share a part of their history with `own`.
 Result<std::vector<ClusterId>> find_rivals(Place& place, ClusterId own);
 
 }  // namespace mainstay::backup

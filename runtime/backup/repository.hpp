@@ -1,6 +1,9 @@
-// A repository of backups: <cluster>/<set>/, with rows-0001.age … and manifest.age in each set. The
-// manifest is written last: a set without one is unfinished and counts as absent, and so does an
-// increment whose full set is not there. docs/formats/backup.md.
+// Lists the backups in a repository. A "set" is one backup, and a Place is the backup storage.
+//
+// Each backup is a folder <cluster>/<set>/ with the files rows-0001.age, rows-0002.age and so on,
+// and manifest.age. The manifest is written last, so a backup without it is unfinished and is
+// ignored. A differential backup whose full backup is missing is ignored too. See
+// docs/formats/backup.md.
 #pragma once
 
 #include <string_view>
@@ -13,21 +16,22 @@ namespace mainstay::backup {
 
 inline constexpr std::string_view manifest_file = "manifest.age";
 
-// Errors: as Place::list().
+// Returns true if the backup has its manifest. Errors: as Place::list().
 Result<bool> is_finished(Place& place, const SetName& name);
 
 struct SetListing {
-  // Newest first. A backup whose folder this user may not read is included, and fails when opened.
+  // The finished backups, newest first. A backup whose folder this user may not read is included,
+  // and fails when it is opened.
   std::vector<SetName> sets;
-  std::vector<SetName> orphans;  // differential backups whose full backup is missing
+  std::vector<SetName> orphans;  // Differential backups whose full backup is missing.
 };
-// The backups of one cluster. Errors: as Place::list().
+// Lists the backups of one cluster. Errors: as Place::list().
 Result<SetListing> list_sets_of(Place& place, ClusterId cluster);
 
-// The clusters that have a folder in the repository. Errors: as Place::list().
+// Returns the clusters that have a folder in the repository. Errors: as Place::list().
 Result<std::vector<ClusterId>> list_clusters(Place& place);
 
-// The sets of all clusters, newest first. What else lies there is passed over. If `closed` is
+// Returns the backups of all clusters, newest first. Unrelated files are ignored. If `closed` is
 // given, it receives the clusters whose folder this user may not read. Errors: as Place::list().
 Result<std::vector<SetName>> list_sets(Place& place, std::vector<ClusterId>* closed = nullptr);
 

@@ -27,7 +27,8 @@ Result<bool> has_checksum(Place& place, const std::string& path, const FileEntry
   return Failure{content.error()};
 }
 
-// Without a catalogue, only the names tell: the row files are numbered without gaps.
+// Checks a backup that has no catalogue file. Only the file names can be checked then, because the
+// row files are numbered without gaps.
 std::string damage_by_names(const SetName& set, const std::vector<PlacedFile>& files) {
   const auto count = std::count_if(files.begin(), files.end(), [](const PlacedFile& file) {
     return file.name.starts_with("rows-") && file.name.ends_with(".age");
@@ -75,8 +76,9 @@ Result<SetCheck> check_own_files(Place& place, const SetName& set, Depth depth) 
   return check;
 }
 
-// Pruning leaves a log that begins at a backup. If the log begins elsewhere, after a backup of a
-// running cluster, its first files are lost.
+// Returns the gap between a backup and the start of the archived log, if there is one. Pruning
+// always leaves a log that begins at a backup. If the log instead begins some time after a running
+// cluster's backup, its first files have been lost.
 Result<std::optional<Hole>> gap_before_log(Place& place, const Archive& archive) {
   const SegmentName& first = archive.segments.front();
   const SetName* before = nullptr;
@@ -112,7 +114,8 @@ Result<void> confirm_stored(Place& place, const SegmentName& segment, const File
   const auto is_whole = place.has_size(segment.path(), file.bytes);
   if (is_whole && *is_whole) return {};
   if (!is_whole && is_whole.error().code != Errc::not_found) return Failure{is_whole.error()};
-  // The next session would take the file for archived, unless a receipt tells the right size.
+  // A file with the wrong size is removed, because the next session would consider it archived. If
+  // that fails, a receipt with the right size exposes the damage.
   if (is_whole && !place.remove(segment.path())) TRY(write_receipt(place, segment, file));
   return fail(Errc::corrupt, "'" + place.text() + "' accepted the file '" + segment.path() +
                                  "', but the file " +
@@ -129,7 +132,8 @@ Result<void> add_catalogue(Place& place, ClusterId cluster, Archive& archive) {
 
 Result<Archive> read_archive(Place& place, ClusterId cluster, std::vector<SetName> sets) {
   Archive archive{std::move(sets), {}};
-  // The head is read first, because a running service adds to the log meanwhile.
+  // The catalogue is read before the segments are listed. A running service keeps adding to the
+  // log, so the catalogue could otherwise name a segment that the listing lacks.
   TRY(add_catalogue(place, cluster, archive));
   TRY_ASSIGN(archive.segments, list_segments(place, cluster));
   sort(archive.segments);
@@ -163,7 +167,7 @@ Result<Base> find_base(Place& place, std::vector<SetName> sets,
   Base base;
   for (const SetName& set : sets) {
     const auto check = check_set(place, set, Depth::sizes);
-    if (!check && check.error().code == Errc::unauthorized) continue;  // another user made it
+    if (!check && check.error().code == Errc::unauthorized) continue;  // Another user made it.
     if (!check) return Failure{check.error()};
     if (!check->contents || check->contents->is_rescue) continue;
     base.damage = MUTANT(base_files_not_checked) ? "" : check->damage;
@@ -194,7 +198,7 @@ Result<std::vector<SegmentName>> list_log_since(Place& place, ClusterId cluster,
 Result<std::string> SizeCheck::find_damage(Place& place, const std::vector<SegmentName>& segments,
                                            const SegmentSizes& listed, Index after) {
   constexpr std::uint64_t age_file_bytes_min = 200;
-  int receipts_left = 32;  // the others are read in later calls
+  int receipts_left = 32;  // The other receipts are read in later calls.
   std::erase_if(known_, [&listed](const auto& one) { return !listed.contains(one.first); });
   for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
     if (segment->end.entry <= after || MUTANT(segment_size_ignored)) continue;

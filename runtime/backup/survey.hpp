@@ -1,6 +1,11 @@
-// Finds out what a repository can restore, without a key. It reads the file listings and the
-// catalogue, and leaves the decisions to the planner (rebuild_plan.hpp). The backup service,
-// verify, prune and restore all use it. All functions can fail with the errors of Place.
+// Determines what a backup repository can restore, without a private key. It reads the file
+// listings and the unencrypted catalogue, and leaves the decisions to the restore planner
+// (rebuild_plan.hpp). The backup service and the commands verify, prune and restore all use it. All
+// functions can fail with the errors of Place, the backup storage.
+//
+// A "set" is one backup. A "segment" is one file of the archived log, and its "receipt" is the
+// catalogue file with its size and checksum. A "rescue" is a backup made from a stopped node's
+// disk.
 #pragma once
 
 #include <optional>
@@ -13,56 +18,61 @@
 
 namespace mainstay::backup {
 
-// --- one backup ---
+// --- One backup ---
 
 enum class Depth : std::uint8_t { sizes, checksums };
 
 struct SetCheck {
-  std::optional<SetContents> contents;  // empty if an older release made the backup
-  std::string damage;                   // empty if no damage was found
-  // Whether all files, including those of its full backup, were compared with the catalogue.
+  std::optional<SetContents> contents;  // It is unset if an older release made the backup.
+  std::string damage;                   // The description of the damage, or "" if none was found.
+  // True if all files, including those of its full backup, were found to match the catalogue.
   bool is_proven = false;
 };
 Result<SetCheck> check_set(Place& place, const SetName& set, Depth depth);
 
-// Whether the segment has a receipt and matches it. This reads the whole file.
+// Returns true if the segment has a receipt and matches it. This reads the whole file.
 Result<bool> is_proven(Place& place, const SegmentName& segment);
 
-// Checks that the repository has kept a segment that it has just accepted. Errors: also corrupt.
+// Checks that a segment that was just uploaded exists with the right size. Additional error:
+// corrupt.
 Result<void> confirm_stored(Place& place, const SegmentName& segment, const FileEntry& file);
 
-// --- one cluster ---
+// --- One cluster ---
 
-// Adds what the catalogue knows to an archive: a recorded fork and the head of the log.
+// Adds the catalogue's information to `archive`, which is any recorded fork and the last segment
+// that has a receipt.
 Result<void> add_catalogue(Place& place, ClusterId cluster, Archive& archive);
-// The given backups, with the whole log and the catalogue.
+// Returns an Archive with the given backups, all log segments and the catalogue's information.
 Result<Archive> read_archive(Place& place, ClusterId cluster, std::vector<SetName> sets);
-// The gaps that interrupt the log after one of the backups, in order.
+// Returns the gaps that interrupt the archived log after any of the backups, in order.
 Result<std::vector<Hole>> find_gaps(Place& place, const Archive& archive);
 
-// The backup from which a service promises a restore.
+// The backup that a restore would start from, according to the backup service.
 struct Base {
-  std::optional<SetName> set;  // the newest backup that a service made, if it is usable
-  std::string damage;          // why that backup is unusable, if files are missing
+  std::optional<SetName> set;  // The newest backup that a service made, if it is usable.
+  std::string damage;  // The reason why that backup is unusable, if files are missing or damaged.
   bool has_other_keys = false;
-  std::optional<Hole> gap;  // where the log after it is interrupted
+  std::optional<Hole> gap;  // The gap in the log after that backup, if any.
 };
-// A usable backup is complete and is encrypted for exactly `recipients`.
+// A backup is usable if it is complete and is encrypted for exactly the public keys in
+// `recipients`.
 Result<Base> find_base(Place& place, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients);
-// The segments from the base to `head`, or to the end if it is later. Older days are not listed.
+// Lists the segments from the backup `base` to the entry `head`, or to the end of the log if that
+// is later. The folders of earlier days are not read.
 Result<std::vector<SegmentName>> list_log_since(Place& place, ClusterId cluster,
                                                 const std::optional<SetName>& base,
                                                 consensus::Index head, SegmentSizes& sizes);
 
-// Finds segments that were truncated or lengthened, over repeated listings.
+// Detects segments that were truncated or extended. It remembers the expected sizes between calls.
 class SizeCheck {
  public:
   void note_written(const SegmentName& segment, std::uint64_t bytes) {
     known_[segment.text()] = bytes;
   }
-  // Describes a segment after the entry `after` that has the wrong size; "" if there is none. The
-  // right size is the one that was written, or is in the receipt, or else was listed first.
+  // Returns a description of a segment after the entry `after` that has the wrong size, or "" if
+  // there is none. The expected size comes from note_written(), or else from the receipt, or else
+  // from the first listing.
   Result<std::string> find_damage(Place& place, const std::vector<SegmentName>& segments,
                                   const SegmentSizes& listed, consensus::Index after);
 
@@ -70,13 +80,13 @@ class SizeCheck {
   SegmentSizes known_;
 };
 
-// The time of the newest state that the archive can restore. Errors: as make_plan().
+// Returns the time of the newest state that the archive can restore. Errors: as make_plan().
 Result<WallTime> restorable_until(const Archive& archive);
-// The same, but a rescue counts as of its last write, because the disk may have stopped long before
-// the rescue. Only that needs the keys.
+// Like restorable_until(), but a rescue counts only up to its last write, because its node may have
+// stopped long before the rescue was made. `keys` is needed only in that case.
 Result<WallTime> current_until(Place& place, const Archive& archive,
                                const std::vector<SecretKey>& keys);
-// Whether the plan ends with a rescue, without any log after it.
+// Returns true if the plan restores a rescue without any log after it.
 bool ends_with_rescue(Place& place, const Plan& plan);
 
 }  // namespace mainstay::backup

@@ -18,14 +18,16 @@ using consensus::Index;
 
 namespace {
 
-// So many files are written before somebody hears how far it is.
+// One call of save() writes at most this many files, so that the caller can report progress.
 constexpr int pieces_max = 16;
-// Fewer are as good as one.
+// Fewer small files than this are not worth merging.
 constexpr std::size_t small_files_max = 8;
-// Files of this average size are not joined. That would double the work of an already busy node.
+// Files of at least this average size are not merged. That would double the work of an already busy
+// node.
 constexpr std::size_t small_file_bytes_max = limits::mib;
 
-// Checks of the state hash and new terms change nothing that a restore would miss.
+// Returns false if the entries are only state hash checks and term changes, which a restore does
+// not need.
 bool is_worth_a_file(const std::vector<Entry>& entries) {
   return std::any_of(entries.begin(), entries.end(), [](const Entry& entry) {
     return entry.kind == EntryKind::batch || entry.kind == EntryKind::membership ||
@@ -41,7 +43,7 @@ void Archiver::continue_after(const std::vector<SegmentName>& segments,
   if (const auto stretches = stretches_of(segments); !stretches.empty()) {
     found.first = stretches.back().first;
     found.end = stretches.back().end;
-  } else if (!sets.empty()) {  // nothing was written since, or it did not arrive
+  } else if (!sets.empty()) {  // No log has been stored since the newest backup.
     found.first = sets.front().entry + 1;
     found.end = {sets.front().entry, sets.front().term, sets.front().taken_at};
   }
@@ -125,7 +127,8 @@ Result<void> Archiver::write(const LogPoint& before, std::vector<Entry> entries,
 }
 
 Result<void> Archiver::write_large(const Goal& goal) {
-  // A downgrade waits until the node has discarded the entry that changed the cluster version.
+  // An entry that changes the cluster version is released at once, because a downgrade waits until
+  // the node has discarded that entry from its log.
   const Index changed = parts_.node->log().version_changed();
   const bool holds_change =
       changed >= log_.needed_from && changed <= log_.end.entry && !MUTANT(version_entry_held);
@@ -145,7 +148,8 @@ Result<void> Archiver::write_large(const Goal& goal) {
   return {};
 }
 
-// Up to the end of what is saved; none if the node has forgotten some.
+// Returns the entries after `entry` up to the end of the archived log. The result is empty if the
+// node has already discarded some of them.
 std::vector<Entry> Archiver::entries_behind(Index entry) const {
   std::vector<Entry> entries;
   while (entry < log_.end.entry) {
@@ -157,7 +161,8 @@ std::vector<Entry> Archiver::entries_behind(Index entry) const {
   return entries;
 }
 
-// What this node still has is saved: another disk may have the rest.
+// Skips the entries that this node has discarded, and records the gap. The remaining entries are
+// still archived, because another node's disk may have the missing ones.
 void Archiver::pass_hole() {
   const Index first = parts_.node->log().first_index();
   log_.hole = LogHole{log_.end.entry + 1, first - 1};

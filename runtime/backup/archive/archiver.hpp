@@ -1,6 +1,7 @@
-// Writes the log of this node, as far as it is applied, into the repository: each entry that the
-// repository lacks, in order. Whoever goes on after a failure, here or at another node, finds the
-// end by the names there. Passive; one thread.
+// Copies this node's applied log entries to the backup repository, in order, as segment files. It
+// writes only the entries that the repository lacks. After a failure, another Archiver on any node
+// finds the end of the archived log from the file names. The class starts no threads, and is not
+// thread-safe.
 #pragma once
 
 #include <atomic>
@@ -21,19 +22,21 @@
 
 namespace mainstay::backup {
 
-// Entries that are lost to the repository.
+// A range of entries that the repository lacks, and that this node's log no longer has.
 struct LogHole {
   consensus::Index first = 0, last = 0;
 };
 
-// What the repository has of the log.
+// The part of the log that the repository holds.
 struct SavedLog {
-  consensus::Index first = 0;  // from here to `end` nothing is missing
+  consensus::Index first = 0;  // No entry is missing from `first` to `end`.
   LogPoint end;
-  consensus::Index needed_from = 0;  // what the archiver still wants of this node's log
-  std::optional<LogHole> hole;       // before `first`, if it was found by this archiver
+  // The first entry that the node's log must keep for the archiver.
+  consensus::Index needed_from = 0;
+  std::optional<LogHole> hole;  // A gap before `first`, if this archiver found one.
 
-  // Whether it leads on from that set, now or as soon as it is saved so far.
+  // Returns true if the archived log continues from the backup `set` without a gap, or will once it
+  // reaches that backup's entry.
   bool goes_on_from(const SetName& set) const { return set.entry + 1 >= first; }
 };
 
@@ -42,54 +45,59 @@ struct ArchiverParts {
   store::NodeStore* node = nullptr;
   ClusterId cluster;
   std::vector<Recipient> recipients;
-  const std::atomic<bool>* stopping = nullptr;  // save() ends behind the file under way
+  // If it is true, save() returns after the current file.
+  const std::atomic<bool>* stopping = nullptr;
   std::size_t file_bytes = 4 * limits::mib;
-  // A restore reads one file after the other. So what is in many small ones is written once more,
-  // in one.
+  // A restore reads the files one by one, so many small files make it slow. Their entries are
+  // therefore written again as one large file, after this many bytes or this much time.
   std::size_t large_file_bytes = 32 * limits::mib;
   Millis large_file_every{600'000};
-  // Is called before an entry that lowers the cluster version is archived.
+  // It is called before an entry that lowers the cluster version is archived.
   std::function<Result<void>(consensus::Index entry)> before_downgrade;
 };
 
-// After an error another one goes on.
+// After an error, discard the Archiver and continue with a fresh one.
 class Archiver {
  public:
   explicit Archiver(ArchiverParts parts) : parts_{std::move(parts)} {}
 
-  // The first call, which may be repeated: what the repository has. `segments`: in the order of
-  // their first entries; `sets`: newest first.
+  // Sets the position to continue from, given the repository's contents. Call it before save(). It
+  // may be called again later. `segments` must be sorted by first entry, and `sets` (the backups)
+  // newest first.
   void continue_after(const std::vector<SegmentName>& segments, const std::vector<SetName>& sets);
 
   struct Saved {
-    // Everything is there that was applied when the first of these calls began. Else it goes on
-    // with another one, for which no new read point is needed.
+    // True if the repository has all entries that were applied when this round of save() calls
+    // began. If it is false, call save() again to continue the round. That needs no further
+    // linearizable read.
     bool complete = false;
-    consensus::Index entry = 0;     // the last one that was applied then
-    record::Revision revision = 0;  // the last commit
+    consensus::Index entry = 0;     // The last applied entry at the start of the round.
+    record::Revision revision = 0;  // The revision of the last commit at that time.
   };
-  // REQUIRES: the repository holds the log of this cluster. Errors: those of the place.
+  // Archives a limited number of files. REQUIRES: the log in the repository belongs to this
+  // cluster. Errors: those of Place.
   Result<Saved> save();
 
   const SavedLog& log() const { return log_; }
 
-  // Describes the end of the log after a complete save().
+  // Returns the Mark for the end of the log. It is valid after a complete save().
   const Mark& mark() const { return mark_; }
-  // Spares the first save() from reading the commits before a mark of this cluster.
+  // Supplies an earlier Mark of this cluster, so that the first save() need not read the commits
+  // before it.
   void learn(const Mark& own) {
     if (mark_.revision == 0) mark_ = own;
   }
 
   struct Written {
     SegmentName name;
-    std::optional<FileEntry> file;  // as write_segment() returns it
+    std::optional<FileEntry> file;  // The result of write_segment().
     bool is_large = false;
   };
-  // The segments that were written since the last call.
+  // Returns the segments that were written since the last call.
   std::vector<Written> take_written() { return std::exchange(written_, {}); }
 
  private:
-  // Up to where a call, and those that go on with it, save.
+  // The entry up to which the current round of save() calls archives.
   struct Goal {
     consensus::Index entry = 0;
     Hash128 hash{};
@@ -98,7 +106,7 @@ class Archiver {
 
   Result<Goal> begin();
   Result<void> announce_downgrades(const std::vector<consensus::Entry>& entries) const;
-  // Returns whether there is more to save.
+  // Writes one file, and returns true if there is more to save.
   Result<bool> save_piece(const Goal& goal);
   Result<void> write(const LogPoint& before, std::vector<consensus::Entry> entries,
                      const Goal& goal, LogPoint& end);
@@ -112,8 +120,8 @@ class Archiver {
   std::vector<Written> written_;
   std::optional<Goal> goal_;
 
-  LogPoint large_end_;                             // of the last large file
-  std::size_t small_bytes_ = 0, small_files_ = 0;  // behind it
+  LogPoint large_end_;                             // The end of the last large file.
+  std::size_t small_bytes_ = 0, small_files_ = 0;  // The totals of the small files since then.
 };
 
 }  // namespace mainstay::backup

@@ -12,8 +12,10 @@ namespace {
 
 constexpr std::string_view digest_kind = "mainstay digest 1";
 constexpr std::size_t line_bytes_max = 64 * limits::kib;
-constexpr std::size_t piece_bytes = 256 * limits::kib;  // of the file
-// One large flush at the end would hold up the flushes of the node's log.
+// The size of one read or write of the file.
+constexpr std::size_t piece_bytes = 256 * limits::kib;
+// The file is synced each time it grows by this much. One large sync at the end would delay the
+// syncs of the node's log.
 constexpr std::size_t digest_sync_bytes = 4 * limits::mib;
 constexpr std::size_t row_head_bytes = 1 + sizeof(std::uint16_t);
 

@@ -1,9 +1,12 @@
-// What a full set holds, kept on the disk of the node that wrote it: the key and a hash of every
-// row. The node cannot open the set itself, so this tells it which rows are others later. Private
-// to runtime/backup. One thread.
+// The digest of a full backup, which lists the key and a hash of every row. It is kept on the disk
+// of the node that made the backup. The node cannot decrypt its own backups, so it uses the digest
+// to find the changed rows for a differential backup. Private to runtime/backup. The classes are
+// not thread-safe.
 //
-//   digest := zstd of: "mainstay digest 1" LF ∙ cluster LF ∙ name of the set LF ∙ terms LF ∙ row …
-//   row    := table:u8 ∙ key bytes:u16 ∙ key ∙ hash of the value:u64, as the rows of a set are sorted
+// The file is compressed with zstd, and its rows are in the same order as in the backup:
+//
+//   digest := "mainstay digest 1" LF ∙ cluster LF ∙ backup name LF ∙ terms LF ∙ row …
+//   row    := table:u8 ∙ key bytes:u16 ∙ key ∙ hash of the value:u64
 #pragma once
 
 #include <optional>
@@ -19,17 +22,17 @@ namespace mainstay::backup {
 
 struct DigestHead {
   SetName full;
-  std::string terms;  // one line: what else must be the same for an increment
+  std::string terms;  // One line with the settings that a differential backup must share with it.
 };
 
-// Written beside the file that is there, which goes on to count until finish().
+// Writes a digest to a temporary file. The previous digest stays valid until finish().
 class DigestWriter {
  public:
   static Result<DigestWriter> create(const sys::Path& path, const DigestHead& head);
   Result<void> add(std::uint8_t table, std::string_view key, std::string_view value);
-  // It counts from now on.
+  // Durably replaces the previous digest with this one.
   Result<void> finish();
-  // Instead of finish().
+  // Deletes the temporary file. Call it instead of finish().
   void drop();
 
  private:
@@ -40,13 +43,13 @@ class DigestWriter {
   sys::File file_;
   std::uint64_t bytes_ = 0;
   Packer packer_{1};
-  std::string row_;  // kept for its memory
+  std::string row_;  // A buffer that is reused to avoid allocations.
   std::string packed_;
 };
 
 class DigestReader {
  public:
-  // Errors: not_found; corrupt: it is no digest; io_error.
+  // Errors: not_found, io_error, or corrupt if the file is not a digest.
   static Result<DigestReader> open(const sys::Path& path);
   const DigestHead& head() const { return head_; }
 
@@ -58,15 +61,16 @@ class DigestReader {
     std::pair<std::uint8_t, std::string_view> position() const { return {table, key}; }
     bool has(std::string_view value) const;
   };
-  // Goes to the next row, the first at first. Errors: corrupt, at the end at the latest.
+  // Moves to the next row. The first call moves to the first row. Errors: corrupt, which may be
+  // detected only at the end of the file.
   Result<void> advance();
-  // Valid until advance(). Nothing: there was none.
+  // Returns the current row, which is valid until the next advance(), or nullopt at the end.
   const std::optional<Row>& row() const { return row_; }
 
  private:
   explicit DigestReader(sys::Path path) : path_{std::move(path)} {}
   Failure damaged() const;
-  // Makes `bytes` of what follows available, or as many as there are.
+  // Returns the unread data, after decompressing until it has at least `bytes` or the file ends.
   Result<std::string_view> ahead(std::size_t bytes);
   Result<std::string> line();
 
@@ -74,8 +78,8 @@ class DigestReader {
   sys::File file_;
   std::uint64_t bytes_read_ = 0;
   Unpacker unpacker_;
-  std::string content_;  // unpacked
-  std::size_t at_ = 0;   // in it
+  std::string content_;  // The decompressed data.
+  std::size_t at_ = 0;   // The read position in `content_`.
   DigestHead head_;
   std::optional<Row> row_;
 };

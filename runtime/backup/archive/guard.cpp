@@ -67,7 +67,7 @@ Result<void> Guard::look(Place& place) {
     return shared_with_copy(place,
                             "another cluster with the same ID has claimed it for its own backups");
   if (has_claim()) is_incumbent_ = true;
-  // The copy has inherited the current token, so the answer needs a new one.
+  // The copy has inherited the current token, so the counterclaim needs a different token.
   if (is_challenged_ && mine_ && mine_->writer == parts_.token)
     parts_.token = hex_of(xxh3_128(parts_.token + last_->writer));
   remember_token();
@@ -86,7 +86,7 @@ Result<void> Guard::identify(Place& place) {
   TRY_ASSIGN(const auto root, place.list(""));
   const std::vector<std::string> ids = repository_ids(root);
   if (is_among(ids, remembered.repository)) return {};
-  // An older release has stored no ID, but it has left the cluster's folder.
+  // Older releases stored no repository ID. Their repository is recognized by the cluster's folder.
   const bool is_adopted = remembered.repository.empty() &&
                           std::any_of(root.begin(), root.end(), [this](const PlacedFile& one) {
                             return one.name == to_string(parts_.cluster);
@@ -106,7 +106,8 @@ Result<void> Guard::identify(Place& place) {
   return {};
 }
 
-// A claim with a lower number than the cluster remembers is in an outdated copy of the repository.
+// Returns true if a copy of the cluster wrote the claim. A claim with a lower number than the
+// cluster has stored is not foreign, and only indicates an outdated copy of the repository.
 bool Guard::is_foreign(const Claim& claim) const {
   const Remembered& remembered = parts_.remembered;
   return remembered.claim != 0 && claim.number >= remembered.claim && !claim.writer.empty() &&
@@ -123,10 +124,12 @@ void Guard::remember_token() {
 }
 
 Result<bool> Guard::claim(Place& place, Index applied) {
-  // A challenger has not written anything, so the log is still as this instance left it.
+  // A copy that has just claimed the repository has not archived anything yet, so the log still
+  // belongs to this instance's previous claim.
   const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
-  // A cluster that remembers no claim, such as the second one from a restore plan, may find a log
-  // that is too old to be compared with its own.
+  // The existing log is continued only if its writer is known. A cluster without a stored claim,
+  // such as the second cluster from one restore plan, may find a log that is too old to be compared
+  // with its own.
   const bool log_continues =
       !parts_.remembered.needs_backup && before && before->number >= parts_.remembered.claim &&
       (is_challenged_ || is_among(parts_.remembered.writers, before->writer) ||
@@ -169,8 +172,8 @@ Failure Guard::refuse_foreign_log(Place& place, Index common, const std::string&
   if (has_archived_ && !MUTANT(fork_not_recorded)) {
     if (const auto recorded = write_fork(place, parts_.cluster, common); !recorded)
       return Failure{recorded.error()};
-    // A new claim makes the other cluster look now. Without it, that cluster's next look finds the
-    // fork.
+    // A further claim makes the other cluster check the repository immediately. If this write
+    // fails, that cluster still finds the fork at its next regular check.
     if (last_)
       static_cast<void>(write_claim(place, parts_.cluster, parts_.service,
                                     {last_->number + 1, parts_.token, {}, 0}));
@@ -180,9 +183,9 @@ Failure Guard::refuse_foreign_log(Place& place, Index common, const std::string&
 
 Failure Guard::shared_with_copy(Place& place, const std::string& evidence) {
   is_diverged_ = true;
-  // Nothing tells an original that was stopped from its copy, so a restore must hear of both. An
-  // instance whose claim was answered knows that it is the copy. A failed write is repeated with
-  // the next attempt.
+  // The refusal is recorded so that a restore learns of both clusters, because a stopped original
+  // cannot be distinguished from its copy. An instance whose claim was superseded is certainly the
+  // copy, so it records nothing. If the write fails, the next attempt repeats it.
   if (!mine_ && !MUTANT(refusal_not_recorded))
     static_cast<void>(write_refusal(place, parts_.cluster, parts_.remembered.head));
   return fail(

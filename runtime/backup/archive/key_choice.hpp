@@ -1,7 +1,7 @@
-// Chooses the public keys that backups are encrypted with. Each node has a definition file of its
-// own, so a service that moves may find other keys, such as a leaked key that was replaced on only
-// one node. The keys therefore change only if the file changes on the node that runs the service,
-// or if all nodes have the same file. Pure.
+// Chooses the public keys that backups are encrypted with. Each node has its own definition file,
+// so a service that moves to another node may find different keys there. For example, a leaked key
+// may have been replaced on only one node. The keys therefore change only if the file changes on
+// the node that runs the service, or if all nodes have the same file. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -16,15 +16,16 @@ namespace mainstay::backup {
 
 struct KeyChoice {
   std::vector<Recipient> recipients;
-  bool is_configured = true;  // they are those in this node's file
-  json::Value stored;         // the field "keys" of the service's row
+  bool is_configured = true;  // True if `recipients` are the keys in this node's file.
+  json::Value stored;         // The value to store in the field "keys" of the service's row.
 };
 
-// `stored`: that of the last choice; null if it is unknown.
+// `stored` is KeyChoice::stored from the previous choice, or null if it is unknown.
 KeyChoice choose_keys(const json::Value* stored, NodeId node,
                       const std::vector<Recipient>& configured, bool nodes_agree);
 
-// Whether all members that define the service, including those that are down, have the same file.
+// Returns true if all members that define the service, including those that are down, have the same
+// definition file.
 bool definitions_agree(const record::StateReader& view, const std::string& service,
                        const consensus::Membership& members);
 

@@ -15,7 +15,7 @@ using record::Revision;
 
 namespace {
 
-// Empty if there is no such commit.
+// Returns a hash that identifies the commit, or "" if there is no such commit.
 std::string fingerprint_of(const record::StateReader& view, Revision revision) {
   std::string fingerprint;
   if (revision == 0) return fingerprint;
@@ -28,10 +28,12 @@ std::string fingerprint_of(const record::StateReader& view, Revision revision) {
   return fingerprint;
 }
 
-// A cluster without clients still writes placements, heartbeats and status reports.
+// Distinguishes user data from internal bookkeeping. Even a cluster without clients writes
+// placements, heartbeats and status reports.
 bool changes_user_data(const record::Change& change) {
   const record::InternalCollection* internal = record::find_internal(change.collection);
-  // These hold the only copy of a message that was acknowledged to its sender.
+  // Dead letters and actors' mail count as user data, because they hold the only copy of a message
+  // that was acknowledged to its sender.
   if (change.collection == "hub-letters" ||
       (internal != nullptr && internal->owner == record::InternalCollection::Owner::actors))
     return change.kind == record::ChangeKind::put;
@@ -41,7 +43,8 @@ bool changes_user_data(const record::Change& change) {
          !record::is_internal(name);
 }
 
-// Commits can only be read forwards, so this reads ever longer stretches before the end.
+// Returns the revision of the last commit that changed user data. Commits can only be read
+// forwards, so the search moves back from the end in ranges of doubling length.
 Revision last_user_write(const record::StateReader& view, const Mark& earlier) {
   const record::Counters now = view.counters();
   const Revision oldest = std::max(earlier.revision, now.floor);
@@ -55,7 +58,7 @@ Revision last_user_write(const record::StateReader& view, const Mark& earlier) {
     if (found != 0) return found;
     end = after;
   }
-  // Any commit that has expired unseen may have been a write.
+  // A commit that expired before it could be checked may have been a user write.
   return earlier.revision < now.floor ? now.floor : earlier.last_write;
 }
 

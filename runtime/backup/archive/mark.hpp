@@ -1,7 +1,8 @@
-// Identifies a history by its content. Two copies of a cluster reach the same entries, terms and
-// revisions with different writes, so none of those numbers proves whose log a repository holds.
-// Each receipt therefore has a fingerprint of the last commit, which the cluster can compare with
-// its own commit of that revision, without a private key. Pure.
+// Computes and checks Marks, which identify a cluster's history by its content. Two copies of a
+// cluster can reach the same log indexes, terms and revisions with different writes, so these
+// numbers do not prove which cluster wrote an archived log. The receipt of a log segment therefore
+// holds a fingerprint of the last commit. The cluster can compare it with its own commit of that
+// revision, without a private key.
 #pragma once
 
 #include <optional>
@@ -11,10 +12,11 @@
 
 namespace mainstay::backup {
 
-// `earlier` is a mark of the same history, or a default one. Only the commits after it are read.
+// Returns the Mark for the state in `view`. `earlier` is a mark of the same history, or a
+// default-constructed one. Only the commits after it are read.
 Mark mark_of(const record::StateReader& view, const Mark& earlier);
 
-// Whether the mark belongs to the history of `view`. Empty if that commit has expired.
+// Returns whether the mark belongs to the history of `view`, or nullopt if its commit has expired.
 // REQUIRES: the view has everything that was committed when the mark was read.
 std::optional<bool> is_own_mark(const record::StateReader& view, const Mark& mark);
 

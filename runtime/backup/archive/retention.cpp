@@ -11,16 +11,18 @@ namespace mainstay::backup {
 namespace {
 
 constexpr std::chrono::days window_max{36'500};
-// Clocks of the cluster and of whoever made a set differ by less.
+// The maximum difference between the cluster's clock and the clock that dated a backup.
 constexpr std::chrono::hours clocks_differ_max{1};
-constexpr std::chrono::days settled{1};  // nobody writes any more what was begun so long ago
+// An upload that began this long ago is no longer in progress.
+constexpr std::chrono::days settled{1};
 
 bool is_older(const SetName& a, const SetName& b) {
   return std::tie(a.taken_at, a.entry) < std::tie(b.taken_at, b.entry);
 }
 
-// Whether the archived log surely goes on from the set. The end of a disk's log that no majority
-// had is of an earlier term than what was written over it.
+// Returns true if the archived log certainly continues from the backup. A backup of a stopped node
+// may end with uncommitted entries. These have an earlier term than the entries that later replaced
+// them in the log.
 bool is_on_the_line(const SetName& set, const std::vector<SegmentName>& segments) {
   bool is_doubtful = false;
   for (const SegmentName& one : segments) {
@@ -32,14 +34,16 @@ bool is_on_the_line(const SetName& set, const std::vector<SegmentName>& segments
   return !is_doubtful;
 }
 
-// A wrong clock may have dated the set back: a set with an earlier entry is within the window.
+// Returns true if a wrong clock may have given the backup too early a time. The sign is that a
+// backup with an earlier log entry is dated within the window.
 bool is_backdated(const SetName& set, const Archive& archive, WallTime begin, WallTime now) {
   return std::any_of(archive.sets.begin(), archive.sets.end(), [&](const SetName& other) {
     return other.entry < set.entry && other.taken_at > begin && other.taken_at <= now;
   });
 }
 
-// The last set from which all of the window can be reached; nothing: there is none.
+// Returns the base, which is the latest backup from which every point in the window can be
+// restored. Returns null if there is none.
 const SetName* base_of(const Archive& archive, WallTime now, std::chrono::days window,
                        const std::vector<SetName>& doubtful) {
   const WallTime begin = now - window - clocks_differ_max;
@@ -52,7 +56,7 @@ const SetName* base_of(const Archive& archive, WallTime now, std::chrono::days w
   return base;
 }
 
-// Whether choosing this base lets any file go.
+// Returns true if choosing this backup as the base makes any file dispensable.
 bool frees_files(const Archive& archive, const SetName& base) {
   return std::any_of(archive.sets.begin(), archive.sets.end(),
                      [&base](const SetName& one) {
@@ -62,9 +66,9 @@ bool frees_files(const Archive& archive, const SetName& base) {
                      [&base](const SegmentName& one) { return one.end.entry <= base.entry; });
 }
 
-// Checks the candidates for the base, the newest first, and returns those that the window must not
-// rely on. The backups of older releases have no checksums that can be read without a key, so one
-// more full backup stays in reserve.
+// Checks the candidates for the base, newest first, and returns those that the window must not rely
+// on. Backups from older releases have no checksums that can be verified without a private key, so
+// one more full backup is then kept in reserve.
 Result<std::vector<SetName>> doubtful_sets(Place& place, const Archive& archive, WallTime now,
                                            std::chrono::days window, Pruning& pruning) {
   std::vector<SetName> doubtful;
@@ -84,14 +88,15 @@ Result<std::vector<SetName>> doubtful_sets(Place& place, const Archive& archive,
   return doubtful;
 }
 
-// Keeps the segments after `behind` unless the larger ones that hold their entries are proven.
+// Removes a segment from the deletion list `segments` if it ends after the entry `behind`, unless
+// the larger segments that hold its entries have verified checksums.
 Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::Index behind,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
   std::vector<SegmentName> going;
   const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
   std::vector<std::optional<bool>> proven(kept.size());
-  std::size_t from = 0;  // both lists are in the order of their first entries
+  std::size_t from = 0;  // Both lists are sorted by first entry.
   for (const SegmentName& one : segments) {
     while (from < kept.size() && kept[from].end.entry < one.first) ++from;
     bool may_go = true;
@@ -108,7 +113,8 @@ Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::In
   return {};
 }
 
-// All but the head. They are no longer needed when the small segments of their time have gone.
+// Adds the receipts that are older than a day to `files`, except the newest receipt. They are no
+// longer needed once the small segments from their time have been deleted.
 Result<void> add_old_receipts(Place& place, ClusterId cluster, WallTime now,
                               std::vector<std::string>& files) {
   TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(place, cluster));
@@ -118,7 +124,7 @@ Result<void> add_old_receipts(Place& place, ClusterId cluster, WallTime now,
   return {};
 }
 
-// Those from the base on, and the last full.
+// Returns the backups from the base onwards, plus the last full backup.
 std::vector<SetName> sets_to_keep(const std::vector<SetName>& sets, const SetName* base) {
   std::vector<SetName> kept;
   const SetName* last_full = nullptr;
@@ -134,7 +140,8 @@ bool is_part(const PlacedFile& file) {
   return !file.is_folder && file.name.ends_with(".part");
 }
 
-// Its manifest first: without it a set counts as absent.
+// Adds the backup's files to the deletion list. The manifest comes first, because a backup without
+// a manifest is ignored.
 Result<void> add_files(Place& place, const SetName& set, std::vector<std::string>& files) {
   TRY_ASSIGN(std::vector<PlacedFile> found, place.list(set.folder()));
   std::stable_partition(found.begin(), found.end(),
@@ -152,7 +159,9 @@ Result<void> add_tree(Place& place, const std::string& folder, std::vector<std::
   return {};
 }
 
-// A replacement that only timestamps suggest, or that left writes behind, is no reason to delete.
+// Returns true if a current cluster that takes the place of `former` has an intact backup from
+// before `begin`. Unless `former` is retired, that cluster must have inherited all of its writes. A
+// succession that only timestamps suggest does not justify a deletion.
 Result<bool> has_heir_since(Place& place, const Clusters& all, const ClusterSeen& former,
                             WallTime begin) {
   for (const ClusterSeen& heir : all) {
@@ -192,7 +201,7 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
   sort(segments);
   const consensus::Index behind = base == nullptr ? 0 : base->entry;
   const std::vector<SegmentName> enough = fewest(segments, behind, UINT64_MAX);
-  // Both are in order.
+  // Both lists are sorted, so one pass compares them.
   auto next = enough.begin();
   for (const SegmentName& one : segments) {
     if (next != enough.end() && *next == one)
@@ -205,7 +214,7 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
 
 Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
                              WallTime now, std::chrono::days window) {
-  TRY(dispensable({}, now, window));  // checks the window
+  TRY(dispensable({}, now, window));  // This only validates `window`.
   TRY_ASSIGN(const Archive archive, read_archive(place, cluster, sets));
   if (find_fork(archive))
     return fail(Errc::conflict,
@@ -224,7 +233,7 @@ Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<
   TRY_ASSIGN(const auto claims, list_old_claims(place, cluster));
   pruning.files.insert(pruning.files.end(), claims.begin(), claims.end());
 
-  // What a crash left.
+  // The rest of this function collects the leftovers of uploads that a crash interrupted.
   const WallTime begun_before = now - settled;
   TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(to_string(cluster)));
   for (const PlacedFile& folder : folders) {
@@ -258,7 +267,7 @@ Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
   Pruning pruning;
   const std::string root = to_string(former.cluster);
   TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(root));
-  // In this order, differential backups go before full ones.
+  // In reverse order of names, the differential backups are deleted before the full backups.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
     if (const auto set = SetName::parse(former.cluster, folder->name)) {
       TRY(add_files(place, *set, pruning.files));
@@ -267,7 +276,7 @@ Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
   const std::size_t of_sets = pruning.files.size();
   TRY(add_tree(place, log_folder(former.cluster), pruning.files));
   pruning.segments = pruning.files.size() - of_sets;
-  // The catalogue goes last, so that an interrupted run can be repeated.
+  // The catalogue is deleted last, so that an interrupted run can be repeated.
   TRY(add_tree(place, root + "/catalogue", pruning.files));
   if (pruning.files.empty()) return std::optional<Pruning>{};
   TRY_ASSIGN(const bool has_heir, has_heir_since(place, all, former, begin));

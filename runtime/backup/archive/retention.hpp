@@ -1,4 +1,6 @@
-// What a repository can do without when every moment of a window shall stay restorable.
+// Decides which files a backup repository can delete, so that every point in time within the
+// retention window stays restorable. A "set" is one backup, and a "segment" is one file of the
+// archived log.
 #pragma once
 
 #include <chrono>
@@ -12,33 +14,38 @@
 namespace mainstay::backup {
 
 struct Dispensable {
-  std::vector<SetName> sets;  // an increment before its full
+  std::vector<SetName> sets;  // A differential backup comes before its full backup.
   std::vector<SegmentName> segments;
 
   bool operator==(const Dispensable&) const = default;
 };
 
-// Pure. Of one cluster, whose last full set always stays. Segments that larger ones hold go after a
-// day. The window never relies on a set in `doubtful`. Errors: invalid_argument: no such window.
+// Returns the backups and segments of one cluster that are no longer needed. It does no I/O. The
+// last full backup is always kept. A segment whose entries are also in a larger segment is
+// dispensable after a day. The backups in `doubtful` are never relied on to cover the window.
+// Errors: invalid_argument, if the window is out of range.
 Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chrono::days window,
                                 const std::vector<SetName>& doubtful = {});
 
-// Files to be removed, in this order: whenever somebody stops in between, no set lacks a part
-// unnoticed.
+// The files to delete, in order. If the deletion is interrupted, this order ensures that no partly
+// deleted backup looks complete.
 struct Pruning {
   std::vector<std::string> files;
-  std::size_t sets = 0, segments = 0, unfinished = 0;  // to which they belong
-  std::vector<std::string> damage;                     // why more is kept than the window needs
+  // The numbers of objects that `files` belong to.
+  std::size_t sets = 0, segments = 0, unfinished = 0;
+  std::vector<std::string> damage;  // Reasons why more is kept than the window needs.
 };
-// The same for what lies there, and for what was begun a day ago and never finished. `sets`: the
-// finished ones of that cluster. A file goes only if the catalogue proves that the files that
-// replace it are intact. Errors: also conflict: the archive is forked; those of Place.
+// Applies dispensable() to the repository, and adds the leftovers of uploads that began more than a
+// day ago and never finished. `sets` lists the cluster's finished backups. A file is deleted only
+// if the catalogue proves that the files that replace it are intact. Errors: those of dispensable()
+// and of Place, and conflict if the archive is forked.
 Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
                              WallTime now, std::chrono::days window);
 
-// All files of a cluster that was replaced or retired before the window, except its drill reports.
-// Empty if the cluster must stay: it is current, it has run within the window, or no current
-// cluster has an intact backup from before the window. Errors: those of Place.
+// Returns all files of a cluster that was replaced or retired before the window, except its drill
+// reports. Returns nullopt if the cluster must be kept. That is the case if it is current, if it
+// has run within the window, or if no current cluster has an intact backup from before the window.
+// Errors: those of Place.
 Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
                                            const ClusterSeen& former, WallTime now,
                                            std::chrono::days window);

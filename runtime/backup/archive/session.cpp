@@ -16,13 +16,16 @@ using consensus::Index;
 
 namespace {
 
-// The last segment of a writer that has crashed may have no receipt.
+// The number of segments whose marks are compared. One is not enough, because the last segment of a
+// crashed writer may have no receipt.
 constexpr std::size_t marks_compared_max = 3;
-// After this time, somebody would have missed the data of a displaced cluster.
+// A displaced cluster is reported only for this long. By then, users would have noticed that its
+// data is missing.
 constexpr std::chrono::days displaced_notice_max{7};
 
-// Nodes that all start without their data volumes form an empty cluster. It has the keys of the
-// real one, whose archive ends before the new one begins.
+// Returns the clusters that this cluster may have displaced by accident. If all nodes start without
+// their data volumes, they form an empty cluster. The original is recognized because it used the
+// same keys, and its archive ends before this cluster's first backup.
 Result<std::vector<ClusterId>> find_displaced(Place& place, ClusterId cluster,
                                               const std::vector<std::string>& recipients) {
   std::vector<ClusterId> displaced;
@@ -34,7 +37,7 @@ Result<std::vector<ClusterId>> find_displaced(Place& place, ClusterId cluster,
     return displaced;
   TRY_ASSIGN(const Clusters all, survey_clusters(place));
   for (const ClusterSeen& one : all) {
-    // The names of backups have whole seconds.
+    // The times in backup names are rounded down to whole seconds.
     if (one.cluster == cluster || !one.has_backup || !is_current(all, one) ||
         std::chrono::floor<std::chrono::seconds>(one.last_activity) > own.first_backup)
       continue;
@@ -91,15 +94,16 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   last_receipt_ = head ? receipt_path(*head) : "";
   base_ = seen.base.set;
   TRY(read_marks(head));
-  // The folders of other clusters must not keep this one from being saved.
+  // An error in another cluster's folder is ignored, so that it cannot stop this cluster's backups.
   if (auto rivals = find_rivals(*place_, cluster_)) seen.rivals = *std::move(rivals);
   if (seen.rivals && seen.rivals->empty())
     seen.rivals = find_displaced(*place_, cluster_, recipients_).value_or(std::vector<ClusterId>{});
   return seen;
 }
 
-// A host that is resumed from a memory snapshot keeps its claim and its term, and soon passes the
-// end of the archived log. The head is then its own, so the segments before it are compared too.
+// Reads the marks of the last segments that other writers have added, for check_content(). Checking
+// only the newest segment is not enough. A host that is resumed from a memory snapshot keeps its
+// claim and its term, and soon writes the newest segment itself.
 Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& head) {
   std::vector<SegmentName> added;
   for (const SegmentName& segment : unchecked_)
@@ -122,13 +126,15 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
     const auto is_own = is_own_mark(view, mark);
     if (is_own.value_or(false)) archiver_.learn(mark);
     if (is_own.value_or(true) || MUTANT(content_not_compared)) continue;
-    guard_->note_foreign(segment);  // The commit that proves it will expire.
+    // The segment is remembered, because the commit that proves it foreign will expire.
+    guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
         *place_, common_,
         fmt::format("the repository has a write with revision {} that this cluster never made",
                     mark.revision));
   }
-  // A commit precedes each claim, so every backup of this cluster is older than the view.
+  // A commit precedes each claim, so every backup of this cluster has an earlier entry than the
+  // view.
   const record::Counters own = view.counters();
   if (!guard_->has_claim() && base_ &&
       (base_->entry >= own.applied_index || base_->term > own.applied_term))
@@ -137,16 +143,18 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
   return {};
 }
 
-// A descendant that appears while this cluster is archiving is no successor. A site that boots
-// after its replacement finds the descendant already there. Every round looks, because nothing
-// else tells a brief test from a recovery.
+// Records each restored descendant that appears while this cluster is still archiving as a copy,
+// rather than a successor. A descendant that already exists when the session starts is not
+// recorded, because this cluster may be a site that restarts after it was replaced. The check runs
+// with every save(), because nothing else distinguishes a brief test restore from a real recovery.
 Result<void> RepositorySession::note_copies() {
   TRY_ASSIGN(const auto clusters, list_clusters(*place_));
   if (!known_clusters_) known_clusters_ = clusters;
   if (MUTANT(successor_taken_for_copy)) known_clusters_->clear();
   for (const ClusterId other : clusters) {
     if (std::ranges::count(*known_clusters_, other) != 0) continue;
-    // The folder appears before its first file does, and may belong to another user.
+    // A read error is ignored, because a folder can appear before its first file, or belong to
+    // another user.
     const auto ancestry = read_ancestors(*place_, other);
     if (!ancestry || std::ranges::count(ancestry->clusters, cluster_) == 0) continue;
     if (!MUTANT(copy_taken_for_successor)) TRY(write_copy(*place_, cluster_, other));
@@ -155,13 +163,14 @@ Result<void> RepositorySession::note_copies() {
   return {};
 }
 
-// Everything that an instance of this service has archived was committed, so this node has applied
-// it, with the same term. Any other segment comes from another history.
+// Every entry that an instance of this service has archived was committed, so this node has applied
+// it with the same term. A segment that contradicts this comes from another cluster.
 Result<Index> RepositorySession::check_history() {
   TRY_ASSIGN(const auto view, node_.records().read());
   const record::Counters counters = view->state().counters();
   const Index applied = counters.applied_index;
-  // A challenger's log may look like ours, but this instance knows how far it has written.
+  // If a copy of the cluster has claimed the repository, its log may look like this cluster's. The
+  // limit is then the last entry that this instance has archived.
   const Index limit = guard_->is_challenged() ? guard_->remembered().head : applied;
   const Archive listed{{}, std::exchange(unchecked_, {})};
   if (const auto fork = find_fork(listed); fork && !MUTANT(line_not_compared))
@@ -182,7 +191,8 @@ Result<Index> RepositorySession::check_history() {
     else if (segment.text() == guard_->remembered().foreign_segment)
       here = "had not written that entry when the file appeared";
     if (here.empty() || MUTANT(line_not_compared)) continue;
-    // A copy may have the same term, so the evidence would vanish when this log has grown.
+    // The segment is remembered, because a copy may have the same term. The evidence would then
+    // vanish once this node's log has grown past the segment.
     if (!MUTANT(foreign_segment_forgotten)) guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
         *place_, segment.first - 1,
@@ -223,15 +233,16 @@ Result<RepositorySession::Step> RepositorySession::save() {
   TRY(write_receipts(saved->complete));
   TRY(note_copies());
   if (archiver_.log().end.entry != before && !MUTANT(checked_at_look_only)) {
-    // The share may have been unmounted while the files were written.
+    // The claim is checked again, because a network share may have been unmounted while the files
+    // were written.
     TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*place_));
     if (!has_claim) return Step{Next::look};
   }
   return Step{saved->complete ? Next::promise : Next::save, *saved};
 }
 
-// A large segment always gets a receipt, because pruning needs its checksum. So does the last one
-// before each promise, so that a restore notices if it is missing.
+// A large segment always gets a receipt, because pruning needs its checksum. The last segment of
+// each complete round also gets one, so that a restore can detect if it is missing.
 Result<void> RepositorySession::write_receipts(bool is_complete) {
   const auto write = [this, is_complete](const Archiver::Written& segment) -> Result<void> {
     std::optional<Mark> mark;

@@ -1,6 +1,9 @@
-// One connection of the backup service to its repository. It archives the log only while the guard
+// One session of the backup service with its repository. It archives the log only while the Guard
 // confirms that the repository is the right one, and it finds the backup that a restore would start
-// from. After an error, a new session continues with the same guard. Passive; one thread.
+// from. After an error, the service continues with a fresh session and the same Guard. The class
+// starts no threads, and is not thread-safe.
+//
+// A "read point" is the log position that a linearizable read waits for.
 #pragma once
 
 #include <memory>
@@ -21,40 +24,44 @@ class RepositorySession {
   RepositorySession(ArchiverParts parts, std::shared_ptr<Guard> guard);
 
   struct Seen {
-    std::vector<SetName> sets;  // of this cluster
+    std::vector<SetName> sets;  // The backups of this cluster.
     Base base;
-    ClaimsByService other_keys;                    // as Guard::find_other_keys()
-    std::optional<std::vector<ClusterId>> rivals;  // as find_rivals(); empty if that failed
-    bool lost_head = false;    // the log ends before the entry that the cluster remembers
-    bool needs_claim = false;  // State::remembered must be committed before save()
+    ClaimsByService other_keys;  // The result of Guard::find_other_keys().
+    // The result of find_rivals(). It is unset if that failed.
+    std::optional<std::vector<ClusterId>> rivals;
+    bool lost_head = false;    // True if the archived log ends before its last recorded entry.
+    bool needs_claim = false;  // True if State::remembered must be committed before save().
   };
-  // The first call, which is repeated from time to time. Errors: those of Guard::look().
+  // Inspects the repository. Call it first, and then from time to time. Errors: those of
+  // `Guard::look()`.
   Result<Seen> look();
 
+  // The caller's next step after save().
   enum class Next : std::uint8_t {
-    promise,     // everything up to the read point is in the repository
-    save,        // there is more to save; no new read point is needed
-    look,        // the repository has changed
-    wait_a_bit,  // a claim was written; look() after the wait
+    promise,     // Report success. All entries up to the read point are in the repository.
+    save,        // Call save() again. It needs no further read point.
+    look,        // Call `look()`, because the repository has changed.
+    wait_a_bit,  // Wait and then call `look()`, because a claim was written.
   };
   struct Step {
     Next next = Next::promise;
     Archiver::Saved saved = {};
   };
-  // REQUIRES: a read point was asked for when look() had returned, and is reached. Errors:
-  // conflict: the repository holds the log of another cluster; those of the place.
+  // Archives the next part of the log. REQUIRES: a read point was requested after `look()`
+  // returned, and the node has reached it. Errors: conflict, if the repository holds the log of
+  // another cluster, and the errors of Place.
   Result<Step> save();
 
   struct State {
     Remembered remembered;
     SavedLog log;
-    consensus::Index sets_from = 0;  // as in Claim
+    consensus::Index sets_from = 0;  // See Claim::sets_from.
   };
   State state() const { return {guard_->remembered(), archiver_.log(), guard_->sets_from()}; }
 
  private:
   static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
-  // Returns the last applied entry.
+  // Checks that the listed segments belong to this cluster, and returns the last applied entry.
   Result<consensus::Index> check_history();
   Result<void> read_marks(const std::optional<SegmentName>& head);
   Result<void> check_content(const record::StateReader& view);
@@ -69,21 +76,25 @@ class RepositorySession {
   const std::vector<std::string> recipients_;
   Archiver archiver_;
 
-  std::vector<SegmentName> unchecked_;  // listed by look(), and not compared with the log yet
-  std::optional<Archiver::Written> without_receipt_;  // the newest segment
+  // Listed segments that were not yet compared with the node's log.
+  std::vector<SegmentName> unchecked_;
+  // The newest segment, if it has no receipt yet.
+  std::optional<Archiver::Written> without_receipt_;
   SizeCheck size_check_;
   std::string last_receipt_;
 
-  // What look() has found for check_content().
+  // The data that `look()` has collected for check_content().
   std::vector<std::pair<SegmentName, Mark>> marks_;
   std::optional<SetName> base_;
-  consensus::Index common_ = 0;  // the entry before the first segment that another writer has added
-  // The end of the log at the last comparison, and the segments that this session has written
-  // since.
+  // The entry before the first segment that another writer has added.
+  consensus::Index common_ = 0;
+  // The end of the archived log at the last comparison, and the segments that this session has
+  // written since then.
   consensus::Index compared_to_;
   std::set<std::string> written_;
 
-  std::optional<std::vector<ClusterId>> known_clusters_;  // that note_copies() has dealt with
+  // The clusters that note_copies() has handled.
+  std::optional<std::vector<ClusterId>> known_clusters_;
 };
 
 }  // namespace mainstay::backup

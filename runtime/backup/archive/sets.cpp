@@ -23,7 +23,7 @@ Manifest manifest_of(const store::LiveRows& rows, const store::Identity& node,
   return about;
 }
 
-// Returns whether all rows were read. `tracked` may be null.
+// Adds the rows to the backup, and returns true if all rows had to be read. `tracked` may be null.
 Result<bool> add_rows(SetWriter& set, store::LiveRows& rows, const TrackedBackup* tracked) {
   if (tracked != nullptr && set.manifest().full) {
     TRY_ASSIGN(const bool is_done,
@@ -56,7 +56,8 @@ Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& o
                           options.full->head().full == SetName::of(order.tracked->full);
   if (!is_tracked) store::LiveRows::prefetch(node, go_on);
 
-  // The applier stops noting changes before the writer waits for its last uploads.
+  // `rows` is closed at the end of the block, so that the applier stops recording changes for it
+  // before finish() waits for the last uploads.
   std::unique_ptr<SetWriter> set;
   MadeSet made;
   {

@@ -1,5 +1,6 @@
-// Makes a backup set of what this node holds. A full backup reads all rows. A differential backup
-// reads only the changed ones if they were tracked, and otherwise compares all with the digest.
+// Makes a backup (a "set") of this node's records. A full backup reads all rows. A differential
+// backup (an "increment") reads only the changed rows if the changes were tracked. Otherwise, it
+// compares all rows with the digest of the last full backup.
 #pragma once
 
 #include <atomic>
@@ -14,30 +15,34 @@
 
 namespace mainstay::backup {
 
-// A full backup of this node, and a tracker that was started before it.
+// A full backup that this node made, and a tracker that has recorded the changed rows since before
+// that backup.
 struct TrackedBackup {
   Manifest full;
   std::shared_ptr<store::ChangeTracker> changes;
 };
 
+// The parameters for one backup.
 struct SetOrder {
-  bool increment = false;  // without a full set that it could follow, it is one itself
+  // Requests a differential backup. Without a suitable base, a full one is made.
+  bool increment = false;
   std::vector<Recipient> recipients;
   WallTime at{};
-  sys::Path digest;                             // of the last full set
-  const std::atomic<bool>* stopping = nullptr;  // gives up
+  sys::Path digest;                             // The path of the last full backup's digest.
+  const std::atomic<bool>* stopping = nullptr;  // If it becomes true, the backup is aborted.
   bool uploads_in_background = false;
   std::optional<TrackedBackup> tracked;
-  std::string release;  // of this program
+  std::string release;  // The release of this program.
 };
 
 struct MadeSet {
   Manifest manifest;
-  bool has_scanned = true;  // all rows were read
+  bool has_scanned = true;  // True if all rows were read.
 };
 
-// REQUIRES: nobody else uses the digest. Nothing is left of it after an error. Errors:
-// storage_full, here or there; busy: later; those of the place.
+// Makes the backup. After an error, the partial backup is removed. REQUIRES: no other backup uses
+// the digest file. Errors: storage_full (on this node or in the repository), busy (retry later),
+// and the errors of Place.
 Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& order);
 
 }  // namespace mainstay::backup

@@ -7,7 +7,7 @@ namespace mainstay::backup {
 
 namespace {
 
-// The hash, counts and size that the full backup has with the changes applied.
+// Returns the full backup's state hash, row counts and size with the changes applied.
 Result<Manifest> totals_after(Manifest totals, const std::vector<store::ChangedRow>& changes,
                               store::LiveRows& rows) {
   Hash128& hash = totals.counters.hash;

@@ -1,5 +1,5 @@
-// Fills a differential backup with the rows that a ChangeTracker has noted, without reading the
-// others.
+// Fills a differential backup with the rows that a ChangeTracker has recorded as changed, without
+// reading the other rows.
 #pragma once
 
 #include "runtime/backup/format/set.hpp"
@@ -8,9 +8,10 @@
 
 namespace mainstay::backup {
 
-// `full` is the manifest of the full backup that `set` is based on. The changes must lead from its
-// state hash and row counts to those of `rows`. If they do not, or were not all tracked, nothing is
-// added and the result is false. Errors: those of LiveRows::get() and SetWriter::add().
+// `full` is the manifest of the full backup that the differential backup `set` is based on.
+// Applying the changes to its state hash and row counts must give those of `rows`. If it does not,
+// or if some changes were not tracked, the function adds nothing and returns false. Errors: those
+// of LiveRows::get() and SetWriter::add().
 Result<bool> add_tracked_changes(SetWriter& set, const Manifest& full,
                                  store::ChangeTracker& tracker, store::LiveRows& rows);
 

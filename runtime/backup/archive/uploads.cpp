@@ -21,7 +21,7 @@ Result<void> Uploads::check_folder_is_new() {
 Result<void> Uploads::put_next(const std::string& content) {
   const std::string name = folder_ + "/" + rows_file_name(stored_);
   auto put = place_.put(name, content);
-  // It may be there although nobody said so, or its folder alone.
+  // A failed upload may still have created the file or its folder, so they are removed.
   if (!put && put.error().code != Errc::already_exists) static_cast<void>(place_.remove(name));
   if (put) ++stored_;
   return put;
@@ -39,7 +39,7 @@ Result<void> Uploads::add(std::string content) {
   const auto has_room = [this] { return queued_bytes_ < spool_->memory_bytes; };
   std::unique_lock guard{mutex_};
   do {
-    // Before finish(), the thread ends only with an error.
+    // Before finish() is called, the thread ends only if it has failed.
     if (uploader_.wait_for(Millis{}) == std::future_status::ready) return uploader_.get();
   } while (!changed_.wait_for(guard, failure_check_every, has_room));
   queued_bytes_ += content.size();

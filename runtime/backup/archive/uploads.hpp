@@ -1,5 +1,6 @@
-// Writes the row files of one backup to the repository, in order. With a spool, a second thread
-// does that while the caller makes the next files. Private to runtime/backup.
+// Writes the row files of one backup to the repository, in order. With a Spool, the files are
+// queued in memory, and a background thread uploads them while the caller builds the next files.
+// Private to runtime/backup.
 #pragma once
 
 #include <condition_variable>
@@ -22,10 +23,10 @@ class Uploads {
   Uploads(const Uploads&) = delete;
   Uploads& operator=(const Uploads&) = delete;
 
-  // With a spool, an error of the repository is returned by a later call.
-  // Errors: already_exists: the folder has files.
+  // With a Spool, an error from the repository is returned by a later call. Errors: already_exists,
+  // if the folder has files.
   Result<void> begin();
-  // Waits while the spool is full. Errors: those of Place::put().
+  // Adds the next file. It blocks while the queue is full. Errors: those of Place::put().
   Result<void> add(std::string content);
   // All files are in the repository when this succeeds.
   Result<void> finish();
@@ -41,10 +42,11 @@ class Uploads {
   Place& place_;
   const std::string folder_;
   const std::optional<Spool> spool_;
-  std::size_t stored_ = 0;  // the uploading thread's, while it runs
+  // The number of uploaded files. The upload thread owns it while it runs.
+  std::size_t stored_ = 0;
   std::shared_future<Result<void>> uploader_;
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // It guards the members below.
   std::condition_variable changed_;
   std::deque<std::string> queue_;
   std::size_t queued_bytes_ = 0;

@@ -11,7 +11,8 @@ namespace mainstay::backup {
 
 namespace {
 
-constexpr std::size_t recipients_max = 100;  // so that the header can be read again
+// It keeps the header within the size that readers accept.
+constexpr std::size_t recipients_max = 100;
 constexpr std::size_t payload_nonce_bytes = 16;
 constexpr std::size_t chunk_bytes = 64 * limits::kib;
 constexpr std::size_t sealed_chunk_bytes = chunk_bytes + crypto::tag_bytes;
@@ -20,7 +21,8 @@ std::string payload_key(std::string_view file_key, std::string_view nonce) {
   return crypto::hkdf_sha256(file_key, nonce, "payload");
 }
 
-// The number in 11 bytes, most significant first, then 1 for the last chunk.
+// The nonce is the chunk's number in 11 bytes (big-endian), followed by 1 for the last chunk and 0
+// for the others.
 std::string chunk_nonce(std::uint64_t chunk, bool last) {
   std::string nonce(crypto::nonce_bytes, '\0');
   for (std::size_t i = 0; i < sizeof chunk; ++i)

@@ -1,10 +1,12 @@
-// Sealed files in the format age v1 (https://c2sp.org/age), for X25519 keys alone. Private to
-// runtime/backup: backups are packed before they are sealed (sealed_file.hpp).
+// Encrypts and decrypts files in the age v1 format (https://c2sp.org/age), with X25519 keys only.
+// "Sealed" means encrypted. This header is private to runtime/backup, because backups are also
+// compressed before they are encrypted (see sealed_file.hpp).
 //
-//   file  := header (age_header.hpp) ∙ nonce:16 ∙ chunk …
-//   chunk := ChaCha20-Poly1305 of 64 KiB, the last one of less; empty only in an empty file. Its
-//            nonce is its number and whether it is the last, so that none can be left out,
-//            exchanged or added.
+//   file := header (age_header.hpp) ∙ nonce:16 ∙ chunk …
+//
+// Each chunk is 64 KiB of data, encrypted with ChaCha20-Poly1305. The last chunk may be shorter,
+// and is empty only in an empty file. A chunk's nonce encodes its number and whether it is the
+// last, so that no chunk can be omitted, reordered or added without detection.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +20,11 @@ namespace mainstay::backup {
 
 class AgeWriter {
  public:
-  // Errors: invalid_argument: no recipient, or too many.
+  // Errors: invalid_argument, if there are no recipients or too many.
   static Result<AgeWriter> begin(const std::vector<Recipient>& recipients);
 
   void write(std::string_view bytes);
-  // The whole file; the last call.
+  // Returns the complete encrypted file. It must be the last call.
   std::string finish();
 
  private:
@@ -31,13 +33,17 @@ class AgeWriter {
 
   std::string key_;
   std::uint64_t chunk_ = 0;
-  std::string pending_;  // the last chunk looks different, so one is always held back
+  // The last chunk is encrypted differently, so one chunk is always held back.
+  std::string pending_;
   std::string sealed_;
 };
 
-// What was written, in the memory that held the file. Errors are what is wrong with it, to be put
-// behind its name: unauthorized: it was sealed for other keys; unsupported: for no X25519 key;
-// wrong_version: a later version of age; corrupt: it was changed, cut off or lengthened.
+// Decrypts a file, reusing the memory of `sealed` for the result. Each error message is worded to
+// follow the file's name. Errors:
+// - unauthorized, if the file was encrypted for other keys.
+// - unsupported, if it was encrypted for no X25519 key.
+// - wrong_version, if it has a later version of the age format.
+// - corrupt, if it was modified, truncated or extended.
 Result<std::string> open_age(std::string sealed, const std::vector<SecretKey>& keys);
 
 }  // namespace mainstay::backup

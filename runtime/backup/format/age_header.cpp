@@ -17,14 +17,14 @@ constexpr std::string_view x25519_kind = "X25519";
 constexpr std::size_t body_columns = 64;
 
 struct Stanza {
-  std::vector<std::string_view> arguments;  // one at least: its kind
+  std::vector<std::string_view> arguments;  // The first is the stanza's type.
   std::string body;
 };
 
 struct ParsedHeader {
   std::size_t bytes = 0;
   std::vector<Stanza> stanzas;
-  std::string_view covered;  // by the MAC
+  std::string_view covered;  // The part of the header that the MAC covers.
   std::string mac;
 };
 
@@ -57,7 +57,7 @@ bool is_visible(std::string_view text) {
 
 std::optional<Stanza> parse_stanza(std::string_view first_line, Lines& lines) {
   Stanza stanza;
-  std::string_view rest = first_line.substr(2);  // behind "->"
+  std::string_view rest = first_line.substr(2);  // Skips "->".
   while (!rest.empty()) {
     const std::size_t end = std::min(rest.find(' ', 1), rest.size());
     if (rest.front() != ' ' || !is_visible(rest.substr(1, end - 1))) return std::nullopt;
@@ -106,7 +106,9 @@ Result<ParsedHeader> parse_header(std::string_view begin) {
   return damaged_header();
 }
 
-// A passphrase must be the only way in, or whoever knows it could have made the file.
+// Returns true if a passphrase (scrypt) stanza is mixed with other stanzas, which the format
+// forbids. A passphrase implies that the file's author knew it, but any other recipient could have
+// forged the file.
 bool mixes_passphrase(const std::vector<Stanza>& stanzas) {
   return stanzas.size() > 1 &&
          std::any_of(stanzas.begin(), stanzas.end(),
@@ -118,14 +120,14 @@ std::string wrapping_key(std::string_view shared, std::string_view share, const 
 }
 
 std::string wrapping_nonce() {
-  return std::string(crypto::nonce_bytes, '\0');  // each wrapping key is used once
+  return std::string(crypto::nonce_bytes, '\0');  // A zero nonce is safe, as each key is used once.
 }
 
 std::string mac_of(std::string_view file_key, std::string_view covered) {
   return crypto::hmac_sha256(crypto::hkdf_sha256(file_key, {}, "header"), covered);
 }
 
-// The file's key, of a stanza of the kind X25519; nothing: none of these opens it.
+// Decrypts the file's key from an X25519 stanza. Returns nullopt if none of the `keys` fits.
 Result<std::optional<std::string>> unwrap(const Stanza& stanza,
                                           const std::vector<SecretKey>& keys) {
   const auto share =

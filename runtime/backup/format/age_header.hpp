@@ -1,10 +1,13 @@
-// The head of an age file: text that gives the file's key to each recipient. Private to
-// runtime/backup. Pure but for random numbers. Errors are what is wrong with the file, to be put
-// behind its name.
+// Writes and parses the header of an age file. The header is text that holds the file's key,
+// encrypted for each recipient in one "stanza". Private to runtime/backup. The functions do no I/O
+// other than drawing random numbers. Each error message is worded to follow the file's name.
 //
-//   header    := "age-encryption.org/v1" LF ∙ stanza … ∙ "--- " mac LF
-//   stanza    := "-> " argument (" " argument)… LF ∙ body, 64 characters a line, the last of fewer
-//   ours      := "-> X25519 " one-time point LF ∙ the file's key, sealed
+//   header := "age-encryption.org/v1" LF ∙ stanza … ∙ "--- " mac LF
+//   stanza := "-> " argument (" " argument)… LF ∙ body
+//
+// A body has lines of 64 characters, and a shorter last line. Mainstay writes only this stanza:
+//
+//   "-> X25519 " ephemeral public key LF ∙ encrypted file key
 #pragma once
 
 #include <string>
@@ -15,7 +18,7 @@
 
 namespace mainstay::backup {
 
-inline constexpr std::size_t age_header_bytes_max = 64 * 1024;  // that are read
+inline constexpr std::size_t age_header_bytes_max = 64 * 1024;  // A longer header is not read.
 inline constexpr std::size_t age_file_key_bytes = 16;
 
 std::string make_age_header(const std::vector<Recipient>& recipients, std::string_view file_key);
@@ -24,7 +27,8 @@ struct AgeHeader {
   std::size_t bytes = 0;
   std::string file_key;
 };
-// `begin`: of the file. Errors: as AgeReader::open().
+// Parses the header and decrypts the file's key. `begin` is the start of the file. Errors: as
+// open_age().
 Result<AgeHeader> open_age_header(std::string_view begin, const std::vector<SecretKey>& keys);
 
 }  // namespace mainstay::backup

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::size_t catalogue_file_bytes_max = 16 * limits::mib;
 constexpr std::string_view json_suffix = ".json";
-// Receipts are filed by entry, because the cluster's time can be set back.
+// The folders of receipts are named by log entry rather than by date, because the cluster's time
+// can be set back.
 constexpr int receipt_folder_levels = 2;
 
 std::string catalogue_folder(ClusterId cluster) {
@@ -32,7 +33,7 @@ std::string numbered_path(ClusterId cluster, std::string_view prefix, std::uint6
   return fmt::format("{}/{}{:016x}.json", catalogue_folder(cluster), prefix, number);
 }
 
-// The middle of "<prefix><middle>.json".
+// Returns the middle part of a name of the form "<prefix><middle>.json".
 std::optional<std::string_view> middle_of(std::string_view name, std::string_view prefix) {
   if (!name.starts_with(prefix)) return std::nullopt;
   name.remove_prefix(prefix.size());
@@ -41,7 +42,8 @@ std::optional<std::string_view> middle_of(std::string_view name, std::string_vie
   return name;
 }
 
-// The numbers of the cluster's files "<prefix><16 hexadecimal digits>.json", in ascending order.
+// Returns the numbers of the cluster's files "<prefix><16 hexadecimal digits>.json", in ascending
+// order.
 Result<std::vector<std::uint64_t>> numbered_files(Place& place, ClusterId cluster,
                                                   const std::string& prefix) {
   TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
@@ -76,7 +78,8 @@ Result<void> put_unless_present(Place& place, const std::string& path,
   return put;
 }
 
-// Empty if the file does not exist. A file that is not a JSON object reads as an empty object.
+// Returns nullopt if the file does not exist. A file that is not a JSON object is returned as an
+// empty object.
 Result<std::optional<json::Value>> get_document(Place& place, const std::string& path) {
   const auto text = place.get(path, catalogue_file_bytes_max);
   if (!text && text.error().code == Errc::not_found) return std::optional<json::Value>{};
@@ -110,7 +113,7 @@ std::optional<FileEntry> checksum_in(const json::Value& document) {
   return FileEntry{json::number_at(document, "bytes"), *hash};
 }
 
-// Adds the receipts below a folder, the newest folder first.
+// Adds the receipts below `folder` to `found`, starting with the newest subfolder.
 Result<void> collect_receipts(Place& place, ClusterId cluster, const std::string& folder,
                               int levels, bool only_newest, std::vector<SegmentName>& found) {
   TRY_ASSIGN(const auto files, place.list(folder));

@@ -1,8 +1,10 @@
-// The unencrypted files that describe a repository: its identity, who writes to it, what each
-// backup consists of, and how far the log reaches. They hold no records, and each is written once.
-// Releases before 0.6.0 neither write nor read them. docs/formats/backup.md.
+// The catalogue consists of the unencrypted files that describe a backup repository. They state its
+// ID, which services write to it, which files each backup has, and how far the archived log
+// reaches. They contain no records, and each file is written only once. Releases before 0.6.0
+// neither write nor read them. See docs/formats/backup.md.
 //
-// All functions can fail with the errors of Place.
+// A "set" is one backup, and a "segment" is one file of the archived log. All functions can fail
+// with the errors of Place, the backup storage.
 #pragma once
 
 #include <cstdint>
@@ -22,122 +24,132 @@
 
 namespace mainstay::backup {
 
-// The public keys as text, sorted and without duplicates, so that two lists can be compared.
+// Returns the public keys as text, sorted and without duplicates, so that two lists can be
+// compared.
 std::vector<std::string> recipient_names(const std::vector<Recipient>& recipients);
 
-// --- the repository ---
+// --- The repository ---
 
-// The IDs in a listing of the repository's root. There are several if two clusters began at once.
+// Returns the repository IDs in a listing of the root folder. There are several if two clusters
+// initialized the repository at the same time.
 std::vector<std::string> repository_ids(const std::vector<PlacedFile>& root);
 Result<void> write_repository_id(Place& place, const std::string& id);
 
-// --- a backup ---
+// --- A backup ---
 
 inline constexpr std::string_view contents_file = "contents.json";
 
 struct SetContents {
   std::vector<std::string> recipients;
-  bool is_rescue = false;       // made from a stopped node, so its last entries may be uncommitted
-  std::optional<SetName> full;  // of a differential backup
-  std::vector<std::pair<std::string, FileEntry>> files;  // including the manifest
+  // True if it was made from a stopped node, so its last entries may be uncommitted.
+  bool is_rescue = false;
+  std::optional<SetName> full;  // For a differential backup, its full backup.
+  std::vector<std::pair<std::string, FileEntry>> files;  // All files, including the manifest.
 
   bool operator==(const SetContents&) const = default;
 };
 
 Result<void> write_contents(Place& place, const SetName& set, const SetContents& contents);
-// Empty if an older release made the backup. Errors: also corrupt.
+// Returns nullopt if an older release made the backup. Additional error: corrupt.
 Result<std::optional<SetContents>> read_contents(Place& place, const SetName& set);
 
-// --- a cluster ---
+// --- A cluster ---
 
-// A backup service announces itself with a claim before it writes. Claims are numbered from 1.
+// A backup service writes a claim before it writes any data, to mark the repository as its own.
+// Claims are numbered from 1.
 struct Claim {
   std::uint64_t number = 0;
-  std::string writer;  // a random token; empty if the file is unreadable
+  std::string writer;  // The service instance's random token, or "" if the file is unreadable.
   std::vector<std::string> recipients;
-  // A restore must start from a backup at or after this entry. The log before it has other
-  // recipients, or needs a newer release.
+  // A restore must start from a backup at or after this entry. The earlier log is encrypted for
+  // other keys, or needs a newer release.
   consensus::Index sets_from = 0;
 
   bool operator==(const Claim&) const = default;
 };
 
 std::string claim_path(ClusterId cluster, const std::string& service, std::uint64_t number);
-// Errors: also already_exists.
+// Additional error: already_exists.
 Result<void> write_claim(Place& place, ClusterId cluster, const std::string& service,
                          const Claim& claim);
 Result<std::optional<Claim>> read_last_claim(Place& place, ClusterId cluster,
                                              const std::string& service);
 using ClaimsByService = std::map<std::string, Claim>;
-// The last claim of each service other than `service`.
+// Returns the last claim of each service other than `service`.
 Result<ClaimsByService> read_other_claims(Place& place, ClusterId cluster,
                                           const std::string& service);
 
-// The paths of all claims but the last two of each service, the oldest first.
+// Returns the paths of all claims except the last two of each service, oldest first.
 Result<std::vector<std::string>> list_old_claims(Place& place, ClusterId cluster);
-// The highest Claim::sets_from in the last claims of the cluster's services; 0 if there are none.
+// Returns the highest Claim::sets_from in the last claims of the cluster's services, or 0 if there
+// are none.
 Result<consensus::Index> sets_required_from(Place& place, ClusterId cluster);
 
 // Records that two clusters with the same ID have written different logs after `common`.
 Result<void> write_fork(Place& place, ClusterId cluster, consensus::Index common);
 Result<std::optional<consensus::Index>> read_fork(Place& place, ClusterId cluster);
 
-// Records that another cluster with this ID was shut out. It had archived the log up to `entry`.
+// Records that another cluster with this ID was denied the use of the repository. That cluster had
+// archived its log up to `entry`.
 Result<void> write_refusal(Place& place, ClusterId cluster, consensus::Index entry);
-// The highest such entry.
+// Returns the highest entry that write_refusal() has recorded.
 Result<std::optional<consensus::Index>> read_refusal(Place& place, ClusterId cluster);
 
-// A place in the history of one cluster.
+// A position in the history of one cluster.
 struct Position {
   consensus::Index entry = 0;
   std::uint64_t revision = 0;
 };
 using Positions = std::map<ClusterId, Position>;
 json::Value to_value(const Positions& positions);
-// Adds the positions in the field `name` of an object.
+// Reads the positions from the JSON field `name` of `object`, and adds them to `positions`.
 void add_positions(const json::Value& object, const char* name, Positions& positions);
 
+// The origin of a restored cluster.
 struct Ancestry {
-  std::vector<ClusterId> clusters;  // from whose backups a cluster was restored, the oldest first
-  Positions inherited = {};  // How much of each it took over. Release 0.6.0 does not record this.
-  Positions offered = {};    // How much of each the repository had at the restore.
+  std::vector<ClusterId> clusters;  // The clusters from whose backups it descends, oldest first.
+  // The position up to which each was restored. Release 0.6.0 does not record it.
+  Positions inherited = {};
+  Positions offered = {};  // The end of each one's archive at the time of the restore.
 };
 Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry);
 Result<Ancestry> read_ancestors(Place& place, ClusterId cluster);
 
-// Records that `cluster` was still archiving when its descendant `copy` began to.
+// Records that `cluster` was still archiving when its descendant `copy` started to archive.
 Result<void> write_copy(Place& place, ClusterId cluster, ClusterId copy);
 Result<std::vector<ClusterId>> read_copies(Place& place, ClusterId cluster);
 
-// Records that an operator has given up the cluster's writes up to `end`.
+// Records that an operator has retired the cluster, and thereby given up its writes up to `end`.
 Result<void> write_retirement(Place& place, ClusterId cluster, const Position& end);
 Result<std::optional<Position>> read_retirement(Place& place, ClusterId cluster);
 
-// --- the log ---
+// --- The log ---
 
-// What the cluster had committed at the end of a segment (archive/mark.hpp).
+// Identifies the last commit of the cluster at the end of a segment. See archive/mark.hpp.
 struct Mark {
   std::uint64_t revision = 0;
-  std::string commit;            // a fingerprint of the commit with that revision
-  std::uint64_t last_write = 0;  // No later revision has changed the users' data.
+  std::string commit;            // A fingerprint of the commit with that revision.
+  std::uint64_t last_write = 0;  // No later revision has changed user data.
 };
 
-// A receipt states that a segment was written. The receipt with the highest entry is the head of
-// the log. Not every segment has a receipt.
+// A receipt is a catalogue file that confirms that a segment was written. The receipt with the
+// highest entry is called the head of the log. Not every segment has a receipt.
 std::string receipt_path(const SegmentName& segment);
-// `file` is empty if another writer stored the segment first.
+// `file` is the segment's size and checksum. It is unset if another writer stored the segment
+// first.
 Result<void> write_receipt(Place& place, const SegmentName& segment,
                            const std::optional<FileEntry>& file,
                            const std::optional<Mark>& mark = {});
-// Empty if there is no receipt, or if it has no mark.
+// Returns the Mark in the segment's receipt, or nullopt if there is no receipt or it has no Mark.
 Result<std::optional<Mark>> read_mark(Place& place, const SegmentName& segment);
-// Empty if there is no receipt, or if it has no checksum.
+// Returns the size and checksum in the segment's receipt, or nullopt if there is no receipt or it
+// has no checksum.
 Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment);
 Result<std::optional<SegmentName>> read_head(Place& place, ClusterId cluster);
-// In the order of their last entries.
+// Returns the segments that have receipts, sorted by last entry.
 Result<std::vector<SegmentName>> list_receipts(Place& place, ClusterId cluster);
 
-// Whether a small file of the catalogue exists.
+// Returns true if the file exists. It reads the file, so use it only for small catalogue files.
 Result<bool> has_file(Place& place, const std::string& path);
 
 }  // namespace mainstay::backup

@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view bech32_digits = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 constexpr std::size_t bech32_checksum_digits = 6;
 
-// The checksum after one more digit.
+// Returns the checksum `sum` updated with one more digit.
 std::uint32_t bech32_step(std::uint32_t sum, std::uint32_t digit) {
   constexpr std::uint32_t generators[] = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd,
                                           0x2a1462b3};
@@ -94,14 +94,14 @@ std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_
   std::uint32_t word = 0;
   unsigned bits = 0;
   for (std::size_t i = begin; i < lower.size() - bech32_checksum_digits; ++i) {
-    // What is no digit is taken for one, and does not come back below.
+    // An invalid character is decoded as some digit here. The comparison below rejects it.
     word = word << 5 | static_cast<std::uint32_t>(bech32_digits.find(lower[i]) & 31);
     bits += 5;
     if (bits < 8) continue;
     bits -= 8;
     bytes += static_cast<char>(word >> bits & 0xff);
   }
-  // Prefix, digits and checksum are right if these bytes have this text.
+  // Encoding the bytes again verifies the prefix, the digits and the checksum.
   if (bech32(prefix, bytes) != lower) return std::nullopt;
   return bytes;
 }

@@ -1,5 +1,5 @@
-// Bytes as text, as age wants them: one text for given bytes, and no other is read. Private to
-// runtime/backup. Pure.
+// The text encodings that the age format uses. They are canonical, so decoding accepts only the
+// text that encoding would produce. Private to runtime/backup.
 #pragma once
 
 #include <optional>
@@ -8,18 +8,19 @@
 
 namespace mainstay::backup {
 
-std::string hex(std::string_view bytes);  // in lower case
+std::string hex(std::string_view bytes);  // The digits are in lower case.
 
-// RFC 4648, 4, without '='.
+// Base64 (RFC 4648, section 4) without '=' padding.
 std::string base64(std::string_view bytes);
 std::optional<std::string> bytes_of_base64(std::string_view text);
 
-// BIP 173 without its limit of length: in lower case, with a checksum that finds mistyped
-// characters. Read in either case, not in a mixture. `prefix` in lower case.
+// Bech32 (BIP 173) without its length limit. It has a checksum that detects mistyped characters.
+// The output is in lower case. The input may be in upper or lower case, but not mixed. `prefix`
+// must be in lower case.
 std::string bech32(std::string_view prefix, std::string_view bytes);
 std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_view text);
 
-// ASCII letters only.
+// These convert only ASCII letters.
 std::string lower_case(std::string_view text);
 std::string upper_case(std::string_view text);
 

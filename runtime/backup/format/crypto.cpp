@@ -39,7 +39,7 @@ PrivateKeyPtr private_key(std::string_view secret) {
   return key;
 }
 
-// Ready for the text, in one direction.
+// Returns a ChaCha20-Poly1305 context that encrypts if `sealing` is set, and otherwise decrypts.
 CipherPtr cipher(std::string_view key, std::string_view nonce, bool sealing) {
   ASSERT(key.size() == key_bytes && nonce.size() == nonce_bytes);
   CipherPtr context{EVP_CIPHER_CTX_new()};
@@ -49,7 +49,7 @@ CipherPtr cipher(std::string_view key, std::string_view nonce, bool sealing) {
   return context;
 }
 
-// "": this OpenSSL may not make it.
+// Returns "" if this host's OpenSSL does not permit the algorithm.
 std::string digest_of(std::string_view text, const EVP_MD* kind) {
   std::string digest(EVP_MAX_MD_SIZE, '\0');
   unsigned int size = 0;
@@ -100,7 +100,7 @@ std::optional<std::string> x25519(std::string_view secret, std::string_view poin
   ASSERT(other && derivation && EVP_PKEY_derive_init(derivation.get()) == 1);
   std::string shared(key_bytes, '\0');
   std::size_t size = shared.size();
-  // OpenSSL refuses a result of zeros.
+  // OpenSSL fails if the shared secret is all zeros.
   if (EVP_PKEY_derive_set_peer(derivation.get(), other.get()) == 1 &&
       EVP_PKEY_derive(derivation.get(), out(shared), &size) == 1)
     return shared;
@@ -128,7 +128,7 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
 }
 
 std::string hkdf_sha256(std::string_view secret, std::string_view salt, std::string_view info) {
-  // Extract, then the first round of expand.
+  // This is HKDF-Extract, followed by the first round of HKDF-Expand.
   return hmac_sha256(hmac_sha256(salt, secret), std::string{info} + '\x01');
 }
 

@@ -1,5 +1,6 @@
-// What age and S3 ask of cryptography, by OpenSSL. Private to runtime/backup. Bytes are strings;
-// pure but for random_bytes(). Any thread.
+// The cryptographic primitives for the age format and for S3, implemented with OpenSSL. Byte
+// sequences are passed as strings. All functions are thread-safe, and all except random_bytes() are
+// deterministic. Private to runtime/backup.
 #pragma once
 
 #include <cstddef>
@@ -11,31 +12,36 @@
 
 namespace mainstay::backup::crypto {
 
-inline constexpr std::size_t key_bytes = 32;    // of X25519, HMAC and ChaCha20-Poly1305 alike
-inline constexpr std::size_t nonce_bytes = 12;  // of ChaCha20-Poly1305
-inline constexpr std::size_t tag_bytes = 16;    // that seal() adds
+inline constexpr std::size_t key_bytes = 32;  // The key size of X25519, HMAC and ChaCha20-Poly1305.
+inline constexpr std::size_t nonce_bytes = 12;  // The nonce size of ChaCha20-Poly1305.
+// The size of the authentication tag that seal() appends.
+inline constexpr std::size_t tag_bytes = 16;
 
-// Fails if this host's OpenSSL lacks an algorithm of age, as it does in FIPS mode. The functions
-// for X25519 and ChaCha20-Poly1305 require that this check has passed.
+// Fails if this host's OpenSSL lacks an algorithm that age needs, as it does in FIPS mode. The
+// functions for X25519 and ChaCha20-Poly1305 require that this check has passed.
 Result<void> check_algorithms();
 
-// From the operating system's generator. REQUIRES: a multiple of 8.
+// Returns bytes from the operating system's random generator. REQUIRES: `count` is a multiple of 8.
 std::string random_bytes(std::size_t count);
 
-// RFC 7748. Nothing: the point is one of the few with which every secret gives the same.
+// Returns the X25519 shared secret (RFC 7748). Returns nullopt for a low-order point, which would
+// give the same result for every secret.
 std::optional<std::string> x25519(std::string_view secret, std::string_view point);
+// Returns the public key for the private key `secret`.
 std::string x25519_point(std::string_view secret);
 
 std::string sha256(std::string_view text);
-// Against faults, for servers that want it. "": this host's rules forbid it (FIPS).
+// Returns the MD5 digest, for servers that require it to detect transmission errors. Returns "" if
+// this host forbids MD5 (FIPS mode).
 std::string md5(std::string_view text);
 std::string hmac_sha256(std::string_view key, std::string_view text);
-// RFC 5869, the first 32 bytes.
+// Returns the first 32 bytes of the output of HKDF (RFC 5869).
 std::string hkdf_sha256(std::string_view secret, std::string_view salt, std::string_view info);
 
-// ChaCha20-Poly1305 (RFC 8439) without additional data.
+// Encrypts `text` with ChaCha20-Poly1305 (RFC 8439), without additional data.
 std::string seal(std::string_view key, std::string_view nonce, std::string_view text);
-// Nothing: another key or nonce, or other bytes than seal() gave.
+// Decrypts the result of seal(). Returns nullopt if the key or nonce is wrong, or if the bytes were
+// modified.
 std::optional<std::string> unseal(std::string_view key, std::string_view nonce,
                                   std::string_view sealed);
 

@@ -1,4 +1,5 @@
-// A file as it lies in the repository: what a manifest says of each file of its set.
+// The size and checksum of a file as it is stored in a backup repository. A manifest has one such
+// entry for each row file of its backup.
 #pragma once
 
 #include <cstdint>

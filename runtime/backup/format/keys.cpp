@@ -30,7 +30,8 @@ Failure bad_key_file(const sys::Path& path, const std::string& why) {
 }  // namespace
 
 Result<Recipient> Recipient::parse(std::string_view text) {
-  // Not to be repeated on a screen or in a log.
+  // A private key gets its own error, because the general error would show the text on the screen
+  // or in a log.
   if (lower_case(text).starts_with(secret_prefix))
     return fail(Errc::invalid_argument,
                 "a private key was given, but a public key (age1…) is required. Copy the public "

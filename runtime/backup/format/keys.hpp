@@ -1,5 +1,5 @@
-// Who can open a backup: X25519 keys as the tool `age` makes and reads them
-// (https://age-encryption.org/v1). Plain values; any thread.
+// The X25519 keys for encrypting and decrypting backups, in the format of the tool `age`
+// (https://age-encryption.org/v1). They are plain values that any thread may use.
 #pragma once
 
 #include <string>
@@ -11,11 +11,11 @@
 
 namespace mainstay::backup {
 
-// The public part of a key: what backups are sealed to.
+// A public key. Backups are encrypted with it.
 struct Recipient {
   std::string point;  // 32 bytes
 
-  // "age1…". Errors: invalid_argument.
+  // Parses a key of the form "age1…". Errors: invalid_argument.
   static Result<Recipient> parse(std::string_view text);
   std::string text() const;
 
@@ -25,9 +25,10 @@ struct Recipient {
 struct SecretKey {
   std::string secret;  // 32 bytes
 
-  // From the operating system's generator.
+  // Creates a key from the operating system's random generator.
   static SecretKey generate();
-  // "AGE-SECRET-KEY-1…". Errors: invalid_argument, without the text.
+  // Parses a key of the form "AGE-SECRET-KEY-1…". Errors: invalid_argument. The error message never
+  // contains the text.
   static Result<SecretKey> parse(std::string_view text);
   std::string text() const;
   Recipient recipient() const;
@@ -35,11 +36,11 @@ struct SecretKey {
   bool operator==(const SecretKey&) const = default;
 };
 
-// A new file with this key, for its owner's eyes alone (0600). Errors: already_exists: no key is
-// ever overwritten.
+// Creates a key file that only its owner can read (mode 0600). Errors: already_exists, because a
+// key is never overwritten.
 Result<void> write_key_file(const sys::Path& path, const SecretKey& key);
-// The keys of a file: one a line, between comments (#). Errors: not_found; invalid_argument with
-// the line.
+// Reads a key file, which has one key per line and may have comment lines (#). Errors: not_found,
+// or invalid_argument with the number of the invalid line.
 Result<std::vector<SecretKey>> read_key_file(const sys::Path& path);
 
 }  // namespace mainstay::backup

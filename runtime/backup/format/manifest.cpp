@@ -13,7 +13,7 @@ namespace {
 
 using json::Value;
 
-constexpr std::array<std::string_view, 2> role_names{"learner", "voter"};  // consensus::MemberRole
+constexpr std::array<std::string_view, 2> role_names{"learner", "voter"};  // Indexed by MemberRole.
 
 Value text_value(std::string_view text) {
   return Value::string(std::string{text});
@@ -29,12 +29,13 @@ Value value_of(const consensus::Member& member) {
        {"api_address", Value::string(member.api_address)}});
 }
 
-// The members of an object. What is missing or of another kind is remembered, and reads as nothing.
+// Reads the fields of a JSON object. A field that is missing or has the wrong type reads as empty,
+// and its name is stored in `wrong`.
 class Fields {
  public:
   Fields(const Value& object, std::string& wrong) : object_{object}, wrong_{wrong} {}
 
-  // Of several, the first is remembered.
+  // Marks the field as invalid. Only the first invalid field is remembered.
   void refuse(std::string_view name) {
     if (wrong_.empty()) wrong_ = name;
   }
@@ -58,14 +59,14 @@ class Fields {
     if (found.is(json::Type::number)) read_digits(name, found.text(), 10, number);
   }
 
-  // Of 16 digits.
+  // Reads 16 hexadecimal digits.
   void read_hex(std::string_view name, std::uint64_t& number) {
     const std::string digits = text(name);
     read_digits(name, digits, 16, number);
     if (digits.size() != 16) refuse(name);
   }
 
-  // Of 32.
+  // Reads 32 hexadecimal digits.
   void read_hex(std::string_view name, Hash128& words) {
     const auto read = words_of_hex(text(name));
     if (read) words = *read;
@@ -78,7 +79,7 @@ class Fields {
     if (!read) refuse(name);
   }
 
-  // Calls `read` with the fields of each.
+  // Calls `read` with the fields of each item of the array `name`.
   template <class Read>
   void each(std::string_view name, const Read& read) {
     const Value& found = value(name, json::Type::array);

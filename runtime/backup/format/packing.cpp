@@ -45,7 +45,8 @@ Unpacker::Unpacker() : context_{ZSTD_createDCtx()}, room_(ZSTD_DStreamOutSize(),
 
 Result<void> Unpacker::unpack(std::string_view packed, std::string& out, std::size_t bytes_max) {
   ZSTD_inBuffer in{packed.data(), packed.size(), 0};
-  // There may be several frames, as zstd itself reads them. A full buffer may have left something.
+  // The input may have several frames, as the zstd tool also allows. If the output buffer was
+  // filled, zstd may hold more output, so the loop continues.
   for (bool is_full = false; in.pos < in.size || (is_full && wanted_ != 0);) {
     ZSTD_outBuffer to{room_.data(), room_.size(), 0};
     wanted_ = ZSTD_decompressStream(context_.get(), &to, &in);

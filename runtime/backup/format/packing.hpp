@@ -1,4 +1,5 @@
-// zstd, piece by piece. Private to runtime/backup. One thread at a time.
+// Streaming compression (Packer) and decompression (Unpacker) with zstd. Private to runtime/backup.
+// Only one thread at a time may use an object.
 #pragma once
 
 #include <memory>
@@ -21,7 +22,7 @@ class Packer {
  public:
   explicit Packer(int level);
 
-  // Both append what is ready to `out`.
+  // Both functions append the compressed bytes that are ready to `out`.
   void pack(std::string_view bytes, std::string& out);
   void finish(std::string& out);
 
@@ -29,23 +30,23 @@ class Packer {
   void put(std::string_view bytes, bool end, std::string& out);
 
   std::unique_ptr<ZSTD_CCtx_s, ZstdFreer> context_;
-  std::string room_;  // kept for its memory
+  std::string room_;  // An output buffer that is reused to avoid allocations.
 };
 
 class Unpacker {
  public:
   Unpacker();
 
-  // Appends what the next piece gives to `out`. Errors: corrupt, with zstd's reason; too_large: it
-  // would be more than `bytes_max` there.
+  // Decompresses the next piece of input, and appends the result to `out`. Errors: corrupt, with
+  // zstd's message, or too_large if `out` would exceed `bytes_max`.
   Result<void> unpack(std::string_view packed, std::string& out, std::size_t bytes_max);
-  // Whether the pieces so far may be all: nothing was cut off.
+  // Returns true if the input so far ends with a complete frame, so it is not truncated.
   bool is_whole() const { return wanted_ == 0; }
 
  private:
   std::unique_ptr<ZSTD_DCtx_s, ZstdFreer> context_;
-  std::string room_;        // kept for its memory
-  std::size_t wanted_ = 1;  // bytes that zstd expects
+  std::string room_;        // An output buffer that is reused to avoid allocations.
+  std::size_t wanted_ = 1;  // The number of further input bytes that zstd expects.
 };
 
 }  // namespace mainstay::backup

@@ -10,9 +10,9 @@ namespace mainstay::backup {
 
 namespace {
 
-constexpr std::uint8_t gone_mark = 128;  // behind the number of the table
+constexpr std::uint8_t gone_mark = 128;  // It is added to the table's number for a deleted row.
 
-// The first `bytes` of `rest`, which goes on behind them. Nothing: there are fewer.
+// Removes the first `bytes` from `rest` and returns them. Returns nullopt if `rest` is shorter.
 std::optional<std::string_view> take(std::string_view& rest, std::size_t bytes) {
   if (rest.size() < bytes) return std::nullopt;
   const std::string_view taken = rest.substr(0, bytes);
@@ -81,7 +81,8 @@ Result<void> RowFiles::read_file() {
 }
 
 Result<void> RowFiles::advance() {
-  // The last row of a file is copied, because the next file replaces its memory.
+  // The key of a file's last row is copied for the order check, because reading the next file
+  // overwrites its memory.
   std::optional<std::pair<std::uint8_t, std::string>> last;
   if (row_ && at_ == content_.size()) last.emplace(row_->table, row_->key);
   row_.reset();

@@ -1,9 +1,13 @@
-// Rows as the files of a set hold them. Private to runtime/backup. One thread.
+// Encodes and reads the row files of a backup. Private to runtime/backup. The classes are not
+// thread-safe.
 //
-//   rows file := row …      each at most rows_file_bytes, before it is packed and sealed
+//   rows file := row …
 //   row       := table:u8 ∙ key bytes:u16 ∙ key ∙ value bytes:u32 ∙ value
-//              | 128 + table:u8 ∙ key bytes:u16 ∙ key    the row of the full set is gone
-//   Little-endian; table after table, each in the order of its keys, through all files.
+//              | 128 + table:u8 ∙ key bytes:u16 ∙ key
+//
+// The second form of a row appears in a differential backup, and deletes a row of the full backup.
+// Numbers are little-endian. The rows are sorted by table and then by key, across all files. A file
+// has at most `rows_file_bytes` before it is compressed and encrypted.
 #pragma once
 
 #include <cstdint>
@@ -22,27 +26,28 @@ namespace mainstay::backup {
 
 inline constexpr std::size_t rows_file_bytes = 64 * limits::mib;
 
-// "rows-0001.age" for 0.
+// Returns the name of a row file, such as "rows-0001.age" for number 0.
 std::string rows_file_name(std::size_t number);
 
 struct FiledRow {
   std::uint8_t table = 0;
   std::string_view key;
-  std::optional<std::string_view> value;  // nothing: it is gone
+  std::optional<std::string_view> value;  // It is unset for a deleted row.
 
-  // By which rows are sorted.
+  // Returns the row's sort key.
   std::pair<std::uint8_t, std::string_view> position() const { return {table, key}; }
 };
 
 void append_row(std::string& out, const FiledRow& row);
 std::size_t bytes_of(const FiledRow& row);
 
-// Reads the rows of one set. A damaged, cut or exchanged file is refused as a whole, before any of
-// its rows.
+// Reads the rows of one backup. A damaged, truncated or swapped file is rejected before any of its
+// rows is returned.
 class RowFiles {
  public:
-  // `folder`: of the set, with '/' behind it. `place` must outlive this. If `may_be_reencrypted`,
-  // a file with another checksum is accepted if it decrypts and its rows are in order.
+  // `folder` is the backup's folder, with a trailing '/'. `place` must outlive this object. If
+  // `may_be_reencrypted` is set, a file with a different checksum is accepted if it decrypts and
+  // its rows are in order.
   RowFiles(Place& place, std::string folder, std::vector<FileEntry> files,
            std::vector<SecretKey> keys, bool may_be_reencrypted)
       : place_{&place},
@@ -51,9 +56,10 @@ class RowFiles {
         keys_{std::move(keys)},
         may_be_reencrypted_{may_be_reencrypted} {}
 
-  // Goes to the next row, the first at first. Errors: corrupt; as Place::get().
+  // Moves to the next row. The first call moves to the first row. Errors: corrupt, and those of
+  // Place::get().
   Result<void> advance();
-  // Valid until advance(). Nothing: there was none.
+  // Returns the current row, which is valid until the next advance(), or nullopt at the end.
   const std::optional<FiledRow>& row() const { return row_; }
 
  private:
@@ -66,8 +72,8 @@ class RowFiles {
   std::vector<SecretKey> keys_;
   bool may_be_reencrypted_;
   std::size_t files_read_ = 0;
-  std::string content_;  // of the last one
-  std::size_t at_ = 0;   // in it
+  std::string content_;  // The decompressed content of the current file.
+  std::size_t at_ = 0;   // The read position in `content_`.
   std::optional<FiledRow> row_;
 };
 

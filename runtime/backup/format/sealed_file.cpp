@@ -6,8 +6,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// Of records (57 MB of orders in JSON): 5.2 times smaller at 235 MB/s; level 3 gives 5.0 at 140
-// MB/s.
+// For 57 MB of orders in JSON, zstd level 1 compresses by a factor of 5.2 at 235 MB/s. Level 3
+// reaches only a factor of 5.0 at 140 MB/s.
 constexpr int packing_level = 1;
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Files of a backup, in memory: packed with zstd, then sealed as age does (age_file.hpp), so that
-// `age -d -i KEY FILE | zstd -d` opens them without Mainstay. One thread at a time.
+// Builds and opens the files of a backup in memory. A "sealed" file is compressed with zstd and
+// then encrypted in the age format (age_file.hpp), so `age -d -i KEY FILE | zstd -d` opens it
+// without Mainstay. Only one thread at a time may use an object.
 #pragma once
 
 #include <string>
@@ -11,14 +12,14 @@
 
 namespace mainstay::backup {
 
-// Packs and seals piece by piece: only what comes out is kept.
+// Compresses and encrypts data incrementally, and keeps only the output in memory.
 class Sealer {
  public:
-  // Errors: invalid_argument: no recipient, or too many.
+  // Errors: invalid_argument, if there are no recipients or too many.
   static Result<Sealer> begin(const std::vector<Recipient>& recipients);
 
   void write(std::string_view bytes);
-  // The whole file; the last call.
+  // Returns the complete file. It must be the last call.
   std::string finish();
 
  private:
@@ -26,15 +27,16 @@ class Sealer {
 
   AgeWriter file_;
   Packer packer_;
-  std::string packed_;  // kept for its memory
+  std::string packed_;  // A buffer that is reused to avoid allocations.
 };
 
-// What was written; every byte of it is as it was sealed. `name`: of the file, for messages.
-// Errors: as open_age(); corrupt: it was not packed with zstd; too_large.
+// Decrypts, authenticates and decompresses a file. `name` is the file's name for error messages.
+// Errors: those of open_age(), corrupt if the content is not valid zstd data, and too_large if it
+// exceeds `bytes_max`.
 Result<std::string> open_sealed(std::string sealed, const std::vector<SecretKey>& keys,
                                 std::size_t bytes_max, const std::string& name);
-// The same, in the place of what `content` held: fresh memory for each of many large files takes
-// several times as long as unpacking them.
+// Like open_sealed(), but reuses the memory of `content` for the result. Allocating fresh memory
+// for each of many large files takes several times as long as decompressing them.
 Result<void> open_sealed_into(std::string& content, std::string sealed,
                               const std::vector<SecretKey>& keys, std::size_t bytes_max,
                               const std::string& name);

@@ -21,9 +21,12 @@ using consensus::Term;
 
 namespace {
 
-//   content := format:u64 = 1 ∙ term before:u64 ∙ state hash:2×u64, zero: not known ∙ entry …
+// The format of a segment, before it is compressed and encrypted:
+//
+//   content := format:u64 = 1 ∙ previous term:u64 ∙ state hash:2×u64 (0 if unknown) ∙ entry …
 //   entry   := bytes:u64 ∙ wire::encode(Entry)
-// All of it in units of 8 bytes, so that the entries can be read where they lie.
+//
+// All parts are multiples of 8 bytes, so that the entries can be decoded in place.
 constexpr std::uint64_t segment_format = 1;
 constexpr std::size_t segment_header_bytes = 32;
 
@@ -97,7 +100,7 @@ std::optional<SegmentName> SegmentName::parse(ClusterId cluster, std::string_vie
   std::from_chars(begin + 34, begin + dash, name.end.term, 16);
   const auto at = time_of_short(text.substr(dash + 1));
   if (at) name.end.at = *at;
-  // Whatever was read wrongly has another name.
+  // Formatting the name again detects any parse error.
   const bool good = name.text() == text && name.first != 0 && name.first <= name.end.entry;
   return good ? std::optional{name} : std::nullopt;
 }
@@ -109,7 +112,7 @@ std::string SegmentName::path() const {
 Result<WallTime> time_behind(const Entry& entry, WallTime before) {
   if (entry.kind != consensus::EntryKind::batch) return before;
   TRY_ASSIGN(const record::LogBatch batch, wire::decode_log_batch(entry.payload));
-  // A clock of years to come is none.
+  // A time beyond the range of WallTime comes from a broken clock, and is ignored.
   const auto proposed = Millis{static_cast<Millis::rep>(batch.wall_millis)};
   if (proposed > std::chrono::floor<Millis>(WallTime::max()).time_since_epoch()) return before;
   const auto stored = std::chrono::floor<Millis>(before).time_since_epoch().count();

@@ -1,5 +1,6 @@
-// The archive of a cluster's log: its committed entries, sealed files of some seconds or minutes
-// each. They may overlap, so two archivers at once do no harm. docs/formats/backup.md.
+// The segments of a cluster's archived log. A segment is one compressed and encrypted file with the
+// committed entries of some seconds or minutes. Segments may overlap, so two concurrent archivers
+// do no harm. See docs/formats/backup.md.
 #pragma once
 
 #include <map>
@@ -19,28 +20,28 @@
 
 namespace mainstay::backup {
 
-// A moment in the life of a cluster: behind this entry of its log. Its time is the cluster's own,
-// in whole milliseconds, as `mainstay history` shows it: it goes back only at a reset
-// (log_time.hpp).
+// The point in a cluster's history directly after one log entry. `at` is the cluster time in whole
+// milliseconds, as `mainstay history` shows it. That time goes backwards only when it is reset (see
+// log_time.hpp).
 struct LogPoint {
   consensus::Index entry = 0;
-  consensus::Term term = 0;  // of that entry
+  consensus::Term term = 0;  // The term of that entry.
   WallTime at{};
 
   bool operator==(const LogPoint&) const = default;
 };
 
-// What the name of a segment tells without any key.
+// The information in a segment's file name, which is readable without a key.
 struct SegmentName {
   ClusterId cluster;
   consensus::Index first = 0;
-  LogPoint end;  // behind its last entry
+  LogPoint end;  // The point after the segment's last entry.
 
-  // "00000000000186a1-00000000000186b0-7-20261221T002500.123Z"
+  // Returns a name such as "00000000000186a1-00000000000186b0-7-20261221T002500.123Z".
   std::string text() const;
-  // Nothing: it is no name of a segment.
+  // Returns nullopt if `text` is not the name of a segment.
   static std::optional<SegmentName> parse(ClusterId cluster, std::string_view text);
-  // "<cluster>/log/20261221/….age", within the repository.
+  // Returns the path within the repository, such as "<cluster>/log/20261221/….age".
   std::string path() const;
 
   bool operator==(const SegmentName&) const = default;
@@ -48,45 +49,50 @@ struct SegmentName {
 
 struct Segment {
   SegmentName name;
-  consensus::Term term_before = 0;  // of the entry before the first
+  consensus::Term term_before = 0;  // The term of the entry before the first.
   std::vector<consensus::Entry> entries;
-  std::optional<Hash128> state_hash;  // that the records have behind the last entry, if it is known
+  std::optional<Hash128> state_hash;  // The state hash after the last entry, if it is known.
 };
 
-// Of the entries of a segment, as they are stored.
+// The maximum size of a segment before it is compressed.
 inline constexpr std::size_t segment_bytes_max = 64 * limits::mib;
 
-// The segment of these entries, which follow `before`: where the segment before it ends, or where
-// the records stand that they were applied to. Errors: corrupt: they do not.
+// Builds a segment from entries that directly follow the point `before`. That point is the end of
+// the previous segment, or the state that the entries were applied to. Errors: corrupt, if the
+// entries do not follow it in order.
 Result<Segment> segment_behind(ClusterId cluster, const LogPoint& before,
                                std::vector<consensus::Entry> entries,
                                std::optional<Hash128> state_hash);
-// When it was proposed; `before`: the entry before it. Errors: corrupt, wrong_version.
+// Returns the cluster time after `entry`, which is normally the time at which it was proposed.
+// `before` is the cluster time after the previous entry. Errors: corrupt, wrong_version.
 Result<WallTime> time_behind(const consensus::Entry& entry, WallTime before);
 
-// Returns the size and checksum of the file, or nothing if the file already existed.
-// Errors: those of Place::put(); too_large.
+// Writes the segment to the repository. Returns the file's size and checksum, or nullopt if the
+// file already existed. Errors: too_large, and those of Place::put().
 Result<std::optional<FileEntry>> write_segment(Place& place, const Segment& segment,
                                                const std::vector<Recipient>& recipients);
-// Errors: those of Place::get(); unauthorized: none of the keys opens it; corrupt, wrong_version.
+// Errors: unauthorized if none of the keys decrypts the file, corrupt, wrong_version, and those of
+// Place::get().
 Result<Segment> read_segment(Place& place, const SegmentName& name,
                              const std::vector<SecretKey>& keys);
 
-// "<cluster>/log".
+// Returns "<cluster>/log".
 std::string log_folder(ClusterId cluster);
-// The folder for that time within a cluster's log: "20261221".
+// Returns the name of the day's folder within a cluster's log, such as "20261221".
 std::string log_day_of(WallTime time);
-// The folders that there are, oldest first. None: no log.
+// Returns the day folders of the cluster's log, oldest first. The result is empty if there is no
+// log.
 Result<std::vector<std::string>> list_log_days(Place& place, ClusterId cluster);
 // The size of each segment's file, by SegmentName::text().
 using SegmentSizes = std::map<std::string, std::uint64_t>;
-// The segments of one, by their first entry. Adds their sizes to `sizes`, if given.
+// Returns the segments of one day, sorted by first entry. Adds their sizes to `sizes` unless it is
+// null.
 Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster,
                                                const std::string& day,
                                                SegmentSizes* sizes = nullptr);
-// All of them.
+// Returns the segments of all days.
 Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster);
-// The one that ends last: where an archiver goes on.
+// Returns the segment with the last entry, after which an archiver continues.
 Result<std::optional<SegmentName>> newest_segment(Place& place, ClusterId cluster);
 
 }  // namespace mainstay::backup

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::size_t manifest_bytes_max = 16 * limits::mib;
 
-// Increments are read with the keys and by the rules of their full set.
+// Returns the settings that a differential backup must share with its full backup. Both are read
+// together, so they need the same row format and keys.
 std::string terms_of(const Manifest& about, const std::vector<Recipient>& recipients) {
   return fmt::format("{} {}", about.data_format, fmt::join(recipient_names(recipients), " "));
 }
@@ -29,7 +30,7 @@ bool is_base_for(const DigestHead& head, const Manifest& about, const std::strin
 
 struct OpenedManifest {
   Manifest manifest;
-  // Whether the backup may have been encrypted again with `age`, which changes every checksum.
+  // True if the backup may have been re-encrypted with `age`, which changes every checksum.
   bool may_be_reencrypted = false;
 };
 
@@ -115,8 +116,9 @@ SetWriter::SetWriter(Place& place, Manifest about, std::vector<Recipient> recipi
 SetWriter::~SetWriter() {
   if (finished_) return;
   if (digest_) digest_->drop();
-  // The manifest may be there although nobody said so: first of all, or a set without its rows
-  // would count. If the place is away, it is for all of them.
+  // The manifest may exist even if its upload reported an error. It is removed first, because a
+  // backup with a manifest but without rows would count as complete. If a removal fails, the
+  // storage is probably unreachable, so the rest is skipped.
   if (manifest_put_ && !place_.remove(folder_ + std::string{manifest_file})) return;
   if (contents_put_ && !place_.remove(folder_ + std::string{contents_file})) return;
   uploads_->discard();
@@ -155,7 +157,8 @@ Result<void> SetWriter::advance_full() {
   return advanced;
 }
 
-// The rows of the full set before `until`, which nobody added.
+// Writes a deletion for each row of the full backup before `until`. These rows were not added
+// again, so they no longer exist.
 Result<void> SetWriter::put_gone(std::pair<std::uint8_t, std::string_view> until) {
   while (full_->row() && full_->row()->position() < until) {
     if (!MUTANT(removed_rows_left_out))
@@ -165,6 +168,8 @@ Result<void> SetWriter::put_gone(std::pair<std::uint8_t, std::string_view> until
   return {};
 }
 
+// Returns true if the full backup has this row with the same value. It also writes the deletions
+// before the row.
 Result<bool> SetWriter::is_in_full(const Row& row) {
   const std::pair position{row.table, row.key};
   TRY(put_gone(position));
@@ -230,7 +235,8 @@ Result<Manifest> SetWriter::finish() {
   const std::string sealed = file.finish();
   TRY(put_contents(sealed));
   const auto put = place_.put(folder_ + std::string{manifest_file}, sealed);
-  manifest_put_ = put || put.error().code != Errc::already_exists;  // else it is somebody else's
+  // An existing manifest is another writer's, and must not be removed.
+  manifest_put_ = put || put.error().code != Errc::already_exists;
   TRY(put);
   finished_ = true;
   if (digest_) {
@@ -262,6 +268,8 @@ Failure SetReader::damaged(const std::string& why) const {
               "the backup '" + SetName::of(manifest_).folder() + "' is corrupted: " + why);
 }
 
+// Merges the backup's own rows with those of its full backup. For the same key, the own row or
+// deletion wins.
 Result<std::optional<Row>> SetReader::next() {
   while (true) {
     if (own_is_done_) TRY(own_.advance());

@@ -1,5 +1,7 @@
-// A backup set: every row of the record store at one moment, or what differs from such a full set
-// (an increment), which reads as if it were one. One thread at a time.
+// Writes and reads one backup, which is called a "set". A full backup has every row of the record
+// store at one point in time. A differential backup (an "increment") has only the differences from
+// a full backup, but SetReader returns all of its rows like those of a full backup. Only one thread
+// at a time may use an object.
 #pragma once
 
 #include <functional>
@@ -17,45 +19,49 @@
 
 namespace mainstay::backup {
 
-// Keys and values are those of docs/formats/records.md.
+// One row of the record store. Its key and value have the formats in docs/formats/records.md.
 struct Row {
   std::uint8_t table = 0;
   std::string_view key;
   std::string_view value;
 };
 
-// Where row files wait if the repository takes them more slowly than they are made.
+// The options for queuing row files in memory, if the repository stores them more slowly than they
+// are produced.
 struct Spool {
-  std::function<bool()> go_on;                  // is asked before each upload, on another thread
-  std::size_t memory_bytes = 32 * limits::mib;  // beyond this, the writer waits
+  // The upload thread calls it before each file. Returning false aborts the backup.
+  std::function<bool()> go_on;
+  std::size_t memory_bytes = 32 * limits::mib;  // The writer blocks while the queue has this size.
 };
 
 class Uploads;
 
-// Writes a set into a repository, which must outlive this. Destroyed before finish() has succeeded
-// it removes what it wrote.
+// Writes one backup to a repository, which must outlive the writer. If the writer is destroyed
+// before finish() has succeeded, it removes the files that it wrote.
 class SetWriter {
  public:
-  // A full set. `about`: all that is not of the set. `digest`: the file in which this node keeps
-  // what the set holds, so that increments can follow; "": nowhere. Errors: already_exists: no set
-  // is ever overwritten; invalid_argument: no recipient; as Place::list().
+  // Starts a full backup. `about` is the manifest without the fields that SetWriter sets. `digest`
+  // is the local file in which to record the rows' hashes for later differential backups, or "" for
+  // none. Errors: already_exists (a backup is never overwritten), invalid_argument if there are no
+  // recipients, and those of Place::list().
   static Result<std::unique_ptr<SetWriter>> create(Place& place, Manifest about,
                                                    std::vector<Recipient> recipients,
                                                    const sys::Path& digest = {});
-  // What differs from the full set of that digest. Without a digest that fits (another repository,
-  // cluster or form of rows, other recipients), it is a full set: manifest().full tells. Errors:
-  // also corrupt, as add().
+  // Starts a differential backup, based on the full backup that `digest` describes. If the digest
+  // is missing or belongs to another repository, cluster, row format or list of recipients, a full
+  // backup is made instead. manifest().full shows which kind it is. Errors: those of create(), and
+  // corrupt as in add().
   static Result<std::unique_ptr<SetWriter>> create_increment(Place& place, Manifest about,
                                                              std::vector<Recipient> recipients,
                                                              const sys::Path& digest);
 
-  // The same in two steps.
+  // find_full() and begin() do the same in two steps, and accept these Options.
   struct Options {
     sys::Path digest;
-    std::optional<DigestReader> full;  // from find_full(); empty for a full set
+    std::optional<DigestReader> full;  // The result of find_full(). It is unset for a full backup.
     std::optional<Spool> spool;
   };
-  // The digest, if its full set is complete in the repository.
+  // Opens the digest. Returns nullopt unless its full backup is complete in the repository.
   static Result<std::optional<DigestReader>> find_full(Place& place, const sys::Path& digest);
   static Result<std::unique_ptr<SetWriter>> begin(Place& place, Manifest about,
                                                   std::vector<Recipient> recipients,
@@ -65,17 +71,19 @@ class SetWriter {
   SetWriter& operator=(const SetWriter&) = delete;
 
   const Manifest& manifest() const { return manifest_; }
-  // Every row, also for an increment. Errors: corrupt: the row is not behind the one before, or the
-  // digest is damaged, which is then gone, and the next set a full one; as Place::put().
+  // Adds the next row. Call it for every row, even for a differential backup. Errors: those of
+  // Place::put(), and corrupt if the row is out of order or the digest is damaged. A damaged digest
+  // is deleted, so the next backup is a full one.
   Result<void> add(const Row& row);
-  // Instead of add(), if the caller knows what differs from the full set: first the totals of all
-  // rows, as in Manifest, and then each changed or removed row in order.
+  // These two replace add() if the caller has the differences from the full backup. First call
+  // expect_changes() with the totals of all rows, as in Manifest. Then call add_change() for each
+  // changed or removed row, in order.
   void expect_changes(const std::array<std::uint64_t, table_names.size()>& rows,
                       std::uint64_t row_bytes);
   Result<void> add_change(const FiledRow& row) { return put(row); }
   // Records in the catalogue that the rows come from a stopped node.
   void mark_as_rescue() { is_rescue_ = true; }
-  // The set is there and durable when it returns ok.
+  // Completes the backup. On success, it is durably stored in the repository.
   Result<Manifest> finish();
 
  private:
@@ -94,29 +102,31 @@ class SetWriter {
   std::vector<Recipient> recipients_;
   std::unique_ptr<Uploads> uploads_;
   Sealer file_;
-  std::size_t file_bytes_ = 0;  // before packing
-  std::string row_;             // kept for its memory
+  std::size_t file_bytes_ = 0;  // The current file's size before compression.
+  std::string row_;             // A buffer that is reused to avoid allocations.
   std::uint8_t last_table_ = 0;
   std::string last_key_;
   sys::Path digest_path_;
-  std::optional<DigestWriter> digest_;  // of a full set
-  std::optional<DigestReader> full_;    // of an increment
-  bool manifest_put_ = false;           // or nobody knows
-  bool contents_put_ = false;           // likewise
+  std::optional<DigestWriter> digest_;  // The digest being written, for a full backup.
+  std::optional<DigestReader> full_;    // The base's digest, for a differential backup.
+  bool manifest_put_ = false;           // True if the manifest was or may have been written.
+  bool contents_put_ = false;           // True if contents.json was or may have been written.
   bool is_rescue_ = false;
   bool finished_ = false;
 };
 
-// Reads one. A damaged, cut or exchanged file is refused as a whole, before any of its rows.
+// Reads one backup. A damaged, truncated or swapped file is rejected before any of its rows is
+// returned.
 class SetReader {
  public:
-  // `place` must outlive this. Errors: unauthorized: none of the keys opens it; corrupt,
-  // wrong_version; as Place::get(). An increment needs its full set, and names it.
+  // `place` must outlive the reader. A differential backup also opens its full backup, and the
+  // error names that backup if it fails. Errors: unauthorized if none of the keys decrypts the
+  // backup, corrupt, wrong_version, and those of Place::get().
   static Result<SetReader> open(Place& place, const SetName& name, std::vector<SecretKey> keys);
 
   const Manifest& manifest() const { return manifest_; }
-  // Every row of that moment, in the order they were added; valid until the next call. Nothing:
-  // that were all, and as many as the manifest says.
+  // Returns the next row, in the order in which the rows were added. The row is valid until the
+  // next call. Returns nullopt at the end, after checking the row counts against the manifest.
   Result<std::optional<Row>> next();
 
  private:
@@ -126,8 +136,9 @@ class SetReader {
 
   Manifest manifest_;
   RowFiles own_;
-  std::optional<RowFiles> full_;  // of an increment
-  // Whether the row of each was given, or is none that counts.
+  std::optional<RowFiles> full_;  // For a differential backup, the files of its full backup.
+  // True if the current row of `own_` or `full_` has been returned or superseded, so that reader
+  // must advance.
   bool own_is_done_ = true;
   bool full_is_done_ = true;
   std::array<std::uint64_t, table_names.size()> rows_{};

@@ -52,7 +52,7 @@ std::optional<SetName> SetName::parse(ClusterId cluster, std::string_view text) 
   if (const auto taken_at = time_of_short(text.substr(39, 16))) name.taken_at = *taken_at;
   name.hash = hex_at<std::uint32_t>(text, 56);
   if (is_increment) name.full_entry = hex_at<std::uint64_t>(text, full_name_bytes + 1);
-  // Whatever was read wrongly has another name.
+  // Formatting the name again detects any parse error.
   return name.text() == text ? std::optional{name} : std::nullopt;
 }
 

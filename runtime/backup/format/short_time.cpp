@@ -22,7 +22,7 @@ std::optional<WallTime> time_of_short(std::string_view text) {
   const auto time =
       time_of(fmt::format("{}-{}-{}:{}:{}{}", text.substr(0, 4), text.substr(4, 2),
                           text.substr(6, 5), text.substr(11, 2), text.substr(13, 2), behind));
-  // Whatever was read wrongly has another text.
+  // Formatting the time again detects any parse error.
   const bool is_it = time && (short_time(*time) == text || short_millis(*time) == text);
   return is_it ? time : std::nullopt;
 }

@@ -21,8 +21,9 @@ Failure failure(std::string_view action, const sys::Path& path, const std::error
   return Failure{std::move(told)};
 }
 
-// A listing may omit a file that was removed meanwhile. It may omit a broken link only in the top
-// directory, which may hold other people's files.
+// Returns true if a listing may omit an entry that cannot be inspected. That applies to a file that
+// was removed in the meantime. A broken link may be omitted only in the top directory, which may
+// hold other users' files.
 bool can_skip(const fs::directory_entry& entry, const std::error_code& why, bool is_in_top) {
   std::error_code ignored;
   return entry.is_symlink(ignored) ? is_in_top : why == std::errc::no_such_file_or_directory;
@@ -60,7 +61,7 @@ Result<std::vector<PlacedFile>> DirectoryPlace::list(const std::string& folder) 
       found.push_back({at->path().filename().string(), bytes, is_folder});
   }
   if (error == std::errc::no_such_file_or_directory && found.empty()) {
-    TRY(check_root());  // The share may have gone since the first check.
+    TRY(check_root());  // A network share may have been unmounted since the first check.
     return found;
   }
   if (error) return failure("list", path, error);
@@ -114,7 +115,7 @@ Result<void> DirectoryPlace::remove(const std::string& name) {
   std::error_code error;
   fs::remove(root_ / name, error);
   if (error) return failure("remove", root_ / name, error);
-  // Folders that hold nothing any more; the first that does ends it.
+  // Removes the parent folders that have become empty, and stops at the first that is not.
   for (sys::Path folder = sys::Path{name}.parent_path(); !folder.empty() && !error;
        folder = folder.parent_path())
     fs::remove(root_ / folder, error);

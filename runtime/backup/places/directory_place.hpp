@@ -1,4 +1,4 @@
-// A directory of this machine as a Place.
+// Backup storage (a Place) in a directory of the local file system.
 #pragma once
 
 #include "runtime/backup/places/place.hpp"
@@ -25,7 +25,8 @@ class DirectoryPlace final : public Place {
   const sys::Path root_;
 };
 
-// Errors: conflict: the repository is a directory inside `data`, on the same file system.
+// Fails with conflict if the repository is a directory inside the node's data directory `data`, on
+// the same file system.
 Result<void> check_outside_data(const std::string& repository, const sys::Path& data);
 
 }  // namespace mainstay::backup

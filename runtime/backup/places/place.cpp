@@ -9,7 +9,7 @@ namespace mainstay::backup {
 namespace {
 
 Result<std::unique_ptr<Place>> open_sftp(const PlaceOptions& options) {
-  // Without the url, in which there may be a password.
+  // This check comes first, because its error omits the URL, which may contain a password.
   TRY(files::check_sftp_url(options.url));
   if (options.key_file.empty() || options.known_hosts.empty())
     return fail(Errc::invalid_argument,

@@ -1,8 +1,12 @@
-// Where a repository of backups lies. Files are written once, whole, and never changed; a folder is
-// there as long as it holds any. Names are relative, with '/' between folders. One thread.
+// A Place is the storage that holds a backup repository, such as a directory, an SFTP server or an
+// S3 bucket. Each file is written once and atomically, and is never changed. A folder exists as
+// long as it contains a file. Names are relative paths with '/' as the separator. A Place is not
+// thread-safe.
 //
-// Errors of all functions: not_found: the repository itself is missing; unavailable,
-// deadline_exceeded: later, perhaps; unauthorized: not before somebody allows it.
+// All functions can fail with these errors:
+// - not_found, if the repository itself is missing.
+// - unavailable or deadline_exceeded, if a later retry may succeed.
+// - unauthorized, if access is denied.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +21,7 @@
 
 namespace mainstay::backup {
 
+// One entry of a folder's listing.
 struct PlacedFile {
   std::string name;
   std::uint64_t bytes = 0;
@@ -29,62 +34,68 @@ class Place {
  public:
   virtual ~Place() = default;
 
-  // For people, without secrets.
+  // Returns the storage's location for messages, without secrets.
   virtual std::string text() const = 0;
-  // Makes the repository itself where it is missing. Nothing else does: a file system that is not
-  // mounted must not be taken for an empty repository.
+  // Creates the repository if it is missing. No other function does that, because an unmounted file
+  // system must not be mistaken for an empty repository.
   virtual Result<void> make() = 0;
 
-  // What is directly in a folder ("", "<cluster>/log"), sorted by name; nothing if there is no such
-  // folder. The listing is complete, or it fails. Names that nobody knows are files of others, or
-  // parts that a crash left.
+  // Returns the direct entries of a folder, such as "" or "<cluster>/log", sorted by name. The
+  // result is empty if there is no such folder. A listing is never partial. It may contain unknown
+  // names, which are unrelated files or partial uploads from a crash.
   virtual Result<std::vector<PlacedFile>> list(const std::string& folder) = 0;
-  // Errors: also not_found: there is no such file; too_large.
+  // Returns the file's content. Additional errors: not_found if there is no such file, and
+  // too_large.
   virtual Result<std::string> get(const std::string& name, std::size_t bytes_max) = 0;
-  // Durable when it returns ok, and nobody sees a part of it; folders are made. Errors: also
-  // already_exists; storage_full. Remote storage accepts a file that is there with the same
-  // content, because an attempt whose response was lost may have written it.
+  // Creates the file and any missing folders. On success, the file is durable, and a partial file
+  // is never visible under this name. Additional errors: already_exists, storage_full. Remote
+  // storage reports success if the file exists with the same content, because an attempt whose
+  // response was lost may have written it.
   virtual Result<void> put(const std::string& name, std::string_view content) = 0;
-  // Whether a file has this size, which is not 0. Errors: also not_found: there is no such file.
+  // Returns true if the file has the size `bytes`, which must not be 0. Additional error: not_found
+  // if there is no such file.
   virtual Result<bool> has_size(const std::string& name, std::size_t bytes);
-  // A file; fine if it has gone.
+  // Deletes a file. It also succeeds if the file does not exist.
   virtual Result<void> remove(const std::string& name) = 0;
 
-  // Sentences to add to an error about missing or damaged backups if this storage still has earlier
-  // versions of its files, without a final period. Otherwise "".
+  // If this storage keeps earlier versions of its files, returns a hint to append to an error about
+  // missing or damaged backups. The hint has no final period. Otherwise, returns "".
   virtual std::string recovery_hint() { return ""; }
 };
 
 struct PlaceOptions {
-  // "/mnt/backups", "sftp://user@host:port/dir" ("/~/dir": below the user's home),
-  // "s3://bucket/prefix"
+  // The location, such as "/mnt/backups", "s3://bucket/prefix" or "sftp://user@host:port/dir". In
+  // an SFTP URL, the path "/~/dir" is relative to the user's home directory.
   std::string url = {};
-  // For SFTP: the user's key, without passphrase, and the hosts whose keys are known.
+  // For SFTP, the user's private key file (without a passphrase) and the known hosts file.
   std::string key_file = {};
   std::string known_hosts = {};
-  // For S3: "https://host:port", Amazon's own if there is none; its region; whose word counts for
-  // the server's certificate, the system's authorities if there is none.
+  // For S3, `endpoint` is "https://host:port", and defaults to Amazon's endpoint for `region`.
+  // `ca_file` holds the certificate authorities for the server, and defaults to those of the
+  // system.
   std::string endpoint = {};
   std::string region = {};
   std::string ca_file = {};
   std::string credentials_file = {};
-  // Of other hosts: how long one that does not answer is waited for, and what large files get more.
+  // For remote storage, the timeout of one request, and the additional time for each MiB that it
+  // transfers.
   Millis call_timeout{10'000};
-  Millis more_for_a_mib{8'000};  // 128 KiB a second
-  // For how long a request to another host is repeated after throttling or a broken connection.
+  Millis more_for_a_mib{8'000};  // This corresponds to 128 KiB per second.
+  // How long a request to remote storage is retried after throttling or a broken connection.
   Millis retry_for{45'000};
-  // For S3: the profile in the credentials file; "auto" (or empty), "path" or "virtual"; the URL of
-  // a proxy.
+  // For S3, the profile in the credentials file, the addressing style ("auto" or empty, "path", or
+  // "virtual"), and the URL of a proxy.
   std::string profile = {};
   std::string addressing = {};
   std::string proxy = {};
-  // For a versioned S3 bucket, read-only: the objects as they were at this time, or the first
-  // version of each object, whatever was deleted or overwritten later.
+  // These open a versioned S3 bucket read-only. `as_of` shows the objects as they were at that
+  // time. `original_versions` shows the first version of each object, even if it was later deleted
+  // or overwritten.
   std::optional<WallTime> as_of = {};
   bool original_versions = false;
 };
 
-// Asks nobody yet. Errors: invalid_argument.
+// Creates the Place for `options.url`, without contacting the storage. Errors: invalid_argument.
 Result<std::unique_ptr<Place>> open_place(const PlaceOptions& options);
 
 }  // namespace mainstay::backup

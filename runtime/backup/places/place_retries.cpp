@@ -33,7 +33,8 @@ bool Retries::pause_after(Error& error, Progress& progress) {
   const bool is_unreachable = !has_answered_ && (progress.attempts >= unanswered_attempts_max ||
                                                  now - progress.started_at >= unanswered_time_max);
   if (left <= Millis{0} || is_unreachable) {
-    // Without the number, so that the problem that a service reports does not change each time.
+    // The message omits the number of attempts, so that the problem that a service reports stays
+    // the same from one failure to the next.
     if (progress.attempts > 1) error.message += " (the request also failed when it was retried)";
     return false;
   }

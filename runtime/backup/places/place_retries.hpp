@@ -1,5 +1,5 @@
-// Repeats requests to remote storage that failed for a temporary reason, with exponential backoff
-// and jitter. Private to runtime/backup. One thread.
+// Retries requests to remote backup storage that failed for a temporary reason, with exponential
+// backoff and jitter. Private to runtime/backup. The class is not thread-safe.
 #pragma once
 
 #include <functional>
@@ -17,8 +17,8 @@ class Retries {
  public:
   using Pause = std::function<void(Millis)>;
 
-  // A request is repeated until `retry_for` has passed since its first failure. `pause` blocks the
-  // thread by default.
+  // A request is retried until `retry_for` has passed since its first failure. The default `pause`
+  // puts the thread to sleep.
   explicit Retries(Millis retry_for, const sys::Clock& clock = sys::system_clock(),
                    Pause pause = {});
 
@@ -33,10 +33,11 @@ class Retries {
     }
   }
 
-  // Until the server has answered once, a request gets only a few attempts, because a wrong address
-  // is more likely than an outage.
+  // Records that the server has responded. Until then, a request gets only a few attempts, because
+  // a wrong address is more likely than an outage.
   void server_answered() { has_answered_ = true; }
-  // The next pause lasts at least this long, as far as the time allows (Retry-After).
+  // Makes the next pause last at least `time`, within the remaining retry time. It is for the
+  // header Retry-After.
   void pause_at_least(Millis time) { requested_pause_ = time; }
 
  private:
@@ -45,7 +46,8 @@ class Retries {
     std::optional<MonotonicTime> failed_at = {};
     int attempts = 0;
   };
-  // Returns false if there is no further attempt, and then adds the attempts to the message.
+  // Pauses before the next attempt and returns true. If no further attempt is allowed, it returns
+  // false, and notes any retries in the error message.
   bool pause_after(Error& error, Progress& progress);
 
   const Millis retry_for_;
@@ -57,8 +59,9 @@ class Retries {
 
 bool is_temporary(const Error& error);
 
-// Decides a write that found its file in place after an attempt whose outcome is unknown. If the
-// `stored` file has our `content`, that attempt succeeded. Otherwise the result is `exists`.
+// Decides the result of a retried write that found its file already there, after an attempt with an
+// unknown outcome. If the `stored` file equals `content`, that attempt succeeded. Otherwise, the
+// result is the error `exists`.
 Result<void> settle_repeated_write(const Result<std::string>& stored, std::string_view content,
                                    const Error& exists);
 

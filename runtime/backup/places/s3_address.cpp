@@ -80,7 +80,7 @@ Result<void> check_s3_options(const PlaceOptions& options) {
 
 Result<S3Address> S3Address::of(const PlaceOptions& options) {
   const std::string_view rest = std::string_view{options.url}.substr(options.url.find("//") + 2);
-  // Not shown: some write their key into it.
+  // The error does not quote the URL, because some users put their secret key into it.
   if (rest.empty() || rest.front() == '/' || rest.find('@') != std::string_view::npos)
     return wrong_s3_setting("an S3 repository must have the form s3://bucket/prefix");
   TRY(check_s3_options(options));
@@ -97,7 +97,8 @@ Result<S3Address> S3Address::of(const PlaceOptions& options) {
     return wrong_s3_setting(
         "virtual-hosted addressing needs a host name in 's3_endpoint' (--s3-endpoint), not an IP "
         "address");
-  // The consoles of both providers show the endpoint with the bucket's name in it.
+  // The web consoles of Alibaba and Tencent show the endpoint with the bucket's name already in it,
+  // so the name is not added twice.
   if (!is_required || !address.host.starts_with(bucket + ".")) address.host.insert(0, bucket + ".");
   address.bucket_path.clear();
   return address;

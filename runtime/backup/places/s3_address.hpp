@@ -1,4 +1,5 @@
-// Where the requests for an S3 repository go. Private to runtime/backup. Pure.
+// Computes the host and the paths for the requests to an S3 repository. Private to runtime/backup.
+// This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,19 +11,21 @@
 namespace mainstay::backup {
 
 struct S3Address {
-  std::string scheme;       // "https://"
-  std::string host;         // With the port, unless it is the scheme's default.
+  std::string scheme;       // "https://" or "http://".
+  std::string host;         // It includes the port, unless that is the scheme's default.
   std::string bucket_path;  // "/bucket", or "" if the bucket is part of the host name.
-  std::string prefix;       // "" or "plant/"
+  std::string prefix;       // The key prefix, such as "plant/", or "".
   std::string region;
 
-  // Errors: invalid_argument, which names the setting to correct.
+  // Errors: invalid_argument, with a message that names the setting to correct.
   static Result<S3Address> of(const PlaceOptions& options);
 
-  // The percent-encoded path of a file of the repository, or of the bucket if `name` is empty.
+  // Returns the percent-encoded path of a file in the repository, or of the bucket if `name` is
+  // empty.
   std::string path_of(const std::string& name) const;
-  // The address that a redirect of the request for `name` leads to. Nothing if `location` is not
-  // the same object on another server, or if it would drop TLS.
+  // Returns the address to use after the request for `name` was redirected to `location`. Returns
+  // nullopt if `location` is not the same object on another server, or if it would downgrade HTTPS
+  // to HTTP.
   std::optional<S3Address> redirected(std::string_view location, const std::string& name) const;
 };
 
