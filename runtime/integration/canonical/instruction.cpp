@@ -31,18 +31,20 @@ bool is_above_zero(const Value& object, const char* name) {
   return stated_amount(object, name).value_or(Decimal{}) > Decimal{};
 }
 
+// Returns the line's quantity (the field named by `gross`) minus its cancelled quantity, and never
+// less than zero.
 Decimal net_ordered(const Value& line, const char* gross = "quantity") {
   if (text_of(line, "status") == "cancelled") return {};
   const Decimal ordered = stated_amount(line, gross).value_or(Decimal{});
-  // The schema of purchase orders has no such field.
+  // The schema of purchase orders has no field `cancelled`, so their lines keep it in `extension`.
   const Value* extension = line.find("cancelled") == nullptr ? line.find("extension") : nullptr;
   const auto net = ordered.minus(
       stated_amount(extension != nullptr ? *extension : line, "cancelled").value_or(Decimal{}));
   return net && *net > Decimal{} && ordered > Decimal{} ? *net : Decimal{};
 }
 
-// The ERP can close an order before the warehouse's shipment arrives. So only an order that it has
-// cut short is withdrawn.
+// The ERP can close an order before the warehouse's shipment arrives. A closed order is therefore
+// withdrawn only if the ERP has cancelled part of a line.
 Due due_of_closed_order(const Value& order) {
   const json::Array& lines = items_at(order, "lines");
   const auto has_rest = [](const Value& line) { return is_above_zero(line, "open"); };
@@ -53,7 +55,8 @@ Due due_of_closed_order(const Value& order) {
   return std::ranges::any_of(lines, is_cut) ? Due::withdrawal : Due::nothing;
 }
 
-// A withdrawal would also cancel what the supplier has delivered.
+// A purchase order that was closed short is sent as a change. A withdrawal would also cancel the
+// goods that the supplier has delivered.
 Due due_of_closed_purchase(const Value& order) {
   const auto is_cut = [](const Value& line) {
     return net_ordered(line) < stated_amount(line, "quantity").value_or(Decimal{});
@@ -72,6 +75,7 @@ Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
   return status == "exception" && !is_sale ? Due::change : Due::withdrawal;
 }
 
+// Returns the action that is due for a production order.
 Due due_of_job(const Value& job, const std::string& status) {
   if (status != "aborted" && status != "firm" && flag_at(job, "finished")) return Due::nothing;
   if (flag_at(job, "held")) return Due::withdrawal;
@@ -79,7 +83,8 @@ Due due_of_job(const Value& job, const std::string& status) {
   return status == "running" ? Due::change : Due::withdrawal;
 }
 
-// A JSON object with its unknown fields, whose pointers start at the object.
+// A JSON object under construction, with the list of its fields whose values are unknown. The JSON
+// pointers in `unknown` are relative to `value`.
 struct Assembly {
   using Need = UnknownField::Need;
 
@@ -89,6 +94,7 @@ struct Assembly {
   void set(const char* name, const std::string& text) {
     if (!text.empty()) value.set(name, Value::string(text));
   }
+  // Sets the field to a placeholder, and records why its true value is unknown.
   void lack(const char* name, std::string stand_in, std::string reason, Need need = Need::always) {
     value.set(name, Value::string(std::move(stand_in)));
     unknown.push_back({"", name, std::move(reason), need});
@@ -111,6 +117,7 @@ struct Assembly {
   }
 };
 
+// Builds the instruction document for one record and one receiver.
 class InstructionBuilder {
  public:
   InstructionBuilder(const record::StateReader& view, std::string_view collection,
@@ -140,7 +147,7 @@ class InstructionBuilder {
     Assembly line;
     DatedAmounts amounts;
   };
-  // The share of one order in a shipment or receipt.
+  // The part of a shipment or receipt that belongs to one order.
   struct Share {
     RelatedOrder related;
     Assembly numbers = {}, header = {}, lists = {};
@@ -172,7 +179,8 @@ class InstructionBuilder {
     line.lack("base_quantity", amounts.front().amount.to_string(), reason, Need::by_name);
   }
 
-  // A receiver that knows no boxes gets pieces.
+  // Converts the line's quantities to the item's base unit if the receiver has no symbol for the
+  // line's unit. For example, a receiver that does not support boxes gets pieces.
   void use_known_unit(Value& line, const std::string& item) {
     const Value& symbols = receiver_.symbols;
     if (symbols.is(Type::null) || symbols.find(text_of(line, "unit")) != nullptr) return;
@@ -220,7 +228,8 @@ class InstructionBuilder {
     return true;
   }
 
-  // The header of a shared truck must not reach the customer of another order.
+  // Sets the document's header fields for the order of `share`. One shipment can carry orders of
+  // several customers, so header fields that describe another order are removed first.
   void address(Assembly& document, const Share& share) const {
     const std::string named = text_of(record_.value, "order");
     const std::string party = text_of(share.header.value, "party");
@@ -241,7 +250,9 @@ class InstructionBuilder {
     return share_of(number, related);
   }
 
-  // A filter that lists the ERP's code of a customer says that this customer is the receiver.
+  // Returns whether the receiver's filter accepts the share only because of its party. The test
+  // repeats the filter with a party code that cannot exist. A filter that lists the ERP's code of a
+  // customer means that this customer is the receiver.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
     address(offered, share);
@@ -308,6 +319,8 @@ class InstructionBuilder {
     return share.is_wanted;
   }
 
+  // Links a shipment or receipt line to its order line, and converts its quantity to the order's
+  // unit.
   void relate(Assembly& line, const Value& ordered, const DatedAmounts& amounts) {
     const std::string unit = text_of(ordered, "unit");
     line.set("order_line", text_of(ordered, "line"));
@@ -331,6 +344,7 @@ class InstructionBuilder {
     });
   }
 
+  // Marks the order-related fields as unknown in a line that matches no order line.
   void leave_unrelated(Assembly& line, const Share& share, const std::string& reason,
                        bool is_addition) const {
     const bool may_be_ordered = share.related.may_be_ordered(line.value);
@@ -340,7 +354,8 @@ class InstructionBuilder {
         is_addition ? Need::by_name : need_of_order(text_of(share.header.value, "order"));
     line.lack("order_unit", text_of(line.value, "unit"), reason, need);
     line.lack("order_quantity", text_of(line.value, "quantity"), reason, need);
-    // Without a line, the receiver would have to choose one.
+    // Without an order line number, the receiver would have to guess the line, so the number is
+    // marked as unknown.
     if (may_be_ordered && collection_ == "shipments") line.lack("order_line", "0", reason);
   }
 
@@ -418,12 +433,14 @@ class InstructionBuilder {
     whole_.append("orders", std::move(order));
   }
 
+  // Builds the document of a shipment or receipt. Returns false if it is not for this receiver.
   bool build_delivery() {
     if (original_of(view_, collection_, record_.key, record_.value)) return false;
     const json::Array& lines = items_at(record_.value, "lines");
     std::string first = text_of(record_.value, "order");
     if (first.empty() && !lines.empty()) first = order_of_line(record_.value, lines.front());
-    std::map<std::string, Share> shares;  // By suffix.
+    // The key is "" for the main order, and "/<order number>" for any other order.
+    std::map<std::string, Share> shares;
     if (lines.empty()) shares.emplace("", share_of(first));
     whole_.clear_lines();
     whole_.value.set("orders", Value::array());
@@ -446,10 +463,12 @@ class InstructionBuilder {
     return true;
   }
 
-  // A receiver that confirms its own delivery needs each line once for each lot.
+  // Adds `delivery_lines`, which has one total per line, item and lot. A receiver that confirms its
+  // own delivery request needs this form.
   void add_delivery_lines() {
     using LineAndItem = std::pair<std::string, std::string>;
-    std::map<LineAndItem, std::map<std::string, std::size_t>> total_at;  // By lot.
+    // Maps a line and item, and then a lot, to an index in `totals`.
+    std::map<LineAndItem, std::map<std::string, std::size_t>> total_at;
     const auto lots_of = [&total_at](const Value& line) -> auto& {
       return total_at[{text_of(line, "line"), text_of(line, "item")}];
     };

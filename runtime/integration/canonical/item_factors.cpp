@@ -43,6 +43,8 @@ void add_replaced(const std::vector<OwnUnit>& before, const std::vector<OwnUnit>
   }
 }
 
+// Adds the factors that were replaced after the row was saved, by reading the item's history from
+// newest to oldest.
 void add_from_history(const record::StateReader& view, std::string_view key,
                       const record::Record& item, ItemFactors& factors) {
   const record::TimeState times = record::read_time_state(view);
@@ -71,7 +73,8 @@ std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
   std::vector<OwnUnit> units = current;
   for (auto old = replaced.rbegin(); old != replaced.rend() && old->until > time; ++old) {
     const std::string base = units.front().code;
-    // If the old unit has become the base unit, its factor changes the size of the earlier one.
+    // If the old unit has since become the base unit, the inverse of its factor applies to the
+    // former base unit.
     const bool is_base = old->unit == base;
     const auto quantity =
         is_base           ? sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even})

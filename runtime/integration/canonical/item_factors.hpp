@@ -1,8 +1,9 @@
-// The conversion factors that an item has and had. A record's history expires, so the hub copies
-// replaced factors to hub-states/%factors/<item key>. Readers combine that row with the history,
-// and so never wait for the copy. Pure.
+// Reads the current and former unit conversion factors of an item. A record's history expires, so
+// the hub copies replaced factors to the row hub-states/%factors/<item key>. Readers combine that
+// row with the history, so they never wait for the copy. The functions do no I/O. The row has this
+// form:
 //
-//   {"through": <time of the last version read>, "replaced": [{"unit", "quantity", "of", "until"}]}
+//   {"through": <time of last version read>, "replaced": [{"unit", "quantity", "of", "until"}]}
 #pragma once
 
 #include <string>
@@ -17,35 +18,38 @@
 namespace mainstay::integration {
 
 inline constexpr const char* item_factors_prefix = "%factors/";
-// The cluster version from which the rows are written.
+// The lowest cluster version at which the hub writes these rows.
 inline constexpr unsigned item_factors_version = 5;
 
-// Before `until`, one `unit` was `quantity` of the unit `of`.
+// A former factor. Before the time `until`, one `unit` equalled `quantity` times the unit `of`.
 struct ReplacedFactor {
   std::string unit, quantity, of;
   WallTime until;
 };
 
 struct ItemFactors {
-  std::vector<OwnUnit> current;          // The first is the base unit. Empty for an unknown item.
-  std::vector<ReplacedFactor> replaced;  // Oldest first.
+  // The base unit comes first. The list is empty for an unknown item.
+  std::vector<OwnUnit> current;
+  std::vector<ReplacedFactor> replaced;  // The former factors, oldest first.
+  // The time of the newest item version that has been read.
   WallTime through;
-  bool is_saved = true;  // Whether the row has all of `replaced`.
+  bool is_saved = true;  // Whether the stored row contains all of `replaced`.
 
-  // A unit's first factor also applies to all earlier times.
+  // Returns the factors that were valid at `time`. A unit's first factor also applies to all
+  // earlier times.
   std::vector<OwnUnit> at(WallTime time) const;
 };
 json::Value to_value(const ItemFactors& factors);
 
-// `key` is that of a record in `items`.
+// Reads the factors of the record `key` in the collection `items`.
 ItemFactors read_factors(const record::StateReader& view, std::string_view key);
 
-// Saves the replaced factors of some items after `cursor`, and advances it. It is empty after the
-// last item.
+// Returns the writes that save the replaced factors of a limited number of items after `cursor`.
+// Advances `cursor`, and clears it after the last item.
 std::vector<record::Action> save_some_factors(const record::StateReader& view, std::string& cursor);
 
-// Forgets the last replaced factor with this unit and quantity, so that its successor applies
-// instead. Errors: not_found.
+// Returns a command that removes the last replaced factor with this unit and quantity, so that its
+// successor applies instead. Errors: not_found.
 Result<record::Command> drop_factor(const record::StateReader& view, std::string_view key,
                                     const OwnUnit& mistyped);
 

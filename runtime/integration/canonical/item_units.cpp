@@ -16,10 +16,12 @@ namespace mainstay::integration {
 namespace {
 
 constexpr const char* item_records = "items";
-// The search for systems ends after so many of them, or after so many keys that name none.
+// The search for systems stops after this many systems, or after this many keys without a system
+// prefix.
 constexpr std::size_t item_systems_max = 64, bare_item_keys_max = 10'000;
 
-// An imported part number such as "PIC16F84-I/SO" has a slash, but names no system.
+// Returns whether the whole key is the item's code. An imported part number such as "PIC16F84-I/SO"
+// contains a slash, but has no system prefix.
 bool is_keyed_by_code(std::string_view key, const record::Record& item) {
   std::string quoted;
   json::append_string(quoted, key);
@@ -28,7 +30,8 @@ bool is_keyed_by_code(std::string_view key, const record::Record& item) {
   return value && text_of(*value, "item") == key;
 }
 
-// Keys are a system and a code: from system to system, without the items between.
+// Returns the key prefixes of all systems that have items. A key is "<system>/<code>", so the scan
+// reads one key of each system and skips the rest.
 std::vector<std::string> systems_with_items(const record::StateReader& view) {
   std::vector<std::string> systems{""};
   std::size_t bare = 0;
@@ -42,18 +45,20 @@ std::vector<std::string> systems_with_items(const record::StateReader& view) {
                         return next.empty() && ++bare < bare_item_keys_max;
                       });
     if (next.empty() || (is_code && ++bare >= bare_item_keys_max)) break;
-    after = next + '\xff';  // no text goes on with this byte
+    after = next + '\xff';  // Skips all keys with this prefix, as UTF-8 never contains 0xff.
     if (!is_code) systems.push_back(std::move(next));
   }
   return systems;
 }
 
-// An import uses the code as it is.
+// Returns the item's key in a system. Imported items have no system, and use the unescaped code as
+// their key.
 std::string item_key_in(const std::string& system, const std::string& item) {
   return system.empty() ? item : system + key_part(item);
 }
 
-// Whether `all` has each factor of `some`. A fraction such as a twelfth is stored rounded.
+// Returns whether `all` contains each factor of `some`. The comparison is rounded, because a
+// fraction such as a twelfth is stored rounded.
 bool covers_factors(const std::vector<OwnUnit>& all, const std::vector<OwnUnit>& some) {
   return std::ranges::all_of(some, [&](const OwnUnit& one) {
     const auto ratio =
@@ -154,7 +159,7 @@ Result<Decimal> ItemUnits::total(const std::string& item, const DatedAmounts& am
     std::vector<OwnUnit> own = factors_of(item).at(at);
     if (MUTANT(rule_units_not_converted))
       for (OwnUnit& one : own) one.quantity = "1";
-    // A factor with all 18 places stands for a fraction, such as a twelfth.
+    // A factor that uses all 18 decimal places is a rounded fraction, such as a twelfth.
     for (const OwnUnit& one : own)
       if (const auto point = one.quantity.find('.');
           point != std::string::npos && !one.quantity.ends_with("000000"))

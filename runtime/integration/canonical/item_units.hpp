@@ -1,5 +1,6 @@
-// Converts quantities when they are read, by the table of units and by the factors that an item had
-// at the time (item_factors.hpp). Records keep the unit that their sender used. One thread.
+// Converts quantities between units when they are read. It uses the standard table of units and the
+// factors that the item had at the time (item_factors.hpp). Records keep the unit that their sender
+// used. An ItemUnits object is not thread-safe.
 #pragma once
 
 #include <map>
@@ -18,7 +19,7 @@
 
 namespace mainstay::integration {
 
-// What was said of one thing, by unit; "": in the unit of who asks.
+// Quantities of one item, keyed by unit. The key "" stands for whichever unit the caller requests.
 using Amounts = std::map<std::string, Decimal>;
 
 struct DatedAmount {
@@ -28,49 +29,57 @@ struct DatedAmount {
 };
 using DatedAmounts = std::vector<DatedAmount>;
 
-// Adds to the element with the same unit and time. Errors: invalid_argument (more than 38 digits).
+// Adds `more` to the element with the same unit and time, or appends it. Errors: invalid_argument
+// (the sum has more than 38 digits).
 Result<void> add_amount(DatedAmounts& amounts, DatedAmount more);
 
-// The time whose factors apply to a fact: the time that it states, but at most that of its commit.
+// Returns the time whose conversion factors apply to a record. This is the time that the record
+// states, but no later than its commit time.
 WallTime fact_time(std::string_view stated, const record::Record& stored);
-// The same for a shipment, a receipt, a production report or a stock move.
+// Does the same with the time stated in a shipment, a receipt, a production report or a stock move.
 WallTime fact_time(const json::Value& fact, const record::Record& stored);
 
 class ItemUnits {
  public:
-  // `key` belongs to the record that the quantities count for, or is empty. The item of that
-  // record's system comes first. The items of other systems apply if they agree with each other.
-  // Without `uses_factors`, only the table of units applies. The view must outlive its use.
+  // `key` is the key of the record that the quantities belong to, or is empty. Items are first
+  // looked up in that record's system. Items of other systems are used only if their factors agree
+  // with each other. If `uses_factors` is false, only the table of units applies. The view must
+  // stay valid while it is in use.
   ItemUnits(const record::StateReader& view, std::string_view key, bool uses_factors = true);
 
-  // Continues with another view or record, and keeps the items that it has read.
+  // Switches to another view or record, and keeps the cached items.
   void look_at(const record::StateReader& view, std::string_view key = {});
 
-  // Whether the record's own system has this item, or another system that also has one of
-  // `ordered`.
+  // Returns whether the item exists in the record's own system, or in another system that also has
+  // one of the items in `ordered`.
   bool is_own_item(const std::string& item, const std::vector<std::string>& ordered) const;
   // The unit in which the item is counted, or "" if that is unknown.
   const std::string& base_unit(const std::string& item);
-  // Whether a factor has been replaced, so that a balance cannot be converted as a whole.
+  // Returns whether any factor of the item has been replaced. A balance then cannot be converted
+  // with a single factor.
   bool has_several_factors(const std::string& item);
-  // Returns one and the same time for all times at which the item had the same factors.
+  // Returns a time that represents the period around `at` in which the item's factors did not
+  // change. All times in that period give the same result.
   WallTime period_of(const std::string& item, WallTime at);
 
-  // Adds exactly. A result that has no finite decimal form is rounded once, to six places.
-  // Errors: invalid_argument (a factor is missing; more than 38 digits).
+  // Returns the exact sum of the amounts in `unit`. A result that has no finite decimal form is
+  // rounded once, to six places. Errors: invalid_argument (a factor is missing, or the sum has more
+  // than 38 digits).
   Result<Decimal> total(const std::string& item, const DatedAmounts& amounts,
                         const std::string& unit);
-  // The same with the current factors.
+  // Does the same as total(), with the current factors.
   Result<Decimal> sum(const std::string& item, const Amounts& amounts, const std::string& unit);
 
  private:
   const ItemFactors& factors_of(const std::string& item);
 
   const record::StateReader* view_;
-  std::string system_;  // "erp/"; "" where keys name none
+  std::string system_;  // The key prefix, such as "erp/". It is empty if the key names no system.
   bool uses_factors_;
-  std::optional<std::vector<std::string>> systems_;     // All that have items.
-  std::unordered_map<std::string, ItemFactors> items_;  // By `system_`, a zero byte and the code.
+  // The key prefixes of all systems that have items, read on first use.
+  std::optional<std::vector<std::string>> systems_;
+  // The cache. Its key is `system_`, a zero byte and the item code.
+  std::unordered_map<std::string, ItemFactors> items_;
 };
 
 }  // namespace mainstay::integration

@@ -16,8 +16,10 @@ std::string_view name_of(Enum value, const std::array<std::string_view, n>& name
   return names[static_cast<std::size_t>(value)];
 }
 
-// Behind a state stands whatever can still come after it: cancelled behind those that can be
-// cancelled, and before those in which the goods are gone. An exception gets settled.
+// The statuses of a collection in life-cycle order. Each status is followed by all statuses that
+// can still come after it. Thus "cancelled" follows the statuses that can be cancelled, and
+// precedes those in which the goods are gone. "exception" is not final, because an exception is
+// resolved later.
 struct StatusOrder {
   std::string_view collection;
   std::array<std::string_view, 7> statuses;
@@ -34,7 +36,7 @@ constexpr StatusOrder status_orders[] = {
     {"stock_observations", {"observed", "proposed", "approved", "rejected"}},
 };
 
-// Of a time in UTC what is before the 'Z': a whole second stands before its fractions then.
+// Strips the 'Z' from a UTC timestamp, so that a whole second sorts before its fractions.
 std::string_view sortable(std::string_view sequence) {
   const bool is_time = sequence.size() >= 20 && sequence[10] == 'T' && sequence.back() == 'Z';
   return is_time ? sequence.substr(0, sequence.size() - 1) : sequence;
@@ -100,7 +102,8 @@ Result<ProductionTotals> production_totals(const std::vector<ProductionFact>& fa
 
 LotStatus lot_state(const std::vector<QualityFact>& results,
                     const std::vector<DispositionFact>& dispositions) {
-  std::map<std::string_view, bool> decided;  // released, unless one of them rejects
+  // For each result, whether all of its dispositions release the lot.
+  std::map<std::string_view, bool> decided;
   for (const DispositionFact& fact : dispositions) {
     const auto [at, fresh] = decided.emplace(fact.result, fact.released);
     if (!fresh) at->second = at->second && fact.released;

@@ -1,6 +1,7 @@
-// States that follow from facts: order lines, production, lots. Facts come in any order; the same
-// ones always give the same state, and more of them never take a status back (a lot's hold is
-// lifted by a signed fact of its own). Pure functions.
+// Derives the status of order lines, production orders and lots from facts, such as shipments and
+// test results. Facts may arrive in any order, and the same facts always give the same state.
+// Additional facts never move a status backwards, except that a signed disposition lifts the hold
+// on a lot. All functions are pure.
 #pragma once
 
 #include <compare>
@@ -14,29 +15,32 @@
 
 namespace mainstay::integration {
 
-// --- a line of a sales order ---
+// --- Sales order lines ---
 
 enum class LineStatus : std::uint8_t { open, partial, closed, exception };
 std::string_view to_string(LineStatus status);
 
 struct LineState {
-  LineStatus status = LineStatus::open;  // exception: more shipped than ordered
+  LineStatus status = LineStatus::open;  // `exception` means that more was shipped than ordered.
   Decimal shipped;
-  Decimal open;  // neither shipped nor cancelled; 0 if more is than was ordered
+  Decimal open;  // The quantity that is neither shipped nor cancelled. It is never negative.
 };
-// `shipped`: of each shipment. What was cancelled and is shipped all the same counts as shipped.
-// Errors: invalid_argument (a sum of more than 38 digits).
+// Returns the state of an order line. `shipped` has one quantity per shipment. A cancelled quantity
+// that is shipped anyway counts as shipped. Errors: invalid_argument (a sum has more than 38
+// digits).
 Result<LineState> line_state(const Decimal& ordered, const Decimal& cancelled,
                              const std::vector<Decimal>& shipped);
 
-// --- what a counterpart says of a record's status ---
+// --- Statuses that external systems report ---
 
-// Whether a status stands behind the one before it: of two states of a record that nothing else
-// puts in order, the further one is the later one. Never in collections whose states have no order.
+// Returns whether the status `now` comes earlier than `before` in the collection's life cycle. This
+// orders two versions of a record when nothing else does: the version with the more advanced status
+// is the later one. Returns false for collections whose statuses have no order.
 bool goes_back(std::string_view collection, std::string_view before, std::string_view now);
 
-// Of what a mapping names as a record's sequence: as numbers when both are, else as text; equal
-// where one is not there.
+// Compares two sequence values, which a mapping supplies to order the versions of a record. They
+// are compared as numbers if both are numbers, and otherwise as text. They count as equal if either
+// is empty.
 std::strong_ordering compare_sequences(const std::string& sequence, const std::string& stored);
 
 // Whether goods at a location of this type are not on hand.
@@ -45,10 +49,10 @@ inline bool is_outside(std::string_view type) {
          type == "transit";
 }
 
-// --- production quantities ---
+// --- Production quantities ---
 
-// Cumulative counters of a machine belong to a session, and start again with the next one. A report
-// without counters (somebody's sheet) is its own session: its id.
+// One production report. A machine's cumulative counters belong to a session, and restart with the
+// next session. A report without counters, such as a manual entry, uses its own ID as the session.
 struct ProductionFact {
   std::string machine;
   std::string session;
@@ -61,27 +65,28 @@ struct ProductionTotals {
   Decimal scrap;
   Decimal rework;
 };
-// The most of each session, summed over the sessions. Errors: invalid_argument (more than 38
-// digits).
+// Takes the highest counter values of each session, and sums them over the sessions. Errors:
+// invalid_argument (a sum has more than 38 digits).
 Result<ProductionTotals> production_totals(const std::vector<ProductionFact>& facts);
 
-// --- a lot ---
+// --- Lots ---
 
 enum class LotStatus : std::uint8_t { unknown, released, hold, rejected };
 std::string_view to_string(LotStatus status);
 
 struct QualityFact {
   enum class Verdict : std::uint8_t { passed, hold, failed };
-  std::string result;  // its id; a retest is another one
+  std::string result;  // The ID of the test result. A retest has a different ID.
   Verdict verdict = Verdict::passed;
 };
-// Decides about one result, signed: it is open no longer. Of two that contradict, the rejection
-// counts.
+// A signed decision about one test result, which closes that result. If two decisions contradict
+// each other, the rejection wins.
 struct DispositionFact {
   std::string result;
-  bool released = false;  // else rejected
+  bool released = false;  // False means that the lot is rejected.
 };
-// By the worst verdict that is open: a retest that passes does not lift a hold, a disposition does.
+// Returns the worst status among the dispositions and the undecided results. A passed retest does
+// not lift a hold. Only a disposition does.
 LotStatus lot_state(const std::vector<QualityFact>& results,
                     const std::vector<DispositionFact>& dispositions);
 

@@ -13,7 +13,7 @@ void scan_by(const record::StateReader& view, std::string_view collection, std::
              const std::function<bool(std::string_view key, const Value& value,
                                       const record::Record& record)>& visit,
              std::string_view after) {
-  // Long texts are cut in the index.
+  // The index truncates long values, so each record's field is compared again.
   const auto look = [&](std::string_view key, const record::Record& record) {
     if (record.tombstone) return true;
     const auto value = json::parse(record.value.view());

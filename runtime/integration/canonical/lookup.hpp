@@ -1,4 +1,5 @@
-// Finds records by a field, with its index if there is one. Pure.
+// Finds records by the value of a field, using the field's index if there is one. It only reads the
+// given view.
 #pragma once
 
 #include <functional>
@@ -15,9 +16,9 @@ inline std::string system_prefix(std::string_view key) {
   return std::string{key.substr(0, key.find('/') + 1)};
 }
 
-// Every live record whose member `name` is this text, by the index of that name; while the index is
-// not there yet, found among all whose key begins with `prefix`. In key order, until `visit` says
-// false; those behind `after`.
+// Calls `visit` for each live record whose field `name` equals `wanted`, using the index of the
+// same name. If that index is not usable, it scans all records whose key begins with `prefix`.
+// Records are visited in key order, starting after the key `after`, until `visit` returns false.
 void scan_by(const record::StateReader& view, std::string_view collection, std::string_view name,
              const std::string& wanted, const std::string& prefix,
              const std::function<bool(std::string_view key, const json::Value& value,

@@ -13,7 +13,9 @@ namespace {
 
 constexpr std::string_view after_all_values = "\xff";
 
-// The value of the dimension that follows `prefix`, in the first balance after `prefix + after`.
+// A balance's key consists of dimensions (item, lot and so on), separated by zero bytes. Finds the
+// first balance after `prefix + after`, and returns its dimension that follows `prefix`. Returns
+// `after_all_values` if there is no such balance.
 std::string next_in_balances(const record::StateReader& view, const std::string& prefix,
                              const std::string& after) {
   std::string value{after_all_values};
@@ -27,8 +29,8 @@ std::string next_in_balances(const record::StateReader& view, const std::string&
   return value;
 }
 
-// Every `step`th code point from `first` to `last` is a capital, whose small letter is `shift`
-// away.
+// Every `step`th code point from `first` to `last` is a capital letter. Adding `shift` gives its
+// lower-case letter.
 struct Capitals {
   std::uint32_t first, last, step;
   std::int32_t shift;
@@ -76,6 +78,8 @@ std::string in_ascii_capitals(std::string_view text) {
   for (; !text.empty(); text.remove_prefix(1)) {
     char c = text.front();
     if (text.size() >= 3 && text.substr(0, 3) >= "\uFF01" && text.substr(0, 3) <= "\uFF5E") {
+      // The last two UTF-8 bytes give the offset from U+FF00, which is also the ASCII character's
+      // offset from the space.
       c = static_cast<char>(' ' + (text[1] & 1) * 64 + (text[2] & 63));
       text.remove_prefix(2);
     } else if (text.starts_with("\u3000")) {

@@ -1,4 +1,5 @@
-// The spellings of a lot number, and the items that have it in the ledger `stock_moves`. Pure.
+// Normalizes the spelling of lot numbers, and finds the items that have a given lot in the ledger
+// `stock_moves`. Nothing here writes to the store.
 #pragma once
 
 #include <optional>
@@ -11,18 +12,21 @@
 
 namespace mainstay::integration {
 
-// Chinese input methods can type the full-width forms U+FF01 to U+FF5E in place of ASCII.
+// Converts the text to upper case, and the full-width forms U+FF01 to U+FF5E to ASCII. Chinese
+// input methods can produce these forms.
 std::string in_ascii_capitals(std::string_view text);
-// The same, without spaces and leading zeros.
+// Returns in_ascii_capitals(lot) without white space and leading zeros.
 std::string plain_spelling(const std::string& lot);
-// For comparing names. Folds the case of Latin, Greek and Cyrillic letters, and keeps other bytes.
+// Folds the case of Latin, Greek and Cyrillic letters, so that names can be compared. All other
+// bytes stay unchanged.
 std::string folded_case(std::string_view text);
 // Returns another lot of the item in the ledger that has the same plain spelling, or "".
 std::string similar_lot(const record::StateReader& view, const std::string& item,
                         const std::string& lot);
 
-// Balances are ordered by item and then by lot, so the first lot takes a lookup for each item.
-// Further lots take few lookups if they ascend. The view must outlive this object.
+// Finds the items that have a given lot. Balances are ordered by item and then by lot, so the first
+// query takes one lookup per item. Further queries take few lookups if their lots are in ascending
+// order. The view must outlive this object.
 class LedgerLots {
  public:
   explicit LedgerLots(const record::StateReader& view) : view_{view} {}

@@ -34,7 +34,8 @@ void apply_responses(Value& order, const Facts& responses) {
     const std::string unit = text_of(*at->second, "unit");
     if (!unit.empty() && unit != text_of(line, "unit")) continue;
     const Value* ordered = at->second->find("ordered");
-    // Without revisions, another quantity may mean that the order has changed since the response.
+    // If the order has no revisions, a different ordered quantity may mean that the order has
+    // changed since the response.
     if (ordered != nullptr && order.find("revision") == nullptr &&
         amount_in(*at->second, "ordered").value_or(Decimal{}) !=
             amount_in(line, "quantity").value_or(Decimal{}))

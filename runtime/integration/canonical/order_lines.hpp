@@ -1,5 +1,5 @@
-// The quantities that the lines of a sales order state. The list of orders and the purge share
-// these rules, so that they agree on what is open. Pure.
+// Computes the ordered, shipped and open quantities of sales order lines. The order list and the
+// purge share these rules, so that they agree on which orders are open. All functions are pure.
 #pragma once
 
 #include <string>
@@ -9,22 +9,27 @@
 
 namespace mainstay::integration {
 
-// A missing amount is 0.
+// Returns the amount in the line's field `name`, or 0 if the field is missing.
 Result<Decimal> amount_in(const json::Value& line, std::string_view name);
-// The warehouse sees a blocked line as cancelled, but the customer still waits for it.
+// Returns whether the line is blocked. The warehouse receives a blocked line as cancelled, but the
+// customer is still waiting for the goods.
 bool is_blocked_line(const json::Value& line);
-// A response states the quantities that hold after the warehouse accepted or refused a revision.
+// Updates the order's lines from the responses to its current revision. A response states the
+// quantities that apply after the warehouse accepted or rejected that revision.
 void apply_responses(json::Value& order, const Facts& responses);
 
-// The status that decides for a line of the stored order. The hub's own "closed" does not count.
+// Returns the status that applies to a line of the stored order. This is the line's own status if
+// it is "cancelled" or "closed", and otherwise the order's status. A line status "closed" that the
+// hub derived itself is ignored.
 std::string deciding_status(const json::Value& order, const json::Value& line);
 
 struct LineProgress {
   Decimal quantity, shipped, cancelled;
-  Decimal unshipped;  // Neither shipped nor cancelled.
-  Decimal open;       // The same, unless the line is closed.
+  Decimal unshipped;  // The quantity that is neither shipped nor cancelled.
+  Decimal open;       // Equal to `unshipped`, or 0 if the line is closed.
 };
-// The ERP also knows of deliveries that the hub has never seen, so the larger quantity counts.
+// Returns the quantities of a line. The ERP can report deliveries that the hub never received, so
+// the larger of `shipped` and `extension.shipped` counts as shipped.
 Result<LineProgress> line_progress(const json::Value& line, std::string_view status);
 
 }  // namespace mainstay::integration

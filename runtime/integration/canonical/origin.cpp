@@ -24,13 +24,14 @@ Decimal corrections_of_count(const Value& report) {
   return Decimal::parse(sum->text()).value_or(Decimal{});
 }
 
-// A correction lowers a counter's sequence, and raises `extension.corrected` by more, so their sum
-// gives the order. They are stored apart, because release 0.7.0 compares plain counts with the
-// stored sequence.
+// Orders an incoming record against the stored one. The sequence of a cumulative production report
+// is its count. A correction lowers that count, but raises `extension.corrected` by more, so the
+// sum of both gives the order. They are stored separately, because release 0.7.0 compares plain
+// counts with the stored sequence.
 std::strong_ordering compare_with_stored(const MappedRecord& mapped, const Value& stored) {
   const Decimal corrected = corrections_of_count(mapped.value);
   Decimal known = corrections_of_count(stored);
-  // The sum starts again after an older release or mapping has run.
+  // `extension.corrected` restarts from zero after an older release or mapping has run.
   if (corrected < known && time_of(text_of(mapped.value, "time")).value_or(WallTime{}) >
                                time_of(text_of(stored, "time")).value_or(WallTime{}))
     known = {};

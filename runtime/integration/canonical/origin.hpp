@@ -1,5 +1,6 @@
-// The member `origin` of a record: who told it last, and how new that is. It is no part of what the
-// record says. Pure functions.
+// Reads and writes the field `origin` of a record. It names the system and message that last wrote
+// the record, and holds a sequence value that orders the record's versions. The field is metadata,
+// and is not part of the record's content. All functions are pure.
 #pragma once
 
 #include <string>
@@ -10,24 +11,25 @@ namespace mainstay::integration {
 
 inline constexpr const char* origin_member = "origin";
 
-// How new the stored record is, in the words of who told it; "": nothing says so.
+// Returns the sequence value that the sender gave to the stored version, or "" if there is none.
 std::string sequence_of(const json::Value& stored);
 
-// Tells in the record who told it. A system that it names already stays.
+// The contents of the field `origin`.
 struct Origin {
   std::string system, id, version, sequence, mapping;
 };
+// Writes `origin` into the record. If the record already names a system, that name is kept.
 void set_origin(json::Value& record, const Origin& origin);
 
-// The record's content as text, equal for equal contents.
+// Returns the record's content as canonical text, so that equal contents give equal strings.
 std::string without_origin(json::Value value);
 
-// Whether a record tells an earlier state than the stored one: by the sequence, and where that does
-// not tell by the order of the states.
+// Returns whether the incoming record is older than the stored one. The sequence values decide. If
+// they are equal or missing, the order of the statuses decides.
 bool is_stale(const MappedRecord& mapped, const json::Value& stored);
 
-// Whether the stored record must take its sequence though it changes nothing else: what is older
-// may still come.
+// Returns whether the incoming record has a newer sequence than the stored one. That sequence must
+// be stored even if the content is unchanged, because an older version may still arrive.
 bool moves_on(const MappedRecord& mapped, const json::Value& stored);
 
 }  // namespace mainstay::integration

@@ -32,7 +32,7 @@ Facts records_of_order(const record::StateReader& view, std::string_view collect
   return found;
 }
 
-// Evidence that fits no candidate rules none out.
+// Keeps only the candidates that satisfy `fits`. If none does, all are kept.
 void prefer_orders(Facts& candidates, const std::function<bool(const Fact&)>& fits) {
   if (candidates.size() > 1 && std::ranges::any_of(candidates, fits))
     std::erase_if(candidates, std::not_fn(fits));
@@ -62,6 +62,7 @@ bool has_same_quantity(const Value& first, const Value& second) {
   };
   const auto unit = [](const Value& line) {
     const std::string code = text_of(line, "unit");
+    // The unit codes EA, H87 and C62 all mean one piece.
     return code == "EA" || code == "H87" ? std::string{"C62"} : code;
   };
   return amount(first) == amount(second) &&
@@ -74,9 +75,9 @@ struct LineInCopy {
   bool has_candidates = true;
 };
 
-// Two records of one order may have their own line numbers, sequences and item codes. The item
-// decides first, then the quantity, then the date. Without the item, or by the sequence,
-// it is only a guess.
+// Finds the line of `copy` that corresponds to `line` of `order`. Two records of the same order may
+// differ in line numbers, line order and item codes. Lines are matched by item, then by quantity,
+// then by date. A match without the item, or by position, is marked as a guess.
 LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy) {
   const std::string item = text_of(line, "item");
   OrderLines from = lines_with_item(order, item), to = lines_with_item(copy, item);
@@ -120,7 +121,8 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
       number_{number},
       system_{receiver + "/"},
       party_field_{party_field(collection)} {
-  // The header of a shared truck describes only the order that it names.
+  // A shipment can carry several orders. Its header fields describe only the order that the header
+  // names.
   const auto is_of_order = [&](const Value& line) {
     return order_of_line(document.value, line) == number;
   };
@@ -151,7 +153,8 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
   prefer_orders(candidates, [this](const Fact& one) {
     return !reference_.empty() && text_of(one.value, "customer_reference") == reference_;
   });
-  // The warehouse knows a copied order only by the number of its copy.
+  // If the hub has copied an order to another system, the warehouse refers to it only by the number
+  // of the copy.
   prefer_orders(candidates,
                 [&view](const Fact& one) { return !copy_of_order(view, one.key, one.value); });
   if (candidates.size() == 1)
@@ -171,7 +174,7 @@ void RelatedOrder::find_own(const record::StateReader& view) {
   if (other) customer_number_ = text_of(other->value, "order");
   if (named_ && !other) other = copy_of_order(view, named_->key, named_->value);
   if (!other) {
-    // Somebody else has entered the customer's order in the ERP.
+    // The hub has not copied the order, but someone may have entered it in the ERP directly.
     const std::string customer = named_ ? text_of(named_->value, "customer") : stated_party_;
     Facts referred = records_of_order(view, "orders", reference_);
     std::erase_if(referred, [this](const Fact& one) { return named_ && one.key == named_->key; });
@@ -193,7 +196,8 @@ void RelatedOrder::adopt_namesake() {
     own_->value.set("customer", Value::string(text_of(named_->value, "customer")));
 }
 
-// The owner of stored goods sends a shipping order instead of a sales order.
+// Finds the shipping request for a shipment that has no order. A customer who owns the stored goods
+// sends a shipping order instead of a sales order.
 void RelatedOrder::find_request(const record::StateReader& view, const Fact& document) {
   Facts requests = records_of_order(view, "shipments", number_);
   std::erase_if(requests, [&document](const Fact& one) {
@@ -230,7 +234,8 @@ bool RelatedOrder::is_guess(const Value& line) const {
   const std::string item = text_of(found, "item"), stated = text_of(line, "item");
   if (text_of(line, "order_line").empty()) {
     if (lines_with_item(matched.value, item).size() > 1) return true;
-    // Without records of the items, another code may be the sender's own, or a wrong pick.
+    // Without a record of the item, a different code could be either the sender's own code or a
+    // wrongly picked item.
     if (!stated.empty() && !item.empty() && stated != item &&
         !ItemUnits{view_, matched.key}.is_own_item(item, {item}))
       return true;
@@ -286,7 +291,7 @@ bool is_extra_line(const Value& order, const Value& document, const Value& line,
   if (item.empty() || !text_of(line, "order_line").empty() ||
       !lines_with_item(order, item).empty() || !units.is_own_item(item, {item}))
     return false;
-  // A sender that never sets `order_line` means an order line by its own number.
+  // If the sender never sets `order_line`, its field `line` holds the number of the order line.
   const bool has_ordered_number =
       std::ranges::any_of(items_at(order, "lines"), [&line](const Value& one) {
         return is_same_line_number(text_of(one, "line"), text_of(line, "line"));

@@ -1,5 +1,6 @@
-// Finds the order that a shipment, a receipt or a response names, and the form in which one
-// receiver knows that order. Pure.
+// Finds the order that a shipment, a receipt or an order response refers to. Several systems can
+// each have a record of that order, so it also finds the record that belongs to a given receiver.
+// It only reads the given view.
 #pragma once
 
 #include <optional>
@@ -10,34 +11,38 @@
 
 namespace mainstay::integration {
 
-// "supplier" for purchase orders and receipts, and otherwise "customer".
+// Returns "supplier" for purchase orders and receipts, and otherwise "customer".
 const char* party_field(std::string_view collection);
 
 class RelatedOrder {
  public:
-  // `number` is that of one order in `document`, and `receiver` is the name of an adapter.
+  // `number` is the number of an order that `document` refers to. `receiver` is the name of an
+  // adapter.
   RelatedOrder(const record::StateReader& view, std::string_view collection, const Fact& document,
                const std::string& number, const std::string& receiver);
 
-  // The receiver's own record of the order, or else the named one. Null if there is neither.
+  // Returns the receiver's own record of the order, or else the record that the document refers to.
+  // Returns null if neither exists.
   const Fact* order() const { return own_ ? &*own_ : named_ ? &*named_ : nullptr; }
-  // Why order() is null.
+  // Returns the reason why order() is null.
   const std::string& absence() const { return absence_; }
   // The line of order() that a line of the document fulfills. Errors: not_found.
   Result<const json::Value*> line_for(const json::Value& line) const;
-  // Whether line_for() may have chosen another line than the sender meant.
+  // Returns whether line_for() may have chosen a different line than the sender meant.
   bool is_guess(const json::Value& line) const;
-  // For a line without a match: whether it may still belong to some line of order().
+  // Returns whether a line for which line_for() fails may still belong to some line of order().
   bool may_be_ordered(const json::Value& line) const;
-  // As is_extra_line().
+  // Applies is_extra_line() to the related order.
   bool is_extra(const json::Value& document, const json::Value& line) const;
 
-  // Whether the receiver has an order with the customer's number, but with another customer code.
+  // Returns whether the receiver has a namesake: an order with the customer's order number, but
+  // with a different customer code.
   bool has_namesake() const { return namesake_.has_value(); }
-  // Makes that order the receiver's own record. The party stays as it is.
+  // Treats the namesake as the receiver's own record of the order. party() does not change.
   void adopt_namesake();
 
-  // Errors of both: not_found, if the order is missing or contradicts the document.
+  // party() returns the customer or supplier. is_own() returns whether the order belongs to the
+  // receiver. Both fail with not_found if the order is missing or contradicts the document.
   Result<std::string> party() const;
   Result<bool> is_own() const;
   const std::string& customer_number() const { return customer_number_; }
@@ -56,17 +61,20 @@ class RelatedOrder {
   std::optional<LineMatcher> matcher_;
 };
 
-// Whether a line that matches no order line is an addition to the ordered goods, such as a pallet.
-// Its item is known, it names no order line, and the document's other lines do match.
+// Returns whether a line that matches no order line is an addition to the ordered goods, such as a
+// pallet. This requires that its item is known, that it names no order line, and that another line
+// of the document matches the order.
 bool is_extra_line(const json::Value& order, const json::Value& document, const json::Value& line,
                    const ItemUnits& units);
 
 // The number under which a shipment was requested.
 std::string delivery_number(const json::Value& shipment);
-// Errors: not_found, if the receiver has requested other lines than the shipment reports.
+// Compares a shipment with the receiver's request for it. Errors: not_found, if the shipment does
+// not report the requested lines.
 Result<void> check_requested_lines(const record::StateReader& view, const json::Value& shipment,
                                    const std::string& receiver);
-// One system writes 10, and another 000010.
+// Compares line numbers without leading zeros, because one system writes 10 where another writes
+// 000010.
 bool is_same_line_number(std::string_view first, std::string_view second);
 
 }  // namespace mainstay::integration

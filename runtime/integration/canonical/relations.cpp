@@ -53,7 +53,8 @@ const std::vector<Relation>& canonical_relations() {
       ASSERT_MSG(declared.has_value(), "the build writes them as JSON");
       for (const auto& [kind, members] : declared->members())
         for (const auto& [pointer, to] : members.members()) {
-          const std::size_t slash = to.text().find('/');  // orders/order: /order of orders
+          // "orders/order" means the field /order of the collection `orders`.
+          const std::size_t slash = to.text().find('/');
           ASSERT_MSG(slash != std::string::npos, "a relation leads to a collection's member");
           all.push_back({place_at(one.name, pointer),
                          place_at(to.text().substr(0, slash), to.text().substr(slash)),

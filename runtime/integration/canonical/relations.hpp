@@ -1,5 +1,6 @@
-// Which canonical records belong together: schemas/records/*.json say it under "relations", so that
-// one order can be followed through all of them. Pure.
+// Lists the references between canonical records, so that one order can be traced through all
+// collections. The files schemas/records/*.json declare them under "relations". Nothing here does
+// I/O.
 #pragma once
 
 #include <compare>
@@ -11,17 +12,19 @@
 
 namespace mainstay::integration {
 
-// A member that names things: /order of orders.
+// A field that holds an identifier, such as /order in the collection `orders`.
 struct NamePlace {
   std::string collection;
-  std::string pointer;  // a step '*' is every item of an array
-  std::string index;    // the collection's index there; "": none
+  std::string pointer;  // A JSON pointer, in which the step '*' matches every array item.
+  std::string index;    // The name of the index on this field, or "" if there is none.
 
   auto operator<=>(const NamePlace&) const = default;
 };
 
-// What stands at `from` is what a record has at `to`: the first is a part of the second (a shipment
-// of its order), or only uses what the second made (a shipment the lot of a production order).
+// A reference: the value at `from` equals the value at `to` in a related record. If `uses` is
+// false, the first record is part of the second, as a shipment is part of its order. If it is true,
+// the first record only uses a product of the second, as a shipment uses the lot of a production
+// order.
 struct Relation {
   NamePlace from, to;
   bool uses = false;
@@ -29,7 +32,7 @@ struct Relation {
 
 const std::vector<Relation>& canonical_relations();
 
-// The texts at a pointer whose steps may be '*'; none of them twice.
+// Returns the distinct non-empty strings at a JSON pointer whose steps may be '*'.
 std::vector<std::string> texts_at(const json::Value& root, std::string_view pointer);
 
 }  // namespace mainstay::integration

@@ -1,4 +1,5 @@
-// An operator can drop a standard index or give its name another pointer. Pure.
+// Checks that a standard index can be used for a lookup. The check is needed because an operator
+// can drop the index, or reuse its name for another JSON pointer.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +11,8 @@
 
 namespace mainstay::integration {
 
-// Returns the index of this name in `row`, if it is ready and has this pointer. Otherwise null.
+// Returns the index of this name in `row` if it is ready and has this pointer. Otherwise returns
+// null.
 inline const record::IndexState* usable_index(const record::StateReader& view,
                                               std::string_view collection,
                                               const record::Collection& row,
@@ -22,7 +24,7 @@ inline const record::IndexState* usable_index(const record::StateReader& view,
   if (collection.starts_with(hub_prefix)) return &*index;
   const auto declared = view.find_record(record::system_collection::collections, collection);
   if (!declared) return nullptr;
-  // The usual spelling saves parsing the schema.
+  // Searching for the usual JSON spelling first avoids parsing the whole declaration.
   const std::string spelled = R"("name":")" + name + R"(","pointer":")" + pointer + '"';
   if (declared->value.view().find(spelled) != std::string_view::npos) return &*index;
   const json::Value declaration = json::parse(declared->value.view()).value_or(json::Value{});

@@ -8,7 +8,9 @@ namespace {
 
 constexpr std::size_t violating_bytes_max = 64;
 
-// Quantities are strings, so a schema can forbid their sign only with a regular expression.
+// Returns whether the value at `pointer` is rejected only because it is negative. Quantities are
+// strings, so a schema forbids a minus sign with a regular expression, which gives an unclear
+// message.
 bool fails_by_sign(const record::Schema& schema, json::Value record, const std::string& pointer) {
   auto& value = const_cast<json::Value&>(*json::find(record, pointer));
   if (!value.is(json::Type::string) || !value.text().starts_with('-') ||

@@ -1,5 +1,5 @@
-// Explains why a schema rejects a value. The state machine's own text cannot name the value,
-// because all releases must produce the same text. Pure.
+// Explains why a schema rejects a value, and quotes the offending value. The state machine's own
+// error message cannot be extended in this way, because all releases must produce the same text.
 #pragma once
 
 #include <optional>

@@ -10,7 +10,7 @@ namespace mainstay::integration {
 
 namespace {
 
-// Several systems may each describe a part of one location.
+// The parent and type of a location, merged from all systems that have a record of it.
 struct LocationLink {
   std::string parent;
   bool is_warehouse = false;
@@ -23,7 +23,7 @@ struct LocationLink {
 
 std::string climb_to_warehouse(std::string code,
                                const std::function<LocationLink(const std::string&)>& link_of) {
-  constexpr int levels_max = 16;  // Parents can form a loop.
+  constexpr int levels_max = 16;  // The limit is needed because parents can form a loop.
   for (int level = 0; level < levels_max && !code.empty(); ++level) {
     LocationLink link = link_of(code);
     if (link.is_warehouse) return level == 0 ? "" : code;

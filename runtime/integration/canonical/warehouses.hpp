@@ -1,4 +1,5 @@
-// Follows `parent` in the collection `locations` from a bin to its warehouse. Pure.
+// Finds the warehouse that contains a location, by following the field `parent` in the collection
+// `locations`.
 #pragma once
 
 #include <map>
@@ -9,12 +10,14 @@
 
 namespace mainstay::integration {
 
-// The nearest location of the type "warehouse" above this one. Returns "" if there is none, or if
-// the location is a warehouse itself. It reads only keys that are one of `prefixes` and a code.
+// Returns the nearest ancestor of `location` that has the type "warehouse". Returns "" if there is
+// none, or if the location is itself a warehouse. It reads only keys that consist of one of
+// `prefixes` and a location code.
 std::string warehouse_above(const record::StateReader& view, const std::string& location,
                             const std::vector<std::string>& prefixes);
 
-// The same for every location that has one, whatever its key is. It reads the whole collection.
+// Maps every location that is inside a warehouse to that warehouse, regardless of key prefixes. It
+// reads the whole collection.
 std::map<std::string, std::string> warehouses_by_location(const record::StateReader& view);
 
 }  // namespace mainstay::integration

@@ -17,7 +17,7 @@ json::Member text(std::string name, std::string value) {
   return {std::move(name), Value::string(std::move(value))};
 }
 
-// Of AK502; "": accepted.
+// Returns the error code for the X12 element AK502, or "" if the transaction is accepted.
 std::string fault_code(const Transaction& transaction, const std::vector<Guide>& guides,
                        Standard standard) {
   if (!transaction.fault.message.empty()) return transaction.fault.code;
@@ -26,17 +26,18 @@ std::string fault_code(const Transaction& transaction, const std::vector<Guide>&
   return read_document(*guide, transaction.segments) ? "" : "5";
 }
 
-// The same for CONTRL, data element 0085.
+// Translates an AK502 code to the error code of a CONTRL (data element 0085).
 std::string syntax_error_of(const std::string& fault_code) {
-  if (fault_code == "1") return "17";                           // no agreement about this type
-  if (fault_code == "3") return "28";                           // references do not match
-  if (fault_code == "4") return "29";                           // the count does not
-  return fault_code == "6" || fault_code == "7" ? "13" : "18";  // missing; not specified
+  if (fault_code == "1") return "17";  // No agreement for this message type.
+  if (fault_code == "3") return "28";  // The references do not match.
+  if (fault_code == "4") return "29";  // The control count is wrong.
+  return fault_code == "6" || fault_code == "7" ? "13" : "18";  // 13: missing. 18: unspecified.
 }
 
-// Data element 0083.
-constexpr const char* rejected = "4";      // with all that it holds
-constexpr const char* acknowledged = "7";  // with all that it holds and nobody names
+// The action codes of data element 0083.
+constexpr const char* rejected = "4";  // Rejects this level and all lower levels.
+// Accepts this level, and all lower levels that are not explicitly rejected.
+constexpr const char* acknowledged = "7";
 
 Value party_of(const Party& party) {
   Value value = object_of({text("id", party.id)});
@@ -44,7 +45,7 @@ Value party_of(const Party& party) {
   return value;
 }
 
-// "D:96A:UN"
+// Returns the message type, with a version such as "D:96A:UN" split into its parts.
 Value type_of(const Transaction& transaction) {
   Value value = object_of({text("set", transaction.set)});
   std::string_view rest = transaction.version;
@@ -121,7 +122,7 @@ Value report_of(const Interchange& interchange, const std::vector<Guide>& guides
   json::Array groups;
   for (const Group& group : interchange.groups) {
     json::Array messages = rejected_of(group, guides);
-    if (group.end == group.begin) {  // no functional group
+    if (group.end == group.begin) {  // The messages are not in a functional group.
       if (!messages.empty()) document.set("messages", Value::array(std::move(messages)));
       continue;
     }

@@ -1,5 +1,6 @@
-// What tells a partner that an interchange came, and which of its transactions are good: the
-// functional acknowledgement of X12 (997), the syntax and service report of EDIFACT (CONTRL). Pure.
+// Builds the acknowledgements that confirm an interchange to a trading partner and report which of
+// its transactions were accepted. These are the X12 functional acknowledgement (997) and the
+// EDIFACT syntax and service report (CONTRL). All functions are pure.
 #pragma once
 
 #include <vector>
@@ -10,18 +11,22 @@
 
 namespace mainstay::edi {
 
-// The 997 for a group, as a document of the guide 997. Transactions of sets without a guide in
-// `guides` are rejected as not supported, those that their guide does not take as faulty.
+// Returns the 997 for a group, as a document for the guide 997. A transaction whose set has no
+// guide in `guides` is rejected as unsupported. A transaction that violates its guide is rejected
+// as faulty.
 json::Value acknowledgement_of(const Group& group, const std::vector<Guide>& guides);
 
-// The CONTRL for an interchange, as a document of the guide CONTRL: taken, but for the messages
-// that it names. Errors in them are told as above.
+// Returns the CONTRL for an interchange, as a document for the guide CONTRL. It accepts the
+// interchange and lists the rejected messages. Messages are rejected for the same reasons as in
+// acknowledgement_of().
 json::Value report_of(const Interchange& interchange, const std::vector<Guide>& guides);
 
-// Whether it gets one: its sender asks for it, or `always`, but never for CONTRLs alone.
+// Returns whether to send a CONTRL, which is the case if the sender requested one or `always` is
+// set. An interchange that contains only CONTRL messages never gets one.
 bool wants_report(const Interchange& interchange, bool always);
 
-// The guide of a set; null: there is none. Later guides go before earlier ones.
+// Returns the guide for a transaction set, or null. Later entries of `guides` override earlier
+// ones.
 const Guide* find_guide(const std::vector<Guide>& guides, Standard standard, std::string_view set);
 
 }  // namespace mainstay::edi

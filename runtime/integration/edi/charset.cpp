@@ -12,11 +12,12 @@ namespace mainstay::edi {
 
 namespace {
 
-constexpr std::size_t isa_characters = 106;  // with the terminator
+constexpr std::size_t isa_characters = 106;  // This includes the segment terminator.
 constexpr std::size_t una_characters = 9;
 constexpr std::string_view line_ends = "\r\n";
 
-constexpr std::string_view basic_set = "us-ascii";  // capitals and small letters, or capitals only
+// The character set of UNOA (upper case only) and UNOB.
+constexpr std::string_view basic_set = "us-ascii";
 
 // ISO 9735, data element 0001.
 constexpr std::pair<std::string_view, std::string_view> sets[] = {
@@ -30,7 +31,7 @@ std::string_view without_space(std::string_view text) {
   return text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
 }
 
-// "UNOC"; "" if it is no EDIFACT.
+// Returns the syntax identifier, such as "UNOC", or "" if the text is not EDIFACT.
 std::string_view syntax_identifier_of(std::string_view text) {
   text = without_space(text);
   if (text.starts_with("UNA"))
@@ -38,7 +39,7 @@ std::string_view syntax_identifier_of(std::string_view text) {
   return text.starts_with("UNB") && text.size() >= 8 ? text.substr(4, 4) : std::string_view{};
 }
 
-// The character that ends segments; '\0' if the text does not begin as EDI does.
+// Returns the segment terminator, or '\0' if the text does not begin with an EDI header.
 char terminator_of(std::string_view text) {
   if (text.starts_with("UNB")) return '\'';
   if (text.starts_with("UNA"))
@@ -63,8 +64,9 @@ std::vector<std::string_view> records_in(std::string_view text) {
   return lines;
 }
 
-// Files of mainframes and networks come in records of one size, which end anywhere, and on their
-// way some lose the blanks at the end of a record.
+// Rejoins text that a mainframe or an EDI network has split into fixed-length records, which can
+// end in the middle of a segment. Trailing blanks of a record are sometimes lost in transit, so
+// short records are padded again.
 std::string without_records(std::string_view text) {
   const std::string_view begin = without_space(text);
   const char terminator = terminator_of(begin);
@@ -88,8 +90,8 @@ std::string without_records(std::string_view text) {
   return out;
 }
 
-// Returns the delimiters that the first header declares, each with the character that is usual in
-// its place.
+// Returns the delimiters that the first header declares, each paired with the conventional
+// character for that delimiter.
 std::vector<std::pair<std::string, char>> declared_delimiters(std::string_view text) {
   constexpr std::size_t header_bytes_max = 4 * isa_characters;
   text = without_space(text).substr(0, header_bytes_max);
@@ -107,8 +109,8 @@ std::vector<std::pair<std::string, char>> declared_delimiters(std::string_view t
   return {{header[3], '*'}, {header[82], '^'}, {header[104], '>'}, {header[105], '~'}};
 }
 
-// A delimiter beyond ASCII has several bytes in UTF-8, but segments are read byte by byte. An ASCII
-// character that the file does not use takes its place.
+// Replaces each non-ASCII delimiter with an ASCII character that does not occur in the file. Such a
+// delimiter takes several bytes in UTF-8, but segments are parsed byte by byte.
 std::string with_ascii_delimiters(std::string text) {
   for (const auto& [delimiter, usual] : declared_delimiters(text)) {
     if (static_cast<unsigned char>(delimiter[0]) < 0x80) continue;
@@ -145,11 +147,12 @@ Result<std::string> text_of(std::string_view file, const std::string& encoding) 
   const std::string bytes = without_records(with_ascii_delimiters(std::string{file}));
   const std::string_view identifier = syntax_identifier_of(bytes);
   text::Said said{encoding_of(identifier), encoding};
-  // Many write letters beyond the basic sets under their names.
+  // Many senders declare UNOA or UNOB but use non-ASCII letters, so the declaration is ignored.
   if (said.declared == basic_set || said.declared == "utf-8") said.declared.clear();
   if (said.set.empty()) said.set = "iso-8859-1";
   TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, said));
-  // What came in pairs of bytes shows its records only now.
+  // In a two-byte encoding such as UTF-16, records and delimiters can be recognized only after
+  // decoding.
   return decoded.text.size() == bytes.size()
              ? std::move(decoded.text)
              : without_records(with_ascii_delimiters(std::move(decoded.text)));

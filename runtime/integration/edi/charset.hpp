@@ -1,5 +1,5 @@
-// The bytes of interchanges: which characters they are, and how mainframes cut them into records.
-// Pure.
+// Converts EDI interchanges between their character sets and UTF-8. It also rejoins files that a
+// mainframe has split into fixed-length records. All functions are pure.
 #pragma once
 
 #include <string>
@@ -9,18 +9,20 @@
 
 namespace mainstay::edi {
 
-// The character set that a syntax identifier of UNB stands for, as runtime/text names it: "UNOC" is
-// "iso-8859-1"; "" for one that ISO 9735 does not know.
+// Returns the character set for a UNB syntax identifier, under the name that runtime/text uses. For
+// example, "UNOC" gives "iso-8859-1". Returns "" for an identifier that ISO 9735 does not define.
 std::string encoding_of(std::string_view syntax_identifier);
 
-// A file as UTF-8 with whole segments. Its character set is told by a mark, by UNB, by `encoding`
-// (the setting); X12 names none, and is ISO 8859-1 if nobody says so. What is UTF-8 is read as
-// that, whatever UNB says: many write it under UNOC. Errors: invalid_argument, with the byte.
+// Decodes a file to UTF-8, and rejoins segments that were split across lines. The character set
+// comes from a byte order mark, from UNB, or from the setting `encoding`. X12 declares no character
+// set, and defaults to ISO 8859-1. Valid UTF-8 is read as UTF-8 regardless of UNB, because many
+// senders label it UNOC. Errors: invalid_argument, naming the invalid byte.
 Result<std::string> text_of(std::string_view file, const std::string& encoding);
 
-// What is sent: an interchange in the character set that its UNB names. UNOA has capital letters
-// only, and so the text gets them. X12 names no set: `encoding`, else UTF-8. Errors:
-// invalid_argument, with the character that the set does not have.
+// Encodes an outgoing interchange in the character set that its UNB declares. UNOA has no
+// lower-case letters, so the text is converted to upper case for it. X12 declares no character set,
+// and uses `encoding` or, by default, UTF-8. Errors: invalid_argument, naming the character that
+// cannot be encoded.
 Result<std::string> bytes_of(std::string_view interchange, const std::string& encoding);
 
 }  // namespace mainstay::edi

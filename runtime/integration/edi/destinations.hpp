@@ -1,12 +1,13 @@
-// The quantities of an order line for each store (the X12 segment SDQ). Pure.
+// Extracts an order line's quantity for each destination store from the X12 segment SDQ.
 #pragma once
 
 #include "runtime/base/json.hpp"
 
 namespace mainstay::edi {
 
-// Gives each line with such segments the array `destinations`, of {location, qualifier, quantity,
-// unit}. The segments are not in the guides, because released mappings find them in `unexpected`.
+// Adds the array `destinations` to each line that has SDQ segments. Its items are {location,
+// qualifier, quantity, unit}. The guides do not define SDQ, because released mappings expect these
+// segments in `unexpected`.
 void add_destinations(json::Value& document);
 
 }  // namespace mainstay::edi

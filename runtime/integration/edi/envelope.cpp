@@ -11,7 +11,7 @@ std::string trimmed(std::string text) {
   return text.substr(std::min(text.find_first_not_of(' '), text.size()));
 }
 
-// As numbers, with or without zeros in front.
+// Compares two numbers, ignoring leading zeros.
 bool same_number(std::string_view a, std::string_view b) {
   const auto bare = [](std::string_view text) {
     while (text.size() > 1 && text.front() == '0') text.remove_prefix(1);
@@ -31,7 +31,7 @@ std::string part(const Segment& segment, std::size_t element, std::size_t compon
   return found->repeats[0][component];
 }
 
-// The words of both standards.
+// The tags of the envelope segments in one standard.
 struct Words {
   std::string_view interchange, interchange_end, group, group_end, transaction, transaction_end;
 };
@@ -87,7 +87,8 @@ class InterchangeReader {
       out_.date = s.text(9);
       out_.time = s.text(10);
       out_.control = s.text(13);
-      out_.test = s.text(15) == "T" || s.text(15) == "I";  // test, or only for information
+      // T means test data, and I means information only.
+      out_.test = s.text(15) == "T" || s.text(15) == "I";
     } else {
       out_.charset = part(s, 1, 0);
       out_.sender = {part(s, 2, 1), part(s, 2, 0)};
@@ -179,6 +180,7 @@ class InterchangeReader {
     return {};
   }
 
+  // Validates a transaction's header `s` and trailer `end`, and sets its fault with the AK502 code.
   static void judge(Transaction& made, const Segment& s, const Segment& end) {
     const std::size_t count = made.segments.size() + 2;
     if (made.set.empty())
@@ -201,7 +203,7 @@ class InterchangeReader {
   Interchange out_;
 };
 
-// --- writing ---
+// --- Writing ---
 
 Segment segment_of(std::string tag, const std::vector<std::string>& texts) {
   Segment segment;
@@ -246,7 +248,8 @@ class Lines {
   std::string text_;
 };
 
-// Its elements have fixed sizes, and two of them are delimiters.
+// Formats the ISA segment. write_segment() cannot be used, because the elements have fixed widths
+// and two of them are delimiter characters.
 Result<std::string> isa(const Envelope& e) {
   const char x = e.delimiters.element;
   TRY_ASSIGN(const std::string from_qualifier, padded(e.sender.qualifier, 2, "the qualifier"));

@@ -1,5 +1,6 @@
-// Interchanges: who sends what to whom under which control numbers. ISA/GS/ST of X12, UNB/UNG/UNH
-// of EDIFACT. Pure.
+// Reads and writes EDI envelopes, which carry the sender, the receiver and the control numbers. The
+// envelope segments are ISA, GS and ST in X12, and UNB, UNG and UNH in EDIFACT. All functions are
+// pure.
 #pragma once
 
 #include <string>
@@ -18,38 +19,40 @@ struct Party {
   bool operator==(const Party&) const = default;
 };
 
-// Why one transaction is no good though its neighbours are; `code` as in element AK502 of a 997.
+// An error that affects only one transaction of an interchange. `code` is a value for the element
+// AK502 of a 997.
 struct Fault {
   std::string code;
-  std::string message;  // "": none
+  std::string message;  // Empty if there is no error.
 };
 
 struct Transaction {
-  std::string set;                // "850", "ORDERS"
-  std::string control;            // ST02, UNH 0062
-  std::string version;            // UNH: "D:96A:UN"; X12: ST03 if given
-  std::vector<Segment> segments;  // without header and trailer
-  std::size_t begin = 0;          // its bytes with header and trailer
+  std::string set;                // The transaction set, such as "850" or "ORDERS".
+  std::string control;            // The control number (ST02, or UNH element 0062).
+  std::string version;            // The version from UNH, such as "D:96A:UN", or the optional ST03.
+  std::vector<Segment> segments;  // The segments between the header and the trailer.
+  std::size_t begin = 0;          // The byte range in the file, including header and trailer.
   std::size_t end = 0;
   Fault fault;
 };
 
 struct Group {
-  std::string id;  // "PO"; "" if there is none (EDIFACT without UNG)
+  std::string id;  // The functional identifier, such as "PO". It is empty for EDIFACT without UNG.
   std::string sender;
   std::string receiver;
   std::string control;
-  std::string version;    // "004010"
-  std::size_t begin = 0;  // the bytes of its header segment; equal: there is none
+  std::string version;  // For example, "004010".
+  // The byte range of the header segment. It is empty if there is no header.
+  std::size_t begin = 0;
   std::size_t end = 0;
   std::vector<Transaction> transactions;
 };
 
-// TA1 of X12: what became of an interchange that we sent.
+// An X12 TA1 segment, in which the partner acknowledges an interchange that the hub sent.
 struct InterchangeAnswer {
-  std::string control;  // of that interchange
-  std::string code;     // A: accepted, E: accepted with errors, R: rejected
-  std::string note;     // why
+  std::string control;  // The control number of the acknowledged interchange.
+  std::string code;     // A (accepted), E (accepted with errors) or R (rejected).
+  std::string note;     // The code of the reason.
 };
 
 struct Interchange {
@@ -57,24 +60,25 @@ struct Interchange {
   Delimiters delimiters;
   Party sender;
   Party receiver;
-  std::string charset;  // EDIFACT: "UNOC"
+  std::string charset;  // The EDIFACT syntax identifier, such as "UNOC".
   std::string date;
   std::string time;
   std::string control;
-  bool test = false;                   // no real business
-  bool wants_acknowledgement = false;  // EDIFACT: a CONTRL
-  std::size_t begin = 0;               // the bytes of its header segments
+  bool test = false;                   // Whether the sender marked it as test data.
+  bool wants_acknowledgement = false;  // Whether the sender requests a CONTRL (EDIFACT only).
+  std::size_t begin = 0;               // The byte range of the header segments.
   std::size_t end = 0;
   std::vector<InterchangeAnswer> answers;
   std::vector<Group> groups;
 };
 
-// All interchanges of a file. Counts and control numbers of trailers are verified: those of a
-// transaction become its fault; others are errors. Errors: invalid_argument, with the segment.
+// Parses all interchanges of a file, and verifies the counts and control numbers in their trailers.
+// A wrong transaction trailer sets Transaction::fault, and any other wrong trailer fails the call.
+// Errors: invalid_argument, naming the segment.
 Result<std::vector<Interchange>> read_interchanges(std::string_view text);
 
-// What is needed to read one transaction alone: its own text in the envelope it came in. `text` is
-// the file.
+// Returns an interchange that contains only this transaction, inside its original envelope, so that
+// it can be parsed on its own. `text` is the whole file.
 std::string alone(std::string_view text, const Interchange& interchange, const Group& group,
                   std::string_view transaction);
 inline std::string alone(std::string_view text, const Interchange& interchange, const Group& group,
@@ -83,26 +87,27 @@ inline std::string alone(std::string_view text, const Interchange& interchange, 
                text.substr(transaction.begin, transaction.end - transaction.begin));
 }
 
-// What stands around a transaction that is sent.
+// The envelope of an outgoing transaction.
 struct Envelope {
   Standard standard = Standard::x12;
   Delimiters delimiters;
-  bool line_breaks = true;  // behind each segment
+  bool line_breaks = true;  // Whether a newline follows each segment.
   Party sender;
   Party receiver;
-  std::string group_sender;  // "": as above (X12)
+  // The IDs for the X12 GS segment. They default to `sender.id` and `receiver.id`.
+  std::string group_sender;
   std::string group_receiver;
-  std::string version = "004010";  // GS08; EDIFACT: "D:96A:UN"
-  std::string charset = "UNOC";    // EDIFACT
-  std::string date;                // "20261128"
-  std::string time;                // "0715"
-  std::string control;             // digits; nine at most
+  std::string version = "004010";  // GS08, or an EDIFACT version such as "D:96A:UN".
+  std::string charset = "UNOC";    // Used only for EDIFACT.
+  std::string date;                // In the form CCYYMMDD.
+  std::string time;                // In the form HHMM.
+  std::string control;             // The control number, of one to nine digits.
   bool test = false;
   bool wants_acknowledgement = false;
 };
 
-// One interchange with one transaction. Errors: invalid_argument: a text that cannot be sent, a
-// party's id that is too long.
+// Writes an interchange that contains one transaction. Errors: invalid_argument, if a value cannot
+// be represented or a party's ID is too long.
 Result<std::string> write_interchange(const Envelope& envelope, const std::string& set,
                                       const std::string& group_id,
                                       const std::vector<Segment>& segments);

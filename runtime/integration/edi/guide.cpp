@@ -1,4 +1,4 @@
-// Reading and writing documents by guides.
+// Converts between EDI segments and JSON documents according to a guide.
 #include "runtime/integration/edi/guide.hpp"
 
 #include <algorithm>
@@ -11,9 +11,9 @@ using json::Type;
 using json::Value;
 using Kind = ElementRule::Kind;
 
-constexpr std::size_t elements_max = 200;  // of one segment that is written
+constexpr std::size_t elements_max = 200;  // The most elements in an outgoing segment.
 
-// --- reading ---
+// --- Reading ---
 
 Value value_of(const Components& components) {
   if (components.size() == 1) return Value::string(components[0]);
@@ -28,7 +28,8 @@ std::string part_name(std::size_t index) {
   return "part_" + std::to_string(index + 1);
 }
 
-// Texts of elements, with a decimal comma as a point where the guide knows a number.
+// Converts the text of an element to JSON. A decimal comma becomes a point if the guide marks the
+// value as a number.
 class Texts {
  public:
   Texts(const ElementRule& rule, char decimal) : rule_{rule}, decimal_{decimal} {}
@@ -72,7 +73,8 @@ std::string extra_name(std::size_t position) {
   return "element_" + std::to_string(position);
 }
 
-// The position behind the groups.
+// Reads a repeating group of elements into an array. Returns the position of the first element
+// after the groups.
 std::size_t read_groups(const Segment& segment, std::size_t position, const ElementRule& rule,
                         Value& object) {
   json::Array groups;
@@ -138,6 +140,8 @@ class DocumentReader {
   DocumentReader(const std::vector<Segment>& segments, char decimal)
       : segments_{segments}, decimal_{decimal} {}
 
+  // Reads the segments of one loop into `object`. Stops at the first segment that belongs to an
+  // enclosing loop.
   Result<void> loop(const std::vector<SegmentRule>& rules, Value& object) {
     outer_.push_back(&rules);
     while (at_ < segments_.size()) {
@@ -199,9 +203,9 @@ class DocumentReader {
   std::vector<const std::vector<SegmentRule>*> outer_;
 };
 
-// --- writing ---
+// --- Writing ---
 
-// The place of a member, in messages.
+// Appends a step to a JSON pointer, for use in error messages.
 std::string below(std::string where, std::string_view member) {
   where += '/';
   return where.append(member);
@@ -269,7 +273,7 @@ class DocumentWriter {
     return loop(rule.inner, value, where);
   }
 
-  // Everything in the document has a place.
+  // Rejects any field that the guide does not define, so that no data is silently dropped.
   static Result<void> check_members(const SegmentRule& rule, const Value& value,
                                     const std::string& where) {
     for (const auto& [name, unused] : value.members()) {

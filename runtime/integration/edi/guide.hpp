@@ -1,21 +1,32 @@
-// Guides: what the segments of a transaction set mean, as tables. A document is read by its guide
-// into JSON with names instead of positions, and written by it. A table is a text:
+// A guide describes the segments of one EDI transaction set. It is used to convert a document to
+// JSON with named fields, and back. Guides are written as text:
 //
-//   set x12 850 PO /header/number         standard, set, functional group, pointer to its number
-//   set x12 846 IB /header/number lines   … and the list of a report, whose parts can stand alone
-//   BEG! header purpose! type! number! -  segment and how often, its member's name, its elements
+//   set x12 850 PO /header/number
+//   BEG! header purpose! type! number! -
 //   PO1+ lines line quantity unit ids[qualifier,value]
-//     PID* descriptions type - - - text   indented: within the segment above, a loop
+//     PID* descriptions type - - - text
 //   DTM* dates (qualifier,value,format)
 //
-// How often: `!` once, `?` at most once, `*` any number, `+` at least once. Elements: a name, with
-// `!` if it must be there; `-` for one that is not used; `name(a,b)`: a composite, an object;
-// `(a,b)`: its parts are members of the segment; `ids[a,b]`: the rest, an array of groups, or with
-// a number behind it, `ids[a,b]2`, so many groups at most, and others follow. `#` behind the name
-// of an element or part: a number, which is read with a point also where UNA names the comma. A
-// line whose last word is a backslash goes on in the next. All values are texts. What a partner
-// sends beyond the guide is kept: elements as "element_<n>", segments in "unexpected". Pure; guides
-// are constant.
+// The `set` line gives the standard, the transaction set, the functional group and a JSON pointer
+// to the document number. An optional last word names a list at which a large report may be split,
+// as in `set x12 846 IB /header/number lines`.
+//
+// Each other line gives a segment tag with its cardinality, the segment's JSON field name, and its
+// elements. The cardinality is `!` (once), `?` (at most once), `*` (any number) or `+` (at least
+// once). Indented lines form a loop within the segment above them. A line whose last word is a
+// backslash continues on the next line. Elements have these forms:
+//
+//   name       a simple element
+//   name!      a required element
+//   name#      a number, whose decimal comma (if UNA declares one) is read as a point
+//   -          an unused element
+//   name(a,b)  a composite, which becomes an object; a part may also end in `#`
+//   (a,b)      a composite whose parts become fields of the segment
+//   ids[a,b]   all remaining elements, as an array of groups
+//   ids[a,b]2  at most two groups, after which other elements may follow
+//
+// All JSON values are strings. Data that the guide does not describe is kept: elements as
+// "element_<n>", and segments in "unexpected". The functions are pure, and guides are immutable.
 #pragma once
 
 #include <cstdint>
@@ -35,8 +46,9 @@ struct ElementRule {
   std::string name;
   bool required = false;
   std::vector<std::string> parts;
-  std::vector<std::string> numbers;  // of the parts those that are numbers; or its own name
-  std::size_t groups_max = 0;        // of Kind::groups; 0: as many as there are
+  // The names of the numeric parts, or the element's own name if it is numeric.
+  std::vector<std::string> numbers;
+  std::size_t groups_max = 0;  // The most groups for Kind::groups. 0 means no limit.
 };
 
 struct SegmentRule {
@@ -51,13 +63,15 @@ struct SegmentRule {
 struct Guide {
   Standard standard = Standard::x12;
   std::string set;
-  std::string group;   // functional identifier (GS01); "" in EDIFACT
-  std::string number;  // pointer to what the document is about
-  std::string list;    // of a report: the segment whose items can be taken apart; "": it is whole
+  std::string group;   // The functional identifier (GS01). It is empty in EDIFACT.
+  std::string number;  // The JSON pointer to the document number.
+  // The tag of the repeating segment at which a report may be split. It is empty if the document
+  // cannot be split.
+  std::string list;
   std::vector<SegmentRule> segments;
 };
 
-// Errors: invalid_argument, with the line.
+// Parses guides in the format above. Errors: invalid_argument, naming the line.
 Result<std::vector<Guide>> parse_guides(std::string_view text);
 
 // The guides that come with Mainstay: X12 846 850 855 856 860 940 944 945 997, EDIFACT ORDERS
@@ -66,13 +80,15 @@ const std::vector<Guide>& usual_guides();
 std::string_view usual_x12_guides();
 std::string_view usual_edifact_guides();
 
-// Errors: invalid_argument, with the segment's place: one is missing, comes too often, lacks an
-// element. `decimal`: the mark within numbers.
+// Converts a transaction's segments to JSON. `decimal` is the decimal mark of its numbers. Errors:
+// invalid_argument, with the segment's position, if a segment is missing, occurs too often or lacks
+// a required element.
 Result<json::Value> read_document(const Guide& guide, const std::vector<Segment>& segments,
                                   char decimal = '.');
 
-// The segments of a document, without envelope. "envelope" in it is left alone. Errors:
-// invalid_argument, with the pointer: something is missing, is no text, or has no place.
+// Converts a JSON document to segments, without the envelope. The document's field "envelope" is
+// ignored. Errors: invalid_argument, with a JSON pointer, if a field is missing, has the wrong type
+// or is not in the guide.
 Result<std::vector<Segment>> write_document(const Guide& guide, const json::Value& document);
 
 }  // namespace mainstay::edi

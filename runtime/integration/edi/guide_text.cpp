@@ -1,4 +1,4 @@
-// The text of guides.
+// Parses the text format of EDI guides, which guide.hpp describes.
 #include <algorithm>
 #include <set>
 
@@ -8,7 +8,7 @@ namespace mainstay::edi {
 
 namespace {
 
-constexpr std::size_t depth_max = 8;  // of loops
+constexpr std::size_t depth_max = 8;  // The deepest allowed nesting of loops.
 
 struct Line {
   std::size_t number = 0;
@@ -49,7 +49,7 @@ bool is_name(std::string_view name) {
   });
 }
 
-// "quantity#" is a number of the name "quantity".
+// Strips a trailing '#' from a name such as "quantity#", and records that name as numeric.
 std::string take_number(std::string name, ElementRule& rule) {
   if (!name.ends_with('#')) return name;
   name.pop_back();
@@ -123,7 +123,7 @@ Result<SegmentRule> segment_of(const Line& line) {
   return rule;
 }
 
-// Every member of one object has its own name, every segment its own tag.
+// Checks that the field names of a segment are unique, and that the tags in its loop are unique.
 Result<void> check_names(const Line& line, const SegmentRule& rule) {
   std::set<std::string> names;
   const auto add = [&](const std::string& name) {

@@ -1,12 +1,12 @@
-// The guides for EDIFACT, directory D.96A and its EANCOM subset; CONTRL is that of syntax
-// version 3.
+// Defines the built-in EDIFACT guides, in the text format that guide.hpp describes. They cover
+// directory D.96A and its EANCOM subset. The CONTRL guide is for syntax version 3.
 #include "runtime/integration/edi/guide.hpp"
 
 namespace mainstay::edi {
 
 namespace {
 
-// An order, its change and its answer have one form.
+// ORDERS, ORDCHG and ORDRSP share these segments.
 constexpr std::string_view order = R"(
 BGM! header (type,type_list,type_agency,type_name) number! purpose response
 DTM+ dates (qualifier,value,format)

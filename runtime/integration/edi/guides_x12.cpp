@@ -1,11 +1,12 @@
-// The guides for X12 (004010 and the versions after it, as far as these segments are concerned).
+// Defines the built-in X12 guides, in the text format that guide.hpp describes. They cover version
+// 004010, and later versions in which these segments are the same.
 #include "runtime/integration/edi/guide.hpp"
 
 namespace mainstay::edi {
 
 namespace {
 
-// What an order, its change and its answer have in common.
+// These segments are shared by the order (850), its change (860) and its acknowledgement (855).
 constexpr std::string_view order_references = R"(CUR? currency entity currency rate
 REF* references qualifier! value description
 PER* contacts function name qualifier number

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t levels_deep_max = 12;
 constexpr const char* inner_levels = "levels";
-constexpr const char* inner_lines = "lines";  // CPS holds them itself
+constexpr const char* inner_lines = "lines";  // A CPS level contains its lines directly.
 constexpr const char* above_member = "above";
 
 bool has_element(const SegmentRule& rule, std::string_view name) {
@@ -21,7 +21,7 @@ bool has_element(const SegmentRule& rule, std::string_view name) {
                      [name](const ElementRule& element) { return element.name == name; });
 }
 
-// The segment whose items name the one that they are in.
+// Returns the rule of the repeating segment that has the elements `id` and `parent`, or null.
 const SegmentRule* levels_of(const Guide& guide) {
   const auto at =
       std::find_if(guide.segments.begin(), guide.segments.end(), [](const SegmentRule& rule) {
@@ -36,8 +36,9 @@ std::string word_of(const Value& object, std::string_view name) {
   return text ? found->text() : std::string{};
 }
 
-// The level around another, by numbers; where the sender leaves them out, by what follows what: a
-// level of a code that is open already stands beside that one.
+// Finds the parent of each level. of() must be called for the levels in order. If the sender omits
+// the parent number, a level becomes the sibling of the nearest open level with the same code, or
+// otherwise the child of the previous level.
 class Parents {
  public:
   explicit Parents(const json::Array& levels) : levels_{levels} {}
@@ -69,7 +70,7 @@ class Parents {
   std::vector<std::optional<std::size_t>> parents_;
 };
 
-// Whoever made the list has numbered it.
+// Returns whether the list is already flat and numbered.
 bool has_numbers(const Value& levels) {
   return levels.is(Type::array) &&
          std::all_of(levels.items().begin(), levels.items().end(), [](const Value& level) {

@@ -1,11 +1,16 @@
-// Levels of shipment notices: a shipment holds orders, an order packages, a package items. HL of
-// X12 and CPS of EDIFACT tell it by numbers, which nobody wants to reckon with. Pure.
+// Handles the hierarchical levels of shipment notices: a shipment contains orders, an order
+// contains packages, and a package contains items. The segments HL (X12) and CPS (EDIFACT) express
+// this as a flat list with ID and parent numbers. These pure functions save mappings from resolving
+// the numbers.
 //
-// What comes in keeps its list of levels, and each level of X12 gets `above`: the levels between
-// the shipment and itself by their codes, {"O": {"order": …}, "P": {"marks": …}}.
+// An incoming document keeps its flat list. Each X12 level gets the field `above`, which holds its
+// ancestors below the shipment, keyed by level code:
 //
-// What goes out may hold levels within levels; they are numbered here. Neighbours that differ only
-// in what they hold are one: so a mapping can write each line within its order and its package.
+//   {"O": {"order": …}, "P": {"marks": …}}
+//
+// An outgoing document may nest its levels, which are then flattened and numbered. Siblings that
+// differ only in their children are merged, so a mapping can wrap each line in its own copy of the
+// order and the package.
 #pragma once
 
 #include "runtime/base/json.hpp"
@@ -13,9 +18,11 @@
 
 namespace mainstay::edi {
 
+// Adds the field `above` to the levels of an incoming X12 document.
 void tell_levels_above(const Guide& guide, json::Value& document);
 
-// Errors: invalid_argument: levels that are no objects, or too deep.
+// Flattens and numbers the levels of an outgoing document. Errors: invalid_argument, if a level is
+// not an object or is nested too deeply.
 Result<void> number_levels(const Guide& guide, json::Value& document);
 
 }  // namespace mainstay::edi

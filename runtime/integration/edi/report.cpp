@@ -19,14 +19,16 @@ bool holds(const SegmentRule& rule, std::string_view tag) {
   });
 }
 
-// Segments from `begin` to `end`, in a transaction.
+// One item of a report, as the range [begin, end) of the transaction's segments. `weight` is how
+// much it counts towards `items_max`.
 struct Item {
   std::size_t begin = 0;
   std::size_t end = 0;
   std::size_t weight = 1;
 };
 
-// Where each item begins and how much it holds; what follows the last one belongs to all.
+// Returns the segment range and weight of each item. The segments after the last item belong to
+// every part.
 std::vector<Item> items_of(const Guide& guide, const SegmentRule& list,
                            const std::vector<Segment>& segments) {
   std::vector<Item> items;
@@ -58,7 +60,8 @@ class PartWriter {
         delimiters_{delimiters},
         transaction_{transaction} {}
 
-  // The items from `first` to `last`, between what stands before and behind all of them.
+  // Returns a transaction with the items `first` to `last` inclusive, and with the segments that
+  // precede and follow the whole list.
   std::string write(const std::vector<Item>& items, std::size_t first, std::size_t last) const {
     const std::vector<Segment>& all = transaction_.segments;
     std::string out{text_.substr(transaction_.begin, all.front().begin - transaction_.begin)};
@@ -75,7 +78,7 @@ class PartWriter {
   }
 
  private:
-  // Its own, but for the count.
+  // Returns the original trailer with a different segment count.
   std::string trailer(std::size_t count) const {
     const std::size_t from = transaction_.segments.back().end;
     std::string_view end = text_.substr(from, transaction_.end - from);

@@ -1,6 +1,6 @@
-// Reports with more items than one message may have, such as a warehouse's stock (846, INVRPT):
-// each part is a transaction of its own, with everything that stands before and behind the items.
-// Pure.
+// Splits a report that has too many items for one message, such as a warehouse's stock report (846,
+// INVRPT). Each part is a complete transaction, and repeats the segments before and after the
+// items. All functions are pure.
 #pragma once
 
 #include <string>
@@ -13,18 +13,18 @@
 namespace mainstay::edi {
 
 struct Part {
-  std::size_t first = 1;  // the number of its first item in the report, from 1
-  std::string text;       // header, segments and trailer
+  std::size_t first = 1;  // The 1-based position of the part's first item in the report.
+  std::string text;       // The part's header, segments and trailer.
 };
 
-// The transaction in parts of at most `items_max` items, and as many of what each item holds more
-// than once (quantities by place, say). Empty: it is no report, or small enough to stay whole.
-// `text` is the file.
+// Splits the transaction into parts of at most `items_max` items. An item that repeats an inner
+// loop, such as one quantity per location, counts once per repetition. Returns an empty vector if
+// the transaction is not a report or needs no splitting. `text` is the whole file.
 std::vector<Part> parts_of(const Guide& guide, std::string_view text, const Delimiters& delimiters,
                            const Transaction& transaction, std::size_t items_max);
 
-// Items without a number of their own get the one that they have in the whole report, so that no
-// two parts have the same.
+// Gives each item without a line number its position in the whole report, so that no two parts use
+// the same number.
 void number_items(const Guide& guide, json::Value& document, std::size_t first);
 
 }  // namespace mainstay::edi

@@ -8,11 +8,12 @@ namespace mainstay::edi {
 
 namespace {
 
-constexpr std::size_t isa_bytes = 106;  // fixed, with the terminator
+constexpr std::size_t isa_bytes = 106;  // The fixed size, including the terminator.
 constexpr std::size_t una_bytes = 9;
 constexpr std::size_t segments_max = 2'000'000;
 
-// What stands between segments: also what old systems fill the last record with.
+// Returns whether `c` is ignored between segments. This includes the bytes with which old systems
+// pad the last record.
 bool is_space(char c) {
   return c == '\n' || c == '\r' || c == ' ' || c == '\t' || c == '\x1a' || c == '\0';
 }
@@ -40,7 +41,8 @@ Result<Delimiters> delimiters_of_isa(std::string_view text, std::size_t at) {
     return wrong(at, "the input is truncated. It contains only a part of the " +
                          std::to_string(isa_bytes) + "-byte ISA segment that starts");
   Delimiters d{text[at + 3], text[at + 104], text[at + 82], '\0', text[at + 105]};
-  // Before version 00402 ISA11 says who agreed the standard, 'U'.
+  // Before version 00402, ISA11 holds the standards identifier 'U' instead of a repetition
+  // separator.
   if (is_alphanumeric(d.repetition) || d.repetition == ' ') d.repetition = '\0';
   if (!are_distinct(d))
     return wrong(at, "the ISA segment declares invalid or duplicate delimiters");
@@ -65,7 +67,7 @@ class Reader {
  public:
   Reader(std::string_view text, const Delimiters& delimiters) : text_{text}, d_{delimiters} {}
 
-  // The segment that begins at `at`.
+  // Parses the segment that begins at the byte offset `at`.
   Result<Segment> read(std::size_t at, std::size_t number) {
     Segment segment;
     segment.number = number;
@@ -108,7 +110,8 @@ class Reader {
       } else if (c == d_.element) {
         end_element();
       } else if (segment.tag == "ISA") {
-        current += c;  // its elements have no parts: ISA11 and ISA16 are the delimiters themselves
+        // ISA elements are not split, because ISA11 and ISA16 contain the delimiters themselves.
+        current += c;
       } else if (c == d_.component) {
         end_component();
       } else if (d_.repetition != '\0' && c == d_.repetition) {

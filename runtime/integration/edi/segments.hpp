@@ -1,4 +1,5 @@
-// X12 and EDIFACT as segments of elements of components. Pure.
+// Reads and writes the basic syntax of X12 and EDIFACT. A text consists of segments, a segment of
+// elements, and an element of components. All functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -12,48 +13,50 @@ namespace mainstay::edi {
 
 enum class Standard : std::uint8_t { x12, edifact };
 
-// '\0': there is none of it.
+// The special characters of an interchange. The value '\0' means that the character is not used.
 struct Delimiters {
   char element = '*';
   char component = '>';
   char repetition = '\0';
-  char release = '\0';  // the character behind it is data (EDIFACT)
+  char release = '\0';  // The escape character of EDIFACT. The next character is data.
   char segment = '~';
-  char decimal = '.';  // as UNA says; it separates nothing
+  char decimal = '.';  // The decimal mark that UNA declares. It is not a separator.
 
   bool operator==(const Delimiters&) const = default;
 };
 Delimiters usual_delimiters(Standard standard);
-std::string una_of(const Delimiters& delimiters);  // the segment UNA, which tells them
+// Returns the UNA segment that declares these delimiters.
+std::string una_of(const Delimiters& delimiters);
 
 using Components = std::vector<std::string>;
 
 struct Element {
-  std::vector<Components> repeats;  // one, as a rule
+  std::vector<Components> repeats;  // The element's repetitions. There is usually only one.
 
   Element() = default;
   explicit Element(std::string text) : repeats{{std::move(text)}} {}
 
   bool is_empty() const;
-  std::string text() const;  // the first component
+  std::string text() const;  // Returns the first component.
   bool operator==(const Element&) const = default;
 };
 
 struct Segment {
   std::string tag;
-  std::vector<Element> elements;  // without empty ones at the end
-  // Where it stood: its number in the file from 1, and its bytes with the terminator.
+  std::vector<Element> elements;  // Trailing empty elements are omitted.
+  // The segment's 1-based number in the file, and its byte range including the terminator.
   std::size_t number = 0;
   std::size_t begin = 0;
   std::size_t end = 0;
 
-  const Element* at(std::size_t position) const;  // from 1; null if there is none
-  std::string text(std::size_t position) const;   // "" if there is none
+  // `position` starts at 1. Returns null if the element is missing.
+  const Element* at(std::size_t position) const;
+  std::string text(std::size_t position) const;  // Returns "" if the element is missing.
 };
 
-// "segment 7 (PO1) at byte 312"
+// Returns a position for error messages, such as "segment 7 (PO1) at byte 312".
 std::string place_of(const Segment& segment);
-// What is wrong there.
+// Returns an invalid_argument error whose message begins with the segment's position.
 Failure wrong(const Segment& segment, const std::string& what);
 
 struct Segments {
@@ -62,12 +65,12 @@ struct Segments {
   std::vector<Segment> all;
 };
 
-// A text that begins with ISA, UNA or UNB; each ISA may bring other delimiters. Errors:
-// invalid_argument, with the byte.
+// Parses a text that begins with ISA, UNA or UNB, and returns the segments of each interchange.
+// Each interchange may declare its own delimiters. Errors: invalid_argument, with the byte offset.
 Result<std::vector<Segments>> read_segments(std::string_view text);
 
-// Errors: invalid_argument: a text holds a delimiter that cannot be released, or a control
-// character.
+// Formats one segment. Errors: invalid_argument, if a value contains a control character or a
+// delimiter that cannot be escaped.
 Result<std::string> write_segment(const Segment& segment, const Delimiters& delimiters);
 
 }  // namespace mainstay::edi

@@ -1,4 +1,4 @@
-// How an adapter reports a problem to the hub without failing the call. Pure.
+// Defines the ways in which an adapter can report a problem to the hub without failing the call.
 #pragma once
 
 #include <optional>
@@ -9,11 +9,12 @@
 
 namespace mainstay::integration {
 
-// A field of a receipt that says why the operation may have had no effect. The hub acknowledges the
-// operation, and creates a dead letter that does not block later operations.
+// The name of a receipt field that explains why an outbound operation may have had no effect. The
+// hub acknowledges the operation, and creates a dead letter that does not block later operations.
 inline constexpr std::string_view receipt_warning = "mainstay_warning";
 
-// A second base class for an adapter whose fetch() continues past a part that it cannot read.
+// An additional base class for an adapter whose fetch() skips the parts of its source that it
+// cannot read.
 class SkipsUnreadable {
  public:
   virtual ~SkipsUnreadable() = default;
@@ -21,11 +22,13 @@ class SkipsUnreadable {
   virtual std::string unreadable() const = 0;
 };
 
-// A second base class for an adapter whose observe() may show an earlier state, such as an export.
+// An additional base class for an adapter whose observe() may return an outdated state, for example
+// from a periodic export file.
 class ObservesPast {
  public:
   virtual ~ObservesPast() = default;
-  // The time of the state that observe() has last returned, or nothing if that is current.
+  // Returns the time of the state that observe() last returned, or nothing if that state is
+  // current.
   virtual std::optional<WallTime> observed_at() const = 0;
 };
 

@@ -32,7 +32,9 @@ std::optional<RecordVersion> version_before(const record::StateReader& view,
   return version_at(view, version.collection, version.key, version.record.revision - 1);
 }
 
-// A message's records are committed with its inbox row, and a commit never mixes two pages.
+// The version's commit identifies the author, because a message's records are committed with its
+// inbox row. Any inbox row of the commit will do, because a commit never mixes messages from two
+// fetched pages.
 Author author_of(const record::StateReader& view, const RecordVersion& version) {
   std::string message;
   view.scan_commits(version.record.revision - 1, [&](const record::Commit& commit) {

@@ -1,5 +1,6 @@
-// Who wrote a version of a record. After a restore or a take-over, this tells a new change from the
-// repetition of a lost one. Pure.
+// Determines what wrote a version of a record: a client, a message or the hub itself. After a
+// restore or a region take-over, the hub uses this to distinguish a fresh change from the replay of
+// a lost one.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,8 @@
 
 namespace mainstay::integration {
 
-// Set in an inbox row if the source knows whether a lost cluster or region had read the message.
+// A boolean field of an inbox row, which states whether a lost cluster or region had already read
+// the message. It is absent if the source cannot determine that.
 inline constexpr const char* read_again_member = "read_again";
 
 struct RecordVersion {
@@ -22,7 +24,7 @@ struct RecordVersion {
   json::Value value() const;  // Null for a deletion.
 };
 
-// The newest version up to a revision, if the history still has it.
+// Returns the newest version at or before `revision`, if the history still has it.
 std::optional<RecordVersion> version_at(const record::StateReader& view,
                                         const std::string& collection, const std::string& key,
                                         record::Revision revision = UINT64_MAX);
@@ -30,10 +32,12 @@ std::optional<RecordVersion> version_before(const record::StateReader& view,
                                             const RecordVersion& version);
 
 enum class Author : std::uint8_t {
-  client,      // Also a service, or anybody whose commit has left the change feed.
+  client,      // A client or a service. Also used if the commit is no longer in the change feed.
   derivation,  // Only derived fields have changed.
-  message,     // It may or may not have been read before.
+  message,     // A message that may or may not have been read before.
+  // A message that the lost cluster or region had not read.
   new_message,
+  // A message that the lost cluster or region had already read.
   recovered_message,
 };
 Author author_of(const record::StateReader& view, const RecordVersion& version);

@@ -6,6 +6,8 @@ namespace mainstay::integration {
 
 namespace {
 
+// Builds the declaration of a hub collection. `indexes` is a space-separated list of the top-level
+// fields to index.
 DeclaredCollection own(const char* name, std::string_view what, std::string_view indexes) {
   std::string text = R"({"description":")";
   text.append(what).append(R"(","indexes":[)");
@@ -23,8 +25,8 @@ DeclaredCollection own(const char* name, std::string_view what, std::string_view
 }  // namespace
 
 const std::vector<DeclaredCollection>& hub_collections() {
-  // `open` is there only while a record asks for something to be done: the index by it holds no
-  // others, however many there were.
+  // A row has the field `open` only while it needs action. The index on that field therefore stays
+  // small, however many finished rows there are.
   static const std::vector<DeclaredCollection> collections = {
       own(hub::adapters, "Adapters: where each runs", ""),
       own(hub::nodes, "Which adapters each node could run", ""),

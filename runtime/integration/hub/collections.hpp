@@ -1,24 +1,25 @@
-// The records in which the integration hub keeps what it knows: ordinary declared collections,
-// whose names start with "hub-", which only Mainstay itself writes. Everything that must survive a
-// node is here and nowhere else, so that an adapter goes on anywhere. docs/integration/hub.md tells
-// it to users.
+// Names the collections in which the integration hub stores its state. They are ordinary declared
+// collections whose names start with "hub-", and only Mainstay writes them. All state that must
+// survive a node failure is stored here, so that an adapter can resume on any node. See also
+// docs/integration/hub.md.
 //
-//   hub-adapters       <adapter>                       where it runs: node, boot, epoch, paused
-//   hub-nodes          <node id>                       which adapters the node could run
-//   hub-positions      <adapter>/source | …/feed       how far it has read
-//   hub-inbox          <adapter>/<id>/<version>        what came in, and which records it made
-//   hub-states         <adapter>/<id>                  the last state of what has no versions
-//                      <adapter>/%late/<record>        late messages that followed one another
-//   hub-effects        <adapter>/<effect key>          what shall happen outside, and its receipt
-//   hub-letters        <adapter>/<in|out>/<id>         parked: raw bytes, reason, what was tried
-//   hub-commands       <adapter>/<command id>          asked by people: backfill, reconcile, replay
-//   hub-fingerprints   <adapter>/<type>                the shape of its messages so far
-//   hub-reconciliations <adapter>/<name>               verified_through, last run, totals
-//   hub-discrepancies  <adapter>/<name>/<key>          one difference, open or resolved
-//   hub-paths          <adapter>/<path>                the last heartbeat that came through
-//   hub-numbers        <series>[/<adapter>/<name>]     the last number, and of each thing sent
-//   hub-removals       <collection>/<key>              how new the removal of a record was
-//   hub-references     <collection>/<number>/<key>     records that name the number in a list
+//   Collection          Key                          Contents
+//   hub-adapters        <adapter>                    Placement: node, boot, epoch, paused
+//   hub-nodes           <node id>                    The adapters that the node can run
+//   hub-positions       <adapter>/source or …/feed   Read positions
+//   hub-inbox           <adapter>/<id>/<version>     Received messages and their records
+//   hub-states          <adapter>/<id>               The last state of an unversioned item
+//                       <adapter>/%late/<record>     Consecutive late messages for a record
+//   hub-effects         <adapter>/<effect key>       Outbound operations and their receipts
+//   hub-letters         <adapter>/<in|out>/<id>      Dead letters: raw bytes, reason, attempts
+//   hub-commands        <adapter>/<command id>       Operator commands, such as a backfill
+//   hub-fingerprints    <adapter>/<type>             The structure of the messages so far
+//   hub-reconciliations <adapter>/<name>             verified_through, last run, totals
+//   hub-discrepancies   <adapter>/<name>/<key>       One open or resolved discrepancy
+//   hub-paths           <adapter>/<path>             The last heartbeat that arrived
+//   hub-numbers         <series>[/<adapter>/<name>]  Counters, and each sent document's number
+//   hub-removals        <collection>/<key>           The sequence value of a deleted record
+//   hub-references      <collection>/<number>/<key>  Records that have the number in a list
 #pragma once
 
 #include <vector>
@@ -46,6 +47,6 @@ inline constexpr const char* references = "hub-references";
 inline constexpr const char* removals = "hub-removals";
 }  // namespace hub
 
-// The hub's own collections.
+// Returns the declarations of the collections above.
 const std::vector<DeclaredCollection>& hub_collections();
 }  // namespace mainstay::integration

@@ -13,7 +13,7 @@ namespace {
 using json::Value;
 using record::Action;
 
-constexpr std::size_t commands_removed_max = 200;  // by one commit
+constexpr std::size_t commands_removed_max = 200;  // The most commands that one commit changes.
 
 }  // namespace
 
@@ -66,11 +66,12 @@ std::vector<Action> refused_commands(const record::StateReader& view,
 std::vector<Action> old_commands(const record::StateReader& view, const std::string& adapter,
                                  WallTime now) {
   const std::string before = time_text(now - commands_kept);
-  std::vector<std::pair<std::string, std::string>> finished;  // when asked, key
+  std::vector<std::pair<std::string, std::string>> finished;  // Pairs of request time and key.
   scan_rows(view, hub::commands, adapter + "/", [&](std::string_view key, const Value& value) {
     const auto row = command_row(value);
-    // Without this row, the adapter would be in doubt about its take-over again (doubt.hpp).
-    // An open doubt also needs to know how the recovery has ended.
+    // The command of a region take-over must be kept, or the adapter would start verification for
+    // that take-over again (doubt.hpp). A recovery command is kept during verification, which needs
+    // its result.
     const bool is_needed = row && (!text_of(row->arguments, "take_over").empty() ||
                                    (is_recovery(*row) && doubt_of(view, adapter)));
     if (row && !is_needed && (row->state == "done" || row->state == "failed"))

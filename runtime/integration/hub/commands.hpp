@@ -1,4 +1,5 @@
-// What people ask an adapter to do (hub-commands): backfill, sweep, reconcile, repair, replay.
+// Finds and cleans up the commands that operators give to an adapter, such as backfill, sweep (full
+// resync), reconcile, repair and replay. They are stored in `hub-commands`.
 #pragma once
 
 #include <initializer_list>
@@ -13,23 +14,25 @@
 
 namespace mainstay::integration {
 
-// Of the commands of one adapter.
-inline constexpr Millis commands_kept{14LL * 24 * 3600 * 1000};  // once finished
+// These limits apply to each adapter separately.
+// The retention of finished commands.
+inline constexpr Millis commands_kept{14LL * 24 * 3600 * 1000};
 inline constexpr std::size_t commands_finished_max = 1'000;
-inline constexpr std::size_t commands_open_max = 100;  // that people may ask for
+inline constexpr std::size_t commands_open_max = 100;  // The limit on unfinished operator commands.
 
-// The adapter's next command of one of these names that is not finished.
+// Returns the adapter's next unfinished command that has one of these names.
 std::optional<CommandRow> find_command(const record::StateReader& view, const Tenure& tenure,
                                        std::initializer_list<std::string_view> names);
 
-// Commands that none of the adapter's workers carries out: they fail, so that nobody waits for
-// them.
+// Returns the writes that mark as failed all commands that no worker of this adapter can run.
+// Otherwise an operator would wait for them forever.
 std::vector<record::Action> refused_commands(const record::StateReader& view,
                                              const AdapterDefinition& definition);
-// Commands that are finished and past their time, and the oldest beyond so many; some at a time.
+// Returns a limited batch of deletions for finished commands. It covers those older than
+// `commands_kept`, and the oldest ones in excess of `commands_finished_max`.
 std::vector<record::Action> old_commands(const record::StateReader& view,
                                          const std::string& adapter, WallTime now);
-// How many are not finished; counted up to `most`.
+// Returns the number of unfinished commands, but stops counting at `most`.
 std::size_t open_commands(const record::StateReader& view, const std::string& adapter,
                           std::size_t most);
 

@@ -1,5 +1,5 @@
-// How the hub's workers write: as many actions with one commit as one can take, and none once
-// another node has taken over.
+// Commits the writes of the hub's workers in batches. Every commit checks the adapter's epoch, so
+// it fails once the adapter has moved to another node.
 #pragma once
 
 #include <cstddef>
@@ -11,23 +11,25 @@
 
 namespace mainstay::integration {
 
-// Of all actions of one commit, where they are several; a transaction's own bounds are higher
+// The limits for combining actions into one commit. The limits of a transaction itself are higher
 // (runtime/base/limits.hpp).
 inline constexpr std::size_t commit_actions_max = 240;
 inline constexpr std::size_t commit_bytes_max = 768 * limits::kib;
 std::size_t bytes_of(const record::Action& action);
 
-// Commits the actions, if the tenure lasts. Errors: of the port; internal: it was refused.
-// Without an `author`, the port names the adapter.
+// Commits the actions, or returns Step::ended if the adapter's epoch has ended. If `author` is
+// empty, the port records the adapter as the author. Errors: those of the port, and internal if the
+// store rejects the write.
 Result<Step> commit_actions(cluster::Port& port, const Tenure& tenure,
                             std::vector<record::Action> actions,
                             std::vector<record::RecordCheck> checks = {}, Bytes author = {});
 
-// Those of one group belong together: they are committed at once.
+// Groups of actions. The actions of one group must be committed atomically.
 using ActionGroups = std::vector<std::vector<record::Action>>;
-// In order, as few and as large as commits can be.
+// Merges consecutive groups into as few commits as the limits allow, keeping their order.
 ActionGroups packed(ActionGroups groups);
-// Commits all of them, if the tenure lasts. Errors: as of commit_actions.
+// Commits all groups, and stops with Step::ended if the adapter's epoch ends. The errors are those
+// of commit_actions().
 Result<Step> commit_groups(cluster::Port& port, const Tenure& tenure, ActionGroups groups);
 
 }  // namespace mainstay::integration

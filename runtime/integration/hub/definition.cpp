@@ -119,7 +119,7 @@ class Parser {
                   "adapter '" + out_.name +
                       "'.units: expected a unit code for each symbol, such as kg = \"KGM\"");
     out_.units = value;
-    hashed_ += json::to_text(value);  // The order matters.
+    hashed_ += json::to_text(value);  // Hashed again, because the order of the units matters.
     return {};
   }
 

@@ -1,15 +1,16 @@
-// The definition of one adapter: the file <adapters.directory>/<name>.toml, the same on every node
-// that may run it. docs/integration/hub.md describes it for users.
+// Holds and parses the definition of one adapter. It comes from the file
+// <adapters.directory>/<name>.toml, which is the same on every node that may run the adapter. See
+// also docs/integration/hub.md.
 //
-//   kind = "file"                     which adapter; or library = "/path/libmine.so" and its kind
-//   heartbeat = "10s"                 how often each path shows that it works
-//   [settings]                        the adapter's own
-//   [units]                           the external system's symbols for units
-//   [source]                          poll, batch, order, overlap… of what comes in
-//   types = {order = "order.json"}      mapping file a message type
-//   [effects]                         lanes, rate, attempts, backoff, breaker, settle
-//   [[export]]                        collection, mapping: which changes become effects
-//   [[reconcile]]                     name, kind, mapping, collection, fields, where, except, every
+//   kind = "file"                    The kind of adapter. `library` can name a plug-in for it.
+//   heartbeat = "10s"                The interval of the heartbeats on each data path.
+//   [settings]                       Settings that are specific to the kind.
+//   [units]                          The external system's symbols for units.
+//   [source]                         Inbound messages: polling, batch size and ordering.
+//   types = {order = "order.json"}   The mapping file for each message type.
+//   [effects]                        Outbound operations: workers, rate, retries and timeouts.
+//   [[export]]                       The record changes that become outbound operations.
+//   [[reconcile]]                    A periodic comparison with the external system.
 #pragma once
 
 #include <cstdint>
@@ -28,32 +29,38 @@
 
 namespace mainstay::integration {
 
-// What a message does behind a parked one of its subject.
+// How a message is handled if an earlier message with the same ordering key (its "subject") is a
+// dead letter.
 enum class SubjectOrder : std::uint8_t {
-  latest,  // it is the whole state: it takes the parked one's place
-  strict,  // it waits behind it
+  latest,  // The message holds the complete state, so it replaces the dead letter.
+  strict,  // The message waits until the dead letter is resolved.
 };
 
 struct SourceDefinition {
   Millis poll{1'000};
-  std::size_t messages_max = 500;  // of one fetch
+  std::size_t messages_max = 500;  // The most messages per fetch.
   SubjectOrder order = SubjectOrder::latest;
-  Millis inbox_kept{14LL * 24 * 3600 * 1000};  // how long a message is recognised again
+  Millis inbox_kept{14LL * 24 * 3600 * 1000};  // How long inbox rows are kept to detect duplicates.
   std::map<std::string, std::shared_ptr<const Mapping>> types;
-  std::optional<Millis> look_back = {};  // If set, the look-back also applies newer data.
+  // The interval of the periodic rereading of all items. If it is set, that rereading also applies
+  // newer data instead of only reporting it.
+  std::optional<Millis> look_back = {};
 };
 
+// The settings for delivering outbound operations ("effects").
 struct EffectsDefinition {
-  std::size_t lanes = 2;              // subjects are spread over them
-  std::uint32_t rate_per_second = 0;  // of calls, over all lanes; 0: as fast as it goes
-  std::uint32_t attempts_max = 0;     // failures in a row, then it parks; 0: it waits as long as
-                                      // nothing can have happened
+  std::size_t lanes = 2;  // The number of delivery workers. Ordering keys are spread over them.
+  // The most calls per second over all delivery workers. 0 means no limit.
+  std::uint32_t rate_per_second = 0;
+  // The number of consecutive failures after which an operation becomes a dead letter. With 0, an
+  // operation that certainly was not applied is retried indefinitely.
+  std::uint32_t attempts_max = 0;
   Millis backoff_min{200};
   Millis backoff_max{30'000};
-  std::uint32_t breaker_failures = 5;  // in a row: the counterpart is down
-  Millis breaker_pause{5'000};         // then one call tries again
+  std::uint32_t breaker_failures = 5;  // The consecutive failures that open the circuit breaker.
+  Millis breaker_pause{5'000};  // The wait before an open circuit breaker allows one trial call.
   Millis call_timeout{10'000};
-  // A call whose outcome is unknown may still come true so long after its time-out.
+  // How long after its timeout a call with an unknown outcome may still take effect.
   Millis settle{2'000};
 };
 
@@ -62,58 +69,64 @@ struct ExportDefinition {
   std::shared_ptr<const Mapping> mapping;
   WallTime since = {};             // Versions that were written earlier are not exported.
   bool takes_instruction = false;  // See canonical/instruction.hpp.
-  std::vector<std::pair<std::string, std::string>> where = {}, except = {};  // As below.
+  // Filters, as in ReconcileDefinition.
+  std::vector<std::pair<std::string, std::string>> where = {}, except = {};
   std::string results = {};  // The collection for the results of its operations, or "".
 };
 
 struct ReconcileDefinition {
   std::string name;
-  std::string kind;                        // given to Adapter::observe
-  std::shared_ptr<const Mapping> mapping;  // observed documents -> records to compare with
+  std::string kind;  // Passed to Adapter::observe().
+  // Turns the observed documents into records for the comparison.
+  std::shared_ptr<const Mapping> mapping;
   std::string collection;
-  bool balances = false;            // the collection is a ledger: its balances are compared
-  std::vector<std::string> fields;  // pointers; empty: every field that the mapping gives
-  // Only records with these values at these pointers (balances: dimensions) take part; of several
-  // for one pointer any. And none with one of those.
+  bool balances = false;  // Whether the collection is a ledger whose balances are compared.
+  // The JSON pointers to compare. If empty, all fields that the mapping produces are compared.
+  std::vector<std::string> fields;
+  // Filters, as pairs of a JSON pointer (or a dimension, for balances) and a value. A record is
+  // compared only if it matches `where` at each pointer, and matches no pair of `except`. Several
+  // values for the same pointer are alternatives.
   std::vector<std::pair<std::string, std::string>> where, except;
   Millis every{60'000};
-  Millis settle{5'000};  // what changed since then is not judged yet
-  bool repair = false;   // mend by itself what can be mended
+  Millis settle{5'000};  // Records that changed within this period are not compared yet.
+  bool repair = false;   // Whether repairable discrepancies are repaired automatically.
 };
 
 struct AdapterDefinition {
   std::string name;
   std::string kind;
-  std::string library;  // "": the kind is built in
+  std::string library;  // The path of the plug-in, or "" for a built-in kind.
   std::string directory;
   json::Value settings;
-  Millis heartbeat{10'000};  // each path carries one so often (heartbeat.hpp)
+  Millis heartbeat{10'000};  // The heartbeat interval of each data path (heartbeat.hpp).
   std::optional<SourceDefinition> source;
   EffectsDefinition effects;
   std::vector<ExportDefinition> exports;
   std::vector<ReconcileDefinition> reconciles;
-  std::string hash;        // of the definition and its mappings, for people: do the nodes agree?
-  std::string zone = {};   // The zone in which it prefers to run, or "".
-  json::Value units = {};  // A code for each symbol of the external system, or null.
-  // Without secrets and site addresses. Whoever reads the files sets it.
+  // A hash of the definition and its mappings, with which operators can check that the nodes agree.
+  std::string hash;
+  std::string zone = {};   // The zone in which the adapter should preferably run, or "".
+  json::Value units = {};  // Maps the external system's unit symbols to unit codes. May be null.
+  // A hash that leaves out secrets and site addresses. The code that loads the files sets it.
   std::string content_hash = {};
 };
 
-// What a node could run, as the files of its directory say it.
+// The adapters that a node can run, according to the files in its adapter directory.
 struct Definitions {
-  // By name. One whose files are wrong is here as they were when they were last right.
+  // Sorted by name. An adapter whose files are invalid keeps its last valid definition.
   std::vector<std::shared_ptr<const AdapterDefinition>> usable;
-  std::map<std::string, std::string> mistakes;  // by adapter: file, member, what is expected
+  std::map<std::string, std::string> mistakes;  // The configuration error of each invalid adapter.
   std::shared_ptr<const AdapterKinds> kinds;
 };
 using DefinitionsPtr = std::shared_ptr<const Definitions>;
-// Gives them as they are now: the same pointers for what has not changed. Never null. Of one
-// thread.
+// Returns the current definitions, and never null. Unchanged definitions keep the same pointers.
+// Only one thread may call it.
 using LookAtDefinitions = std::function<DefinitionsPtr()>;
 
-// `text`: the definition as JSON (the TOML file converted). `read`: gives the text of a mapping
-// file named in it. Errors: invalid_argument, naming file, member and what is expected.
+// Returns the text of a mapping file that a definition names.
 using ReadFile = std::function<Result<std::string>(const std::string& name)>;
+// Parses a definition. `text` is the TOML file converted to JSON. Errors: invalid_argument, naming
+// the file, the field and the expected value.
 Result<AdapterDefinition> parse_definition(const std::string& name, const json::Value& text,
                                            const ReadFile& read);
 

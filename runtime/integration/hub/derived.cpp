@@ -28,15 +28,16 @@ using json::Type;
 using json::Value;
 using record::Action;
 
-// A member that tells what the hub has filled in from what a counterpart said there.
+// The field that marks a record whose values the hub has derived, rather than received.
 constexpr const char* marker = "derived";
 
 struct Derivation {
   std::string_view collection;
   std::string_view facts;
-  const char* by;           // the member by which they know each other
-  const char* listed;       // where a fact names more of them in a list, which no index holds
-  bool has_number = false;  // of a system: another one may have the same
+  const char* by;      // The field that links a record to its facts.
+  const char* listed;  // The pointer to further links in a fact's lines, which no index covers.
+  // Whether `by` is a document number, which several systems may use for different records.
+  bool has_number = false;
   bool (*fill)(Value& record, const Facts& facts, ItemUnits& units, Uncounted& uncounted) = nullptr;
   void (*forget)(Value& record) = nullptr;
 };
@@ -73,8 +74,8 @@ Facts facts_about(const record::StateReader& view, const Derivation& derivation,
   return facts;
 }
 
-// Leaves only the facts that surely belong to this order, if others have its number. An order that
-// the ERP has copied gives way, because the warehouse ships the copy.
+// If other orders have the same number, keeps only the facts that certainly belong to this order.
+// An order that the ERP has copied gets no facts, because the warehouse ships the copy.
 void settle_number(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const Value& order, Facts& facts, Uncounted& uncounted) {
   const auto gives_way = [&](std::string_view at, const Value& value) {
@@ -99,7 +100,8 @@ void settle_number(const record::StateReader& view, std::string_view collection,
                       " has the same number, so their facts cannot be told apart");
 }
 
-// A re-read or a newer mapping changes these fields, but nothing is derived from them.
+// Strips `origin` and `extension`. Reading a message again can change these fields, but nothing is
+// derived from them.
 Value without_remarks(Value record) {
   if (!record.is(Type::object)) return record;
   for (const char* name : {"origin", "extension"}) record.erase(name);
@@ -136,7 +138,7 @@ bool is_only_remapped(const record::StateReader& view, std::string_view key,
   return is_remapped;
 }
 
-// REQUIRES: both have the same number of lines.
+// Copies the derived fields from `stored`. Both records must have the same number of lines.
 void keep_derived(const Value& stored, Value& record) {
   const auto keep = [](const Value& from, Value& to, std::initializer_list<const char*> names) {
     for (const char* name : names)
@@ -175,7 +177,8 @@ Result<Followers::Records> with_open_letters(cluster::Port& port, const Tenure& 
   return records;
 }
 
-// By subject: whether this version names it in a list only.
+// Returns the order or lot numbers that this version refers to. The mapped value is true if the
+// number occurs only in the list at `listed`.
 std::map<std::string, bool> subjects_in(const record::Record& version, const char* by,
                                         const char* listed) {
   std::map<std::string, bool> subjects;
@@ -190,8 +193,9 @@ std::map<std::string, bool> subjects_in(const record::Record& version, const cha
   return subjects;
 }
 
-// Also what it named before the change: what followed from it there follows no longer. A change may
-// be read late, and by several: whether a subject is listed tells the record as it is now.
+// Returns the numbers that the record refers to, including those of its previous version, whose
+// dependent records also need an update. The mapped value comes from the current version, because
+// several exporters may process the same change, and may do so late.
 std::map<std::string, bool> subjects_of(const record::StateReader& view,
                                         std::string_view collection, std::string_view key,
                                         const record::Record& record, const char* by,
@@ -217,7 +221,8 @@ void add_stored_lots(const record::StateReader& view, const std::string& lot,
     records.emplace(std::pair{std::string{"lot_status"}, key}, Value{});
 }
 
-// No index leads from a lot to a block whose key is not the lot number.
+// Maintains the row in `hub-references` for a blocking lot status whose key is not the lot number.
+// No index could find such a record.
 void refer_to_block(const record::StateReader& view, const std::string& lot, std::string_view key,
                     Followers::Records& references) {
   if (key == lot || key == key_part(lot)) return;
@@ -239,7 +244,7 @@ void add_records_of(const record::StateReader& view, const Derivation& derivatio
                      return true;
                    });
   add_stored_lots(view, subject, records);
-  // An interrupted purge can leave some of a lot's results.
+  // An interrupted purge can leave some of a lot's results, which must not recreate its status.
   if (!is_purged_at(view, collection, key_part(subject), revision))
     records.insert_or_assign({collection, key_part(subject)},
                              Value::object({{derivation.by, Value::string(subject)}}));
@@ -260,8 +265,9 @@ Value without_derivable(const Derivation& derivation, Value record) {
 
 constexpr std::size_t uncounted_bytes_max = 4 * limits::kib;
 
-// A letter names the facts that cannot be counted for as long as there are some. It holds nothing
-// up; one that people discard comes back when the reason is another.
+// Returns the write that creates, updates or resolves the dead letter about a record's uncountable
+// facts. This dead letter blocks nothing. If an operator discards it, it reappears only when the
+// reason changes.
 std::optional<Action> letter_about(const record::StateReader& view, const Tenure& tenure,
                                    const std::string& collection, const std::string& key,
                                    const Uncounted& uncounted, const std::string& now) {
@@ -291,7 +297,8 @@ std::optional<Action> letter_about(const record::StateReader& view, const Tenure
   return put_action(hub::letters, name, to_value(letter));
 }
 
-// What makes a record as it should be; nothing: it is so, or cannot be.
+// Returns the write that brings a record up to date. Returns nothing if the record is already up to
+// date or cannot be updated.
 std::optional<Action> correction(const record::StateReader& view, const Tenure& tenure,
                                  const Followers::Records::value_type& follower,
                                  const record::Record* record, Uncounted& uncounted) {
@@ -326,13 +333,12 @@ record::RecordCheck as_it_is(const record::StateReader& view, const Action& acti
   return check;
 }
 
-// Of the followers from `next` on, those that are not as the facts say: as many as one commit
-// takes.
+// Builds one commit that updates the outdated records from `next` on, and advances `next`.
 Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
                                     const Followers::Records& followers, FillCause cause,
                                     Followers::Records::const_iterator& next) {
   record::Command command;
-  // Whichever exporter comes first writes these, so its name would mislead.
+  // Any exporter may write these updates, so the author is a service instead of an adapter.
   command.author = record::encode_author({record::AuthorKind::service, derivation_author});
   command.checks.push_back(check_of(tenure));
   std::size_t bytes = 0;
@@ -360,7 +366,8 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
   return command;
 }
 
-// Idle: it is written, but for what its collection refuses. Worked: somebody else wrote meanwhile.
+// Commits the command, dropping each action that its collection rejects. Returns Step::idle when
+// done, or Step::worked if a concurrent write made a check fail.
 Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::Command command) {
   while (!command.actions.empty()) {
     TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
@@ -368,7 +375,7 @@ Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::
     if (is_over(outcome, command)) return Step::ended;
     TRY(check_not_deposed(port, command, outcome));
     if (outcome.part != record::Part::action) return Step::worked;
-    // A collection of one's own may have another schema: that holds nothing up.
+    // A customized schema may reject the derived fields. That must not block the other updates.
     const auto at = static_cast<std::ptrdiff_t>(outcome.position);
     log_warn("adapter", "{}: cannot update the derived fields of {}/{}: {}", tenure.adapter,
              command.actions[outcome.position].collection, command.actions[outcome.position].key,
@@ -381,7 +388,7 @@ Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::
 
 }  // namespace
 
-// Workers of earlier releases do not say what they do.
+// Earlier releases store no list `exports`, so their exporters are assumed to export everything.
 bool is_exported(const record::StateReader& view, std::string_view collection) {
   bool found = false;
   scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
@@ -457,7 +464,7 @@ void fill_if_kept(const record::StateReader& view, std::string_view collection,
       return forget(derivation, record);
     }
     const auto stored = derivation.has_number ? find_value(view, collection, key) : std::nullopt;
-    // What cannot be counted is told by who exports it.
+    // The exporter of the collection reports uncountable facts, so the result is ignored here.
     if (!stored || without_remarks(without_derived(collection, *stored)) !=
                        without_remarks(without_derived(collection, record)))
       static_cast<void>(fill_derived(view, collection, key, record));
@@ -482,7 +489,7 @@ void add_followers(const record::StateReader& view, std::string_view collection,
       if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
         continue;
       records.emplace(std::pair{std::string{collection}, std::string{key}}, Value{});
-      // A lot's status that somebody deletes does not come back for that.
+      // Deleting a lot's status must not recreate it, so only existing records are added.
       if (!derivation.has_number) {
         for (const auto& lot : subjects_of(view, collection, key, record, derivation.by, nullptr)) {
           add_stored_lots(view, lot.first, records);
@@ -493,7 +500,8 @@ void add_followers(const record::StateReader& view, std::string_view collection,
     }
     const char* listed = collection == derivation.facts ? derivation.listed : nullptr;
     auto subjects = subjects_of(view, collection, key, record, derivation.by, listed);
-    // With a new copy, the original no longer competes for its number.
+    // A newly created copy changes which facts belong to the original order, so the original is
+    // recomputed too.
     if (collection == "orders" && record.revision == record.created_revision)
       if (const auto original = original_of(view, collection, key,
                                             json::parse(record.value.view()).value_or(Value{})))
@@ -514,7 +522,8 @@ Result<Step> write_followers(cluster::Port& port, const Tenure& tenure,
   if (followers.retries_letters) {
     TRY_ASSIGN(retried, with_open_letters(port, tenure));
   }
-  // By the references the facts of the others are found.
+  // The references are written first, because the facts of the other records are found through
+  // them.
   for (const Followers::Records* records :
        {&followers.references, &followers.records, &std::as_const(retried), &followers.untouched,
         &followers.remapped}) {

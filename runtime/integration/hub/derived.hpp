@@ -1,13 +1,14 @@
-// Members of canonical records that follow from facts in other collections, and that no counterpart
-// has to say:
+// Maintains the derived fields of canonical records. The hub computes them from records in other
+// collections, called facts, so no external system has to supply them:
 //
-//   orders             of each line: shipped, open, status    from shipments of the order
-//   production_orders  good, scrap, rework, finished          from production_reports of it
-//   lot_status         status, and the result that decides    from quality_results of the lot
+//   Collection         Derived fields                      Facts
+//   orders             shipped, open, status of each line  the order's shipments
+//   production_orders  good, scrap, rework, finished       the order's production_reports
+//   lot_status         status, and the deciding result     the lot's quality_results
 //
-// They are pure functions of what is there (lattice.hpp). Whoever writes one of these records fills
-// them in with the same commit; and the exporter of the collection does it when a fact came, was
-// there before its record, was written by somebody else, corrected or deleted.
+// The fields are pure functions of the facts (lattice.hpp). A worker that writes such a record
+// fills them in within the same commit. The exporter of the collection updates them in all other
+// cases: when a fact is added, corrected or deleted, or when another writer changes the record.
 #pragma once
 
 #include <functional>
@@ -24,58 +25,64 @@
 
 namespace mainstay::integration {
 
-// The collection of the facts behind this one; "": there are none.
+// Returns the collection that holds the facts for `collection`, or "" if it has no derived fields.
 std::string_view facts_of(std::string_view collection);
 
-// Fills in what follows from the facts that the view shows; where there are none any more, takes
-// away what it filled in before. Returns which of them cannot be counted, for people.
+// Computes the record's derived fields from the facts in `view`. If no facts remain, it removes the
+// fields that it derived earlier. Returns messages for the operator about facts that cannot be
+// counted.
 Uncounted fill_derived(const record::StateReader& view, std::string_view collection,
                        std::string_view key, json::Value& record);
 
-// The same for who writes the record and does not look after it: where nobody exports its
-// collection, and so fills in what follows from the next fact, nothing is filled in, for it would
-// be old then. A record that is only read again keeps the stored fields, and a delivered shipment
-// keeps its `shipped_at`.
+// Fills in the derived fields of a record that a message is about to write. If no adapter exports
+// the collection, nothing is derived, because no worker would keep the fields up to date. A record
+// that is read again unchanged keeps its stored fields, and a delivered shipment keeps its
+// `shipped_at`.
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
                   std::string_view key, json::Value& record);
 
-// Whether filling in derived fields explains a change. Null stands for a missing record.
+// Returns whether a change affects only derived fields. A null value stands for a missing record.
 bool only_derives(std::string_view collection, json::Value before, json::Value after);
 
-// The record without the fields that can be derived, whoever has filled them in. A lot keeps a
-// status that a person or a message gave it.
+// Returns the record without its derivable fields, regardless of who wrote them. A lot keeps a
+// status that a person or a message has set.
 json::Value without_derived(std::string_view collection, json::Value record);
 
-// Whether an adapter exports the collection, and so keeps its derived fields and references.
+// Returns whether any adapter exports the collection. Its exporter then maintains the derived
+// fields and the rows in `hub-references`.
 bool is_exported(const record::StateReader& view, std::string_view collection);
 
-// What may have to be written after a change, by collection and key.
+// The records that may need an update after a change to a record or fact. Each map is keyed by
+// collection and key.
 struct Followers {
   using Records = std::map<std::pair<std::string, std::string>, json::Value>;
-  // Rows of hub-references, by which facts are found; null: it goes.
+  // The rows of `hub-references`, through which facts are found. A null value deletes the row.
   Records references;
-  // To be filled in anew, with what is there before anything is known of them; null: they are
-  // somebody else's to make.
+  // The records whose derived fields must be recomputed. The value is the initial content if the
+  // record does not exist yet. With a null value, a missing record is not created.
   Records records;
-  // Those that only an old change leads to. They get no dead letter, and are filled in only if they
-  // are open and have never been filled in.
+  // The records that are affected only by a change that the exporter has already processed. They
+  // get no dead letter, and are updated only if they are not closed and have no derived fields yet.
   Records untouched;
-  // Those whose shipments a newer mapping has read again. They get no dead letter either, and are
-  // filled in if they are open.
+  // The records whose shipments were only read again with a newer mapping. They get no dead letter
+  // either, and are updated unless they are closed.
   Records remapped;
-  bool retries_letters = false;  // Facts that could not be counted may be countable now.
+  // Whether to recompute the records that have a dead letter, because their facts may have become
+  // countable.
+  bool retries_letters = false;
 };
 
-// Adds those of the wanted collections that follow from this record, followed from it before it
-// changed, or are it. `is_old` marks a version that the export has passed before.
+// Adds to `followers` the changed record itself, and the records that depend on it or did so before
+// the change. Only collections that satisfy `wanted` are considered. `is_old` marks a version that
+// the exporter has already processed.
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old = false);
 
-// Writes those that are not as the facts say, and a dead letter about each of which some facts
-// cannot be counted, until they can. Idle: all are; worked: they are written, or somebody
-// else wrote one meanwhile, and they are to be looked at again.
+// Updates the records whose derived fields disagree with their facts. A record with uncountable
+// facts has a dead letter until they can be counted. Returns Step::idle when all records are up to
+// date, or Step::worked if a concurrent write interfered and the caller must call again.
 Result<Step> write_followers(cluster::Port& port, const Tenure& tenure, const Followers& followers);
 
 }  // namespace mainstay::integration

@@ -24,11 +24,12 @@ namespace {
 using json::Value;
 using record::Action;
 
-// No command of people has an id with a slash.
+// These IDs cannot collide with an operator's command, whose ID never contains a slash.
 constexpr const char* sweep_id = "restore/sweep";
 constexpr const char* doubt_id = "restore/doubt";
 
-// The kinds of notices. The messages that a lost region has received arrive when it returns.
+// The notice kinds after a restore and after a take-over. They differ because a lost region
+// delivers its messages when it returns.
 constexpr const char* lost_period = "lost_period";
 constexpr const char* unsent_period = "unsent_period";
 
@@ -45,7 +46,7 @@ Action put_command(const CommandRow& row) {
   return put_action(hub::commands, command_key(row), to_value(row));
 }
 
-// Nothing: there is none, or it is finished.
+// Returns the command row, or nothing if it is missing or finished.
 std::optional<CommandRow> open_row(const record::StateReader& view, std::string_view adapter,
                                    const char* id) {
   const auto value = find_value(view, hub::commands, std::string{adapter} + "/" + id);
@@ -59,7 +60,7 @@ void set_over(Value& patch) {
   patch.set("open", Value{});
 }
 
-// When all sweeps were done.
+// Returns the time at which all resyncs had finished, or "".
 std::string swept(const CommandRow& doubt) {
   return text_of(doubt.progress, "swept");
 }
@@ -68,24 +69,28 @@ bool has_position(const record::StateReader& view, std::string_view adapter, con
   return find_value(view, hub::positions, std::string{adapter} + "/" + side).has_value();
 }
 
-// A source that has no position yet may still have consumed messages in the lost time.
+// Returns whether the adapter has a source. A source without a stored position may still have
+// consumed messages during the lost period.
 bool is_source(const record::StateReader& view, std::string_view adapter) {
   return has_position(view, adapter, "source") ||
          find_value(view, hub::paths, path_key(adapter, source_path)).has_value();
 }
 
-// Everything that had arrived before the source's last heartbeat is stored.
+// Returns the send time of the source's last heartbeat. All messages that arrived earlier are
+// stored.
 std::string last_source_heartbeat(const record::StateReader& view, std::string_view adapter) {
   return text_of(find_value(view, hub::paths, path_key(adapter, source_path)).value_or(Value{}),
                  "sent");
 }
 
-// A source that is "unstarted" begins now, or began in the lost time.
+// Returns the write that requests the recovery resync. The argument "unstarted" means that the
+// stored state shows no earlier reading, so the source either starts now or started during the lost
+// period.
 Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
                     std::string lost_since) {
   CommandRow sweep = row_of_restore(doubt.adapter, sweep_id, "sweep");
   sweep.asked_by = doubt.asked_by;
-  // A take-over does not bring back what an earlier loss has left missing.
+  // If the recovery after an earlier restore is still incomplete, its lost period remains in force.
   if (const auto earlier = incomplete_recovery(view, doubt.adapter);
       earlier && earlier->asked_by == "restore" && open_row(view, doubt.adapter, doubt_id)) {
     sweep.asked_by = earlier->asked_by;
@@ -99,7 +104,7 @@ Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
   return put_command(sweep);
 }
 
-// The doubt that a take-over requires, if the stored row does not say so yet.
+// The verification that a take-over requires, and that the stored row does not reflect yet.
 struct DueDoubt {
   CommandRow row;
   bool needs_sweep = false;
@@ -120,10 +125,11 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
     due.row = *stored;
     due.row.state = "running";
   } else {
-    // When nothing more can arrive, an adapter without a position is known never to have run.
+    // Once the peer has acknowledged the take-over, no more rows can arrive. An adapter without a
+    // position has then never run, and needs no resync.
     due.needs_sweep = !take_over->is_acknowledged || has_position(view, adapter, "source") ||
                       has_position(view, adapter, "feed");
-    // But after a restore, it may have run since the backup.
+    // A verification after a restore stays open, because the adapter may have run since the backup.
     const bool is_open = stored && stored->state == "running";
     due.row.state = due.needs_sweep || is_open ? "running" : "done";
   }
@@ -131,7 +137,8 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
   if (const std::uint64_t millis = record::read_pairing(view).position_millis; millis != 0)
     due.lost_since = time_text(WallTime{Millis{millis}});
   due.row.detail = due.is_open() ? "the adapter to check its state after the take-over" : "";
-  // A backup can contain an old take-over, but no peer brings back what the restore has lost.
+  // The take-over may be an old one from the backup. The restore then remains the cause, because no
+  // peer can bring back the data that the restore has lost.
   if (stored && stored->asked_by == "restore" && stored->state == "running" && stored->at.empty()) {
     due.row.asked_by = stored->asked_by;
     due.row.detail = stored->detail;
@@ -164,11 +171,13 @@ bool waits_for_peer(const record::StateReader& view) {
   return take_over && !take_over->is_acknowledged && !MUTANT(region_doubt_ends_early);
 }
 
-// An adapter whose messages of the lost time may still come, and make effects of any other.
+// Returns an adapter whose recovery is unfinished, or "". Its recovered messages can cause
+// operations in any other adapter.
 std::string still_to_sweep(const record::StateReader& view) {
   std::string found;
   scan_rows(view, hub::adapters, "", [&](std::string_view adapter, const Value& placed) {
-    // A forgotten adapter keeps its resync, in case its definition returns.
+    // An adapter that is no longer defined or placed is ignored. Its resync stays open in case its
+    // definition returns.
     if (open_row(view, adapter, sweep_id) &&
         (json::number_at(placed, "node") != 0 ||
          placement::defined_in(view, placement::adapters).contains(std::string{adapter})))
@@ -182,7 +191,8 @@ std::string still_to_sweep(const record::StateReader& view) {
   return found;
 }
 
-// The other region's clock may be ahead, so its times do not prove that a run was recent.
+// After a take-over, accepts only a reconciliation that has passed in this region. The other
+// region's clock may be ahead, so its timestamps do not prove that a run was recent.
 bool is_own_pass(const record::StateReader& view, const std::string& key, const Value& row) {
   const placement::RegionRole role = placement::region_role(view);
   if (!role.take_over) return true;
@@ -200,7 +210,7 @@ std::string lost_since(const CommandRow& sweep) {
   return since.empty() ? "its first start" : since;
 }
 
-// "": for nothing.
+// Describes the condition that the verification still waits for, or returns "" if there is none.
 std::string waits_for(const record::StateReader& view, const AdapterDefinition& definition,
                       const std::string& since) {
   if (const auto sweep = incomplete_recovery(view, definition.name))
@@ -252,8 +262,9 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
     actions.insert(actions.end(), noted.begin(), noted.end());
   if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
     return actions;
-  // The restore could not know of a source that is newer than the backup. It also leaves the
-  // arguments out, because the tools of all releases must restore the same rows.
+  // Completes the recovery rows that the restore wrote. The restore cannot know about a source that
+  // is newer than the backup. It also omits the arguments, because the tools of all releases must
+  // restore identical rows.
   const auto doubt = doubt_of(view, definition.name);
   const auto sweep = open_row(view, definition.name, sweep_id);
   const bool is_new = doubt && doubt->asked_by == "restore" && doubt->at.empty() &&
@@ -270,7 +281,7 @@ std::vector<Action> tend_doubt(const record::StateReader& view, const AdapterDef
   const auto doubt = doubt_of(view, definition.name);
   if (!doubt) return {};
   const Value time = Value::string(time_text(now));
-  // People may end it meanwhile: only what changes is written.
+  // Only changed fields are patched, because an operator may end the verification concurrently.
   Value patch = Value::object();
   if (doubt->at.empty()) patch.set("at", time);
   std::string detail = still_to_sweep(view);
@@ -381,7 +392,7 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
   if (may_reuse_earlier_number(view, effect)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::fresh;
-  // The lost region has sent its own version.
+  // The lost region has sent its own version of this record.
   if (const auto take_over = placement::region_role(view).take_over;
       take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
       precedes(effect.source_order(), *take_over))

@@ -1,18 +1,20 @@
-// In doubt: an adapter after a restore, whose counterpart may know more than the records do, namely
-// what was sent in the lost time. Its effects are made with an unknown outcome, so that the lanes
-// ask the counterpart before they call it, and its source is swept, so that the messages of the
-// lost time come again. Two rows that only a restore makes, as commands are:
+// Implements the verification of an adapter after a restore. The external system may have received
+// operations during the lost period, which the restored records do not show. During verification,
+// outbound operations (effects) are therefore created with an unknown outcome, so that the delivery
+// workers look them up before sending them. A full resync (sweep) of the source recovers the lost
+// messages. A restore creates two command rows for this:
 //
-//   hub-commands/<adapter>/restore/sweep   as people ask for one
-//   hub-commands/<adapter>/restore/doubt   open for as long as the adapter is in doubt
+//   hub-commands/<adapter>/restore/sweep   an ordinary full resync command
+//   hub-commands/<adapter>/restore/doubt   open for as long as the verification lasts
 //
-// Doubt ends when people say so, or by itself: every adapter's sweep is done, and all
-// reconciliations of this one have passed since. If its source cannot read the lost messages again,
-// only people can end it.
+// An operator can end the verification. It also ends automatically once every adapter's resync is
+// done and all reconciliations of this adapter have passed afterwards. If the source cannot read
+// the lost messages again, only an operator can end it.
 //
-// A take-over between regions has the same consequences. It writes no rows of the hub: an adapter
-// is in doubt as long as its row does not name the last take-over. That doubt ends by itself only
-// when the peer has acknowledged the take-over, and it opens again when the peer returns. Pure.
+// A take-over between regions has the same consequences, but writes no hub rows. Instead, an
+// adapter is under verification as long as its row does not name the last take-over. That
+// verification ends automatically only after the peer has acknowledged the take-over, and it
+// reopens when the peer returns. The functions only read the view and return writes.
 #pragma once
 
 #include <optional>
@@ -26,48 +28,58 @@
 
 namespace mainstay::integration {
 
-// The rows that put every adapter in doubt that was placed, and `defined`: those that nodes have.
+// Returns the writes that start verification for every adapter that has been placed on a node or is
+// in `defined`. `defined` lists the adapters whose definitions the nodes have.
 std::vector<record::Action> begin_doubt(const record::StateReader& view,
                                         const std::set<std::string>& defined);
 
-// `at`: when the adapter went on; `detail`: what its doubt waits for. Nothing: it is not in doubt.
+// Returns the adapter's verification row, or nothing if it is not under verification. In the row,
+// `at` is the time at which the adapter resumed, and `detail` is the condition that is still
+// awaited.
 std::optional<CommandRow> doubt_of(const record::StateReader& view, std::string_view adapter);
 
-// What is written before the workers of an adapter start: its paths, and its doubt after a
-// take-over.
+// Returns the writes that must be committed before an adapter's workers start: its heartbeat rows,
+// and its verification rows after a restore or a take-over.
 std::vector<record::Action> prepare_adapter(const record::StateReader& view,
                                             const AdapterDefinition& definition, WallTime now);
 
-// Now and then, of an adapter that runs: what its doubt waits for, or that it is over.
+// Returns the writes that update the awaited condition or end the verification. It is called
+// periodically while the adapter runs.
 std::vector<record::Action> tend_doubt(const record::StateReader& view,
                                        const AdapterDefinition& definition, WallTime now);
 
-// People end it: they know that nothing which is still to be sent was sent in the lost time.
-// Errors: conflict: there was no restore.
+// Returns the command with which the operator `who` ends the verification. The operator thereby
+// confirms that no pending operation was already sent during the lost period. Errors: conflict, if
+// there was no restore or take-over.
 Result<record::Command> end_doubt(const record::StateReader& view, const std::string& adapter,
                                   const std::string& who);
 
-// Whether the adapter ran when the region that was lost last returned. Both regions know this.
+// Returns whether the adapter has recorded the last return of the lost region. The result is the
+// same in both regions.
 bool has_seen_peer_return(const record::StateReader& view, std::string_view adapter);
 
-// Whether the command is the sweep that follows a restore or a take-over, and whether one is open.
+// A recovery is the full resync that follows a restore or a take-over. is_recovery() tests a
+// command, and is_recovering() returns whether the adapter has an unfinished recovery.
 bool is_recovery(const CommandRow& command);
 bool is_recovering(const record::StateReader& view, std::string_view adapter);
 
-// The last recovery, if it could not read some messages that are still missing.
+// Returns the last recovery if it failed to read some messages and these are still missing.
 std::optional<CommandRow> incomplete_recovery(const record::StateReader& view,
                                               const std::string& adapter);
-// The notices for the message types that a recovery could not read.
+// Returns the writes that add a notice for each message type that a recovery could not read.
 std::vector<record::Action> name_lost_period(const record::StateReader& view,
                                              const CommandRow& sweep, WallTime now);
 
-// Whether the adapter is in doubt, and may have sent operations that the records do not show.
+// Returns whether the adapter is under verification and may have sent operations that the records
+// do not show.
 bool is_verifying_loss(const record::StateReader& view, const std::string& adapter);
-// The same, and the lost cluster or region may have had the change that made this effect.
+// Returns whether is_verifying_loss() holds and the lost cluster or region may also have had the
+// change that caused this operation.
 bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect);
 
-// Whether an effect with revisions cannot have been made in the lost time: if the counterpart knows
-// its number, then for another state of the thing.
+// For an operation with revision numbers, returns whether it cannot have been created during the
+// lost period. If the external system already has its number, that number then belongs to different
+// content.
 bool is_news(const record::StateReader& view, const EffectRow& effect);
 
 }  // namespace mainstay::integration

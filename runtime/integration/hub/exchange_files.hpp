@@ -1,4 +1,5 @@
-// What the hub asks an adapter that exchanges files. Used by the adapter's thread.
+// The additional interface through which the hub queries an adapter that exchanges files. It is
+// called only on the adapter's thread.
 #pragma once
 
 #include <optional>
@@ -14,30 +15,33 @@ namespace mainstay::integration {
 // is enough to find the keys of their records.
 inline constexpr std::string_view keys_only_content = "text/csv; keys-only";
 
-// All errors are those of the folder.
+// The methods pass on the errors of the underlying folder.
 class ExchangeFiles {
  public:
   virtual ~ExchangeFiles() = default;
 
-  // The inbound files that the last fetch has passed over.
+  // Returns the inbound files that the last fetch skipped.
   virtual Result<LeftFiles> unread() = 0;
+  // Returns the outbound files that the external system has not collected.
   virtual Result<LeftFiles> uncollected() = 0;
-  // The names in the archive, or only those that have been there for at least `age`.
+  // Returns the file names in the archive. If `age` is given, only files at least that old are
+  // listed.
   virtual Result<std::vector<std::string>> archived(std::optional<Millis> age) = 0;
-  // The messages of the unreadable files that no later delivery has replaced.
+  // Returns the messages of the unreadable files that no later delivery has replaced.
   virtual Result<std::vector<RawMessage>> quarantined() = 0;
-  // For each message of the last page, the name that its file has or will have in the archive.
+  // Returns the archive file name, current or future, of each message of the last fetched page.
   virtual const std::vector<std::string>& files_of_page() const = 0;
-  // How many complete inbound files the last fetch has left for later.
+  // Returns the number of complete inbound files that the last fetch deferred.
   virtual std::uint64_t waiting() const { return 0; }
-  // Whether the call with this receipt wrote its file to a place where a collected copy leaves no
-  // trace.
+  // Returns whether the call with this receipt may have delivered its file a second time. This is
+  // possible if the receiver collects files without leaving any record of them.
   virtual bool may_repeat(const json::Value&) const { return false; }
-  // Called before a message that could not be decoded is replayed, so that its sender can be told.
+  // Is called before an undecodable message is replayed, so that the adapter can notify its sender.
   virtual Result<void> before_replay(const RawMessage&) { return {}; }
 };
 
-// A second base class for such an adapter, which owns the result.
+// An additional base class for an adapter that exchanges files. The adapter owns the returned
+// object.
 class ExchangesFiles {
  public:
   virtual ~ExchangesFiles() = default;

@@ -17,7 +17,7 @@ using json::Value;
 namespace {
 
 constexpr std::int64_t missed_max = 3;
-// A call or a commit may take its time.
+// Allows for a slow call or commit.
 constexpr Millis grace{10'000};
 
 std::vector<std::string> names_of(const AdapterDefinition& definition) {
@@ -30,7 +30,7 @@ std::vector<std::string> names_of(const AdapterDefinition& definition) {
   return names;
 }
 
-// Heartbeats from before the adapter last came to this region say nothing about it now.
+// Returns the stored row, unless it predates the adapter's last move to this region.
 std::optional<Value> current_path(const record::StateReader& view, const std::string& key) {
   if (const record::Revision moved_at = placement::region_role(view).moved_at; moved_at != 0)
     if (const auto stored = view.find_record(hub::paths, key))
@@ -162,7 +162,7 @@ std::vector<PathRow> stored_paths(const record::StateReader& view, const std::st
 }
 
 bool note_progress(PathRow& row, WallTime now) {
-  // On a path that keeps up, the next heartbeat arrives before this.
+  // A path that keeps up gets its next heartbeat within 1.5 intervals, and needs no extra write.
   if (heartbeat_age(row, now) < Millis{row.every_ms + row.every_ms / 2}) return false;
   row.progressed = time_text(now);
   return true;

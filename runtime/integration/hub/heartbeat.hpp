@@ -1,16 +1,16 @@
-// Heartbeats: an adapter's paths each carry one from end to end, through the same fetches, commits,
-// feed and calls as what they are there for, so that a path that is stuck shows although its
-// process lives, and so that everybody sees how long a path takes.
+// Detects stuck adapters and measures their latency. Each data path of an adapter carries
+// heartbeats from end to end, through the same fetches, commits and calls as real data. A stuck
+// path is therefore visible even if its process is alive. The paths are:
 //
-//   source   sent when a fetch begins; arrives with the commit of everything that the counterpart
-//            had by then
-//   export   sent as a commit; arrives when the export has it from the change feed, with the
-//            commit of all effects of the changes before it
-//   lane-N   the same heartbeat, behind the effects that are ready before it; arrives when the
-//            counterpart has answered a harmless question (Adapter::probe)
+//   source   The heartbeat is sent when a fetch begins. It arrives when all messages that
+//            the external system had at that time are committed.
+//   export   It is sent as a commit. It arrives when the exporter has read it from the
+//            change feed, and has committed the operations for all earlier changes.
+//   lane-N   Delivery worker N queues the export's heartbeat after the operations that are
+//            ready. It arrives when the external system responds to Adapter::probe().
 //
-// hub-paths/<adapter>/<path> keeps the newest that arrived: whatever is later than its `sent` may
-// still be under way. Pure; one writer a row.
+// The row hub-paths/<adapter>/<path> stores the newest heartbeat that has arrived. Data newer than
+// its `sent` time may still be in transit. Each row has a single writer. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -33,54 +33,63 @@ inline constexpr std::string_view source_path = "source";
 inline constexpr std::string_view export_path = "export";
 std::string lane_path(std::size_t number);
 
-// hub-paths/<adapter>/<path>. Times are RFC 3339.
+// The row hub-paths/<adapter>/<path>. Times are in RFC 3339 format.
 struct PathRow {
   std::string adapter;
   std::string path;
-  std::uint64_t every_ms = 0;  // a heartbeat is sent so often
-  std::string since;           // the path is there
-  std::string next;            // export: sent, not seen in the feed yet
-  std::string sent;            // the newest that arrived; "": none has
+  std::uint64_t every_ms = 0;  // The heartbeat interval.
+  std::string since;           // The time at which the path was created.
+  // On the export path, the time of a heartbeat that is sent but not yet read from the feed.
+  std::string next;
+  std::string sent;  // The send time of the newest heartbeat that has arrived, or "".
   std::string arrived;
-  std::string reached;   // lanes: "counterpart"; "lane" when the adapter has no harmless question
-  std::string breaker;   // lanes: "open" while the counterpart is left alone, else "closed"
-  std::string trouble;   // with the counterpart, as the worker last saw it; "": none
-  LeftFiles files = {};  // source: unread files; lane-0: uncollected files
-  std::string target = {};      // source and export: see status/renamed.hpp
-  std::string progressed = {};  // when it last got work done while its heartbeat had to wait
-  // Set while the source has more to read: the number of files, or 0 if it cannot count.
+  // For a delivery worker, how far the heartbeat got: "counterpart" (the external system), or
+  // "lane" if the adapter has no probe.
+  std::string reached;
+  std::string breaker;   // For a delivery worker, the circuit breaker's state: "open" or "closed".
+  std::string trouble;   // The worker's latest problem with the external system, or "".
+  LeftFiles files = {};  // The unread files on the source path, or the uncollected files on lane-0.
+  // Identifies the external system on the source and export paths (status/renamed.hpp).
+  std::string target = {};
+  // The last time that the path made progress while its heartbeat was delayed.
+  std::string progressed = {};
+  // Set while the source has a backlog. It is the number of waiting files, or 0 if that is unknown.
   std::optional<std::uint64_t> waiting = {};
 
   bool operator==(const PathRow&) const = default;
 };
 json::Value to_value(const PathRow& row);
-// Errors: corrupt.
+// Parses a stored row. Errors: corrupt.
 Result<PathRow> path_row(const json::Value& value);
 std::string path_key(std::string_view adapter, std::string_view path);
 
-// The paths that a definition asks for, each as it stands in `view`, or as it begins now.
+// Returns a row for each path that the definition requires. A path without a stored row starts at
+// `now`.
 std::vector<PathRow> paths_of(const record::StateReader& view, const AdapterDefinition& definition,
                               WallTime now);
-// That one of them. REQUIRES: the definition asks for it.
+// Does the same for a single path, which must be one that the definition requires.
 PathRow path_of(const record::StateReader& view, const AdapterDefinition& definition,
                 std::string_view path, WallTime now);
-// What must be written so that the rows are those of the definition: new ones begin now, those of
-// paths that are no more go.
+// Returns the writes that make the stored rows match the definition. They add missing paths and
+// remove obsolete ones.
 std::vector<record::Action> path_changes(const record::StateReader& view,
                                          const AdapterDefinition& definition, WallTime now);
 record::Action put_path(const PathRow& row);
-// The stored rows of an adapter. A lane that only waits for a busy export shares its progress.
+// Returns the stored rows of an adapter. A delivery worker that is only waiting for a busy exporter
+// inherits the exporter's `progressed` time.
 std::vector<PathRow> stored_paths(const record::StateReader& view, const std::string& adapter);
 
-// Call this when the path has got work done. Returns whether the row has changed.
+// Records that the path has made progress, if its heartbeat is late. Returns whether the row has
+// changed.
 bool note_progress(PathRow& row, WallTime now);
 
-// How long the newest heartbeat that arrived is under way or over; without one, how long the path
-// has been waiting for its first. Progress counts as a heartbeat.
+// Returns the time since the newest arrived heartbeat was sent, or since the path was created if
+// none has arrived. Recorded progress counts as a heartbeat.
 Millis heartbeat_age(const PathRow& row, WallTime now);
-// How long it took, or how far a busy path is behind; 0 without one.
+// Returns how long the newest heartbeat took to arrive, or how far a busy path lags. Returns 0 if
+// no heartbeat has arrived.
 Millis heartbeat_delay(const PathRow& row);
-// Three were missed, and some seconds more.
+// Returns whether the heartbeat's age exceeds three intervals plus a grace period.
 bool is_overdue(const PathRow& row, WallTime now);
 
 }  // namespace mainstay::integration

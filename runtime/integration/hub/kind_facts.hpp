@@ -1,5 +1,6 @@
-// What the hub knows about the built-in kinds of adapters. These facts are not in AdapterTraits,
-// because released adapter libraries depend on its layout. For any other kind, they are false.
+// Describes the behavior of the built-in kinds of adapters. These properties are not in
+// AdapterTraits, because released adapter libraries depend on that struct's layout. For any other
+// kind, the predicates return false.
 #pragma once
 
 #include <algorithm>
@@ -9,8 +10,8 @@
 
 namespace mainstay::integration {
 
-// Whether reading leaves no mark in the external system, so that an old position is enough to get
-// everything that has changed since.
+// Returns whether reading changes nothing in the external system. An old position is then enough to
+// read all changes since that position again.
 inline bool only_polls(const AdapterDefinition& definition) {
   if (definition.kind != "odbc") return definition.kind == "http" || definition.kind == "tryton";
   const json::Array& polls = json::items_at(definition.settings, "poll");
@@ -37,7 +38,8 @@ inline bool reads_files(const AdapterDefinition& definition) {
   return definition.kind == "file" || definition.kind == "edi";
 }
 
-// Whether a collected file leaves no trace, and would get another control number if written again.
+// Returns whether the hub cannot recognize a file that the partner has collected, so that writing
+// it again would give it another control number.
 inline bool renumbers_collected_files(const AdapterDefinition& definition,
                                       const std::string& type) {
   if (definition.kind != "edi") return false;

@@ -1,5 +1,6 @@
-// Relates a version to the last restore or take-over, before which the hub may have sent operations
-// that it no longer knows. Pure.
+// Decides whether a record version may already have been exported before the last restore or region
+// take-over. Such an event can lose the hub's record of operations that it has sent. The functions
+// only read the view.
 #pragma once
 
 #include <cstdint>
@@ -10,21 +11,24 @@
 
 namespace mainstay::integration {
 
-// True after a restore, and after a take-over until the lost region has returned.
+// Returns true after a restore, and after a take-over until the lost region has returned.
 bool has_lost_operations(const record::StateReader& view, const std::string& adapter);
+// Returns whether the version was written before the last restore or take-over.
 bool precedes_loss(const record::StateReader& view, const record::Record& version);
 
 enum class Novelty : std::uint8_t {
   repeated,  // The lost cluster or region had the same change.
   unknown,
+  // The change was first made after the loss.
   fresh,
 };
 Novelty novelty_of(const record::StateReader& view, const RecordVersion& version);
-// Of the version that caused the effect.
+// Returns the novelty of the record version that caused this outbound operation.
 Novelty novelty_of(const record::StateReader& view, const EffectRow& effect);
 
-// Whether a revision of a change between two restores may have a number that was used in the time
-// that the first restore lost. That ends once its series has really sent a revision.
+// Handles an operation whose change was made between two restores. Returns whether its revision
+// number may already have been used in the period that the first restore lost. This is no longer
+// possible once a revision of the same object has actually been sent after that restore.
 bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect);
 
 }  // namespace mainstay::integration

@@ -36,10 +36,12 @@ bool agree_in(const Value& one, const Value& other, FieldNames names) {
   });
 }
 
-// The author of the oldest version since which some fields have their current values.
+// Describes the write that gave a set of fields their current values.
 struct FieldWriter {
-  std::optional<StatusOwner> owner;              // Empty before cluster version 4.
-  bool has_edited = false, has_created = false;  // Both are false if the history has expired.
+  std::optional<StatusOwner> owner;  // Empty for a write before cluster version 4.
+  // Whether that write changed the fields, or created the record. Both are false if the history has
+  // expired.
+  bool has_edited = false, has_created = false;
 };
 
 FieldWriter writer_of_fields(const record::StateReader& view, std::string_view collection,
@@ -70,16 +72,16 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
   if (!json::flag_at(stored, "derived", true)) return StatusOwner::other;
   const FieldWriter writer =
       writer_of_fields(view, "lot_status", key, stored, {"status", "reason", "derived"});
-  // The hub sets the marker correctly in its own commits, and in those of an adapter.
+  // The field `derived` is reliable in commits by the hub or by an adapter.
   const bool is_settled = writer.owner && writer.owner != StatusOwner::other;
   if (stored.find("derived") == nullptr)
     return is_settled || (!writer.owner && stored.find("origin") != nullptr) ? StatusOwner::adapter
                                                                              : StatusOwner::other;
   if (is_settled) return StatusOwner::hub;
   if (writer.owner && writer.has_edited) return StatusOwner::other;
-  // After an import, or without authors or history, the result that it cites must explain the
-  // status.
-  bool is_explained = !writer.owner;  // The result may have been deleted.
+  // The record was imported, or its author or history is unknown. The hub owns the status only if
+  // the result that the record cites explains it.
+  bool is_explained = !writer.owner;  // The cited result may have been deleted.
   for (const Fact& result : results) {
     if (!agree_in(result.value, stored, {"result"})) continue;
     is_explained = text_of(stored, "reason") ==
@@ -89,7 +91,8 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
   return is_explained ? StatusOwner::hub : StatusOwner::other;
 }
 
-// Copies a decision, but keeps a more severe status.
+// Copies the status fields from `decided` to `lot`, but keeps the status of `lot` if it is more
+// severe.
 void impose_status(const Value& decided, Value& lot) {
   const LotStatus status = std::max(severity_of_lot(decided), severity_of_lot(lot));
   for (const char* name : {"result", "since", "reason"})
@@ -100,7 +103,8 @@ void impose_status(const Value& decided, Value& lot) {
   lot.set("status", Value::string(std::string{to_string(status)}));
 }
 
-// What the results give, together with a block under the lot's other key.
+// Returns the lot with the status that follows from the results, combined with any block that
+// another writer has stored under another key of the same lot.
 Value calculated_lot(const record::StateReader& view, std::string_view key, const Facts& results,
                      Value lot) {
   ItemUnits units{view, key};
@@ -122,7 +126,8 @@ Value calculated_lot(const record::StateReader& view, std::string_view key, cons
   return lot;
 }
 
-// A block has no effect if the warehouse spells the lot differently.
+// Reports a lot with a similar number, because a block has no effect if the warehouse spells the
+// lot differently.
 void check_lot_spelling(const record::StateReader& view, const Value& lot, Uncounted& uncounted) {
   const std::string number = text_of(lot, "lot");
   std::string other = similar_lot(view, text_of(lot, "item"), number);
@@ -137,7 +142,8 @@ void check_lot_spelling(const record::StateReader& view, const Value& lot, Uncou
                         other + "'. If that lot is meant, correct the spelling");
 }
 
-// A block covers all items with the lot number, and so does the release that ends it.
+// Removes the field `item` if several items share the lot number. A block applies to all of these
+// items, and so does the release that ends it.
 void cover_all_items(const record::StateReader& view, const Facts& results, const Value& before,
                      Value& lot, Uncounted& uncounted) {
   std::set<std::string> items;
@@ -157,8 +163,8 @@ void cover_all_items(const record::StateReader& view, const Facts& results, cons
         "system blocks them all");
 }
 
-// Whether a caller has just released the lot against its results. The hub may have undone that
-// already.
+// Returns whether an API client has just released the lot although its results block it. The hub
+// may already have reverted that release.
 bool is_released_by_caller(const record::StateReader& view, std::string_view key,
                            const Facts& results) {
   const auto is_released = [](const std::optional<RecordVersion>& one) {
@@ -241,7 +247,7 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
   return uncounted;
 }
 
-// Where the history no longer shows who decided, the choice is the one that blocks the lot.
+// If the history does not show who set the disposition, the outcome that blocks the lot is chosen.
 void keep_disposition(const record::StateReader& view, std::string_view key, Value& result) {
   const auto stored = find_value(view, "quality_results", key);
   const std::string decided = stored ? text_of(*stored, "disposition") : "";

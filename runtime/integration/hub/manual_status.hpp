@@ -1,9 +1,10 @@
-// Decides who owns a lot's status. The hub replaces only a status that it provably calculated.
-// Results can make any other status more severe, but never less. Pure.
+// Decides who owns a lot's status: the hub, an external system, or another writer such as a person.
+// The hub replaces only a status that it has provably calculated itself. Quality results can make
+// any other status more severe, but never less severe. The functions only read the view.
 //
-// The field `derived` keeps the owner after the history has expired. It is true for the hub, absent
-// for an external system, and false for anybody else. A patch leaves it true, so true alone is no
-// proof.
+// The field `derived` records the owner, because the record's history expires. It is true for the
+// hub, absent for an external system, and false for any other writer. A client's patch leaves the
+// value true unchanged, so true alone does not prove that the hub owns the status.
 #pragma once
 
 #include <string>
@@ -16,19 +17,22 @@ namespace mainstay::integration {
 
 inline constexpr const char* derivation_author = "derived fields";
 
-// The hub escapes a lot such as 26/7 in its key, but a caller may not. Both records can then exist.
-// A block under any other key has a row in hub-references, and is listed too.
+// Returns all keys under which the lot may have a record in `lot_status`. The hub escapes a lot
+// number such as 26/7 in its key, but an API client may not, so both records can exist. A blocking
+// status under any other key is found through `hub-references`.
 std::vector<std::string> keys_of_lot(const record::StateReader& view, const std::string& lot);
 bool blocks_lot(const json::Value& lot);
 // Whether the hub has recognized the record's status as a manual block.
 bool is_marked_manual(const json::Value& lot);
-// In these functions, `lot` is the stored record, or what a message makes of it.
+// Returns whether the hub has calculated the status in `lot`. Here and below, `lot` is either the
+// stored record or the value that a message is about to write.
 bool is_calculated_status(const record::StateReader& view, std::string_view key,
                           const Facts& results, const json::Value& lot);
-// Returns the disagreements that a person must know of.
+// Sets the lot's status from the results, while respecting a status that the hub does not own.
+// Returns messages about disagreements that an operator must review.
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, json::Value& lot);
-// Keeps somebody else's disposition in a quality result that a message replaces.
+// When a message replaces a quality result, preserves a disposition that another writer has set.
 void keep_disposition(const record::StateReader& view, std::string_view key, json::Value& result);
 
 }  // namespace mainstay::integration

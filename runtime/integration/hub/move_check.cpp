@@ -23,7 +23,8 @@ constexpr const char* checked_ledger = "stock_moves";
 constexpr std::chrono::days other_moves_kept{7};
 constexpr std::size_t other_moves_max = 100'000;
 
-// Every warehouse ships to the same virtual locations.
+// Returns whether the location is virtual, such as "customer". All warehouses share these
+// locations, so a match on one proves nothing.
 bool is_virtual_location(const record::StateReader& view, const std::string& code) {
   bool is_virtual = is_outside(lower(code));
   if (!is_virtual)
@@ -51,12 +52,13 @@ struct MoveCheck::Move {
     const Value* own = entry.find(end);
     return text_of(own != nullptr && own->find(name) != nullptr ? *own : entry, name);
   }
-  // The beginning of its balances' positions.
+  // Returns the key prefix of the balances at one end ("from" or "to") of the move.
   std::string place(const char* end) const {
     return dimension(end, "item") + '\0' + dimension(end, "lot") + '\0' +
            dimension(end, "location") + '\0';
   }
-  // Systems disagree on lots, on the code for pieces and on the names of virtual locations.
+  // Returns the key by which moves of different systems are matched. It omits the lot, the unit and
+  // the other end, because systems disagree on lots, unit codes and the names of virtual locations.
   std::string content(const char* end, int days_later) const {
     const auto quantity = Decimal::parse(text_of(entry, "quantity")).value_or(Decimal{});
     return fmt::format("{}\n{}\n{}\n{}\n{}", end, dimension(end, "item"),
@@ -64,11 +66,12 @@ struct MoveCheck::Move {
                        quantity.rescaled(6).value_or(quantity).to_string(),
                        time->time_since_epoch() / std::chrono::days{1} + days_later);
   }
-  // Midnight may stand for the whole day.
+  // Returns the latest time at which the move may have happened. A time of midnight may stand for
+  // the whole day.
   WallTime latest() const {
     return *time + std::chrono::days{*time == std::chrono::floor<std::chrono::days>(*time) ? 1 : 0};
   }
-  // Whether the times, the reasons or the orders show two different events.
+  // Returns whether the times, reasons or orders prove that the two moves are different events.
   bool contradicts(const Move& other) const {
     const bool are_exact = latest() == *time && other.latest() == *other.time;
     if (are_exact && std::chrono::abs(*time - *other.time) > std::chrono::hours{12}) return true;
@@ -111,6 +114,7 @@ void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
   std::size_t others = 0;
   const auto read = [&](std::string_view key, const record::Record& stored) {
     const bool is_recent = WallTime{Millis{stored.stamp.millis}} > now - other_moves_kept;
+    // The text search finds opening moves without parsing every entry.
     if (reads_all_ || (is_recent && !key.starts_with(own) && ++others < other_moves_max) ||
         stored.value.view().find("pening\"") != std::string_view::npos)
       note(key, Move{json::parse(stored.value.view()).value_or(Value{})});
@@ -139,7 +143,8 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
       const auto at = openings_.find(is_counted ? move.place(end) : location);
       if (at == openings_.end() || move.latest() >= at->second.time) continue;
       if (is_counted) return at->second.key;
-      // A lot that was empty at the location's count has no opening move, and no history either.
+      // A lot that was empty when the location was counted has neither an opening move nor a
+      // balance.
       bool has_history = false;
       view.scan_balances(checked_ledger, move.place(end), "", [&has_history](auto, const auto&) {
         has_history = true;

@@ -1,6 +1,6 @@
-// Recognizes a stock move that would count goods twice, because the opening stock includes it or
-// because another system has reported it. The ledger has no index for either, so the check reads it
-// once and then follows its changes. One thread.
+// Detects a stock move that would count goods twice, because the opening stock already includes it
+// or because another system has reported it. The ledger has no index for either case, so the check
+// scans it once and then follows the change feed. MoveCheck is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,8 @@ class MoveCheck {
  public:
   explicit MoveCheck(std::string adapter) : adapter_{std::move(adapter)} {}
 
-  // Returns why a person must decide about this entry of `stock_moves`, or "".
+  // Returns the reason why an operator must review this entry of `stock_moves`, or "" if it can be
+  // posted.
   std::string objection(const record::StateReader& view, const std::string& key,
                         const json::Value& entry, WallTime now);
 
@@ -38,12 +39,13 @@ class MoveCheck {
   std::string against_others(const record::StateReader& view, const Move& move) const;
 
   const std::string adapter_;
-  std::optional<record::Revision> revision_;  // The ledger is read up to here.
-  // By item, lot and location. Until an opening move needs more, `earliest_` has only the moves
-  // that are not committed yet.
+  std::optional<record::Revision> revision_;  // The ledger has been read up to this revision.
+  // The earliest opening move and the earliest ordinary move for each item, lot and location. Until
+  // `reads_all_` is set, `earliest_` holds only moves that are not committed yet.
   SeenMoves openings_, earliest_;
+  // Set once an opening move arrives for an existing balance, which requires reading all moves.
   bool reads_all_ = false;
-  SeenMoves of_others_;  // The recent moves of other systems, by content and day.
+  SeenMoves of_others_;  // The recent moves of other systems, keyed by content and day.
 };
 
 }  // namespace mainstay::integration

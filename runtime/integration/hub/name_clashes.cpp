@@ -13,7 +13,7 @@ namespace mainstay::integration {
 
 namespace {
 
-// A field that one schema requires and the other one forbids, or "".
+// Returns a field that the first schema requires and the second forbids, or "".
 std::string contested_field(const json::Value& requiring, const json::Value& forbidding) {
   const json::Value* others = forbidding.find("additionalProperties");
   if (others == nullptr || *others != json::Value::boolean(false) ||
@@ -25,7 +25,7 @@ std::string contested_field(const json::Value& requiring, const json::Value& for
   return {};
 }
 
-// Why the stored collection can hold no canonical record, or "".
+// Returns the reason why the stored collection cannot hold canonical records, or "".
 std::string clash_of(const record::Declaration& stored, const record::Declaration& standard) {
   if (stored.kind != standard.kind) return fmt::format("its kind is '{}'", to_string(stored.kind));
   if (stored.ledger &&
@@ -33,7 +33,8 @@ std::string clash_of(const record::Declaration& stored, const record::Declaratio
     return "it has other dimensions";
   if (!stored.schema) return {};
   const json::Value &theirs = stored.schema->source(), &ours = standard.schema->source();
-  if (text_of(theirs, "$id") == text_of(ours, "$id")) return {};  // an operator's extension
+  // An operator has extended the standard schema.
+  if (text_of(theirs, "$id") == text_of(ours, "$id")) return {};
   if (const std::string field = contested_field(theirs, ours); !field.empty())
     return fmt::format("its schema requires the field '{}'", field);
   if (const std::string field = contested_field(ours, theirs); !field.empty())

@@ -1,5 +1,6 @@
-// An application may have used a canonical name, such as `orders`, for records of another form. The
-// hub leaves that collection alone, so an adapter that would write to it cannot run.
+// Disables adapters whose target collection is incompatible. An application may already use a
+// canonical name, such as `orders`, for records of a different form. The hub does not change that
+// collection, so an adapter that would write to it cannot run.
 #pragma once
 
 #include <functional>
@@ -12,9 +13,9 @@ namespace mainstay::integration {
 
 using LookAtRecords = std::function<Result<std::shared_ptr<const record::StateReader>>()>;
 
-// The same definitions, except that such an adapter has a configuration error while the clash
-// lasts. Only a declaration that can hold no canonical record clashes, so that operators can
-// customize the standard collections. Use the result on one thread.
+// Wraps `definitions` so that such an adapter has a configuration error while the clash lasts. A
+// collection clashes only if it cannot hold any canonical record, so that operators can customize
+// the standard collections. Call the returned function from only one thread.
 LookAtDefinitions with_name_clashes(LookAtDefinitions definitions, LookAtRecords records);
 
 }  // namespace mainstay::integration

@@ -1,5 +1,6 @@
-// How a worker treats a counterpart that fails or must not be hurried: jittered exponential
-// backoff, circuit breaker, token bucket. Pure: time is given. One thread each.
+// Limits the calls to an external system that is failing or rate-limited, with jittered exponential
+// backoff, a circuit breaker and a token bucket. The caller passes in the time. The classes are not
+// thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -12,8 +13,9 @@ namespace mainstay::integration {
 
 using mainstay::Backoff;
 
-// Closed: calls go through. After `failures_max` failures in a row open: none does, for `pause`.
-// Then half-open: one tries; its success closes, its failure opens again.
+// A circuit breaker. While it is closed, calls are allowed. After `failures_max` consecutive
+// failures it opens, and allows no calls for `pause`. It is then half-open and allows a trial call.
+// A success closes it, and a failure opens it again.
 class Breaker {
  public:
   enum class State : std::uint8_t { closed, open, half_open };
@@ -31,7 +33,7 @@ class Breaker {
     failures_ = std::min(failures_ + 1, failures_max_);
     if (failures_ >= failures_max_) until_ = std::max(until_, now + pause_);
   }
-  // Open at least until then: the counterpart asked for it.
+  // Opens the breaker until at least this time, because the external system has requested a pause.
   void rest_until(MonotonicTime until) {
     failures_ = failures_max_;
     until_ = std::max(until_, until);
@@ -44,7 +46,8 @@ class Breaker {
   MonotonicTime until_{};
 };
 
-// At most `per_second` calls a second, with bursts of a tenth of a second; 0: no limit.
+// A token bucket that allows `per_second` calls per second, with bursts of a tenth of that. A rate
+// of 0 means no limit.
 class RateLimit {
  public:
   explicit RateLimit(double per_second)
@@ -59,7 +62,7 @@ class RateLimit {
     tokens_ -= 1;
     return true;
   }
-  // How long until the next call may go.
+  // Returns the time until the next call is allowed.
   Millis wait() const {
     if (per_second_ <= 0 || tokens_ >= 1) return Millis{0};
     return Millis{static_cast<std::int64_t>((1 - tokens_) / per_second_ * 1000) + 1};

@@ -34,12 +34,14 @@ SourceOrder order_of(const placement::RegionRole& role, const record::Record& re
 bool covers(const record::StateReader& view, const EffectRow& effect,
             const record::Record& version) {
   if (effect.source_revision >= version.revision) return true;
-  // One of the two is from a time without a peer, which the revisions place correctly.
+  // At least one of the two predates the pairing, so the comparison of revisions above is
+  // conclusive.
   if (effect.source_region == 0 || version.origin_region == 0) return false;
   const auto order = std::tie(version.stamp, version.origin_region) <=>
                      std::tie(effect.source_stamp, effect.source_region);
   if (order >= 0) return order == 0;
-  if (effect.source_collection.empty()) return true;  // It is shrunk, and its record is final.
+  // The row has been shrunk (purge/shrink.hpp), so its source record is final.
+  if (effect.source_collection.empty()) return true;
   // Nothing is later than the current version, even if timestamps went back between two pairings.
   const auto current = view.find_record(effect.source_collection, effect.source_key);
   return !current || current->revision != version.revision;
@@ -97,8 +99,8 @@ record::Action put_export_position(const std::string& adapter, const ExportPosit
   return put_action(hub::positions, export_position_key(adapter), value);
 }
 
-// A mapping that replaces another is no addition. Release 0.6 saves no names of mappings, so the
-// last tables of a collection count as the added ones.
+// An export whose mapping was only replaced does not count as added. Release 0.6 stores no mapping
+// names, so the last [[export]] tables of a collection are then taken to be the added ones.
 std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
                                                    const AdapterDefinition& definition) {
   const auto row = find_value(view, hub::positions, export_position_key(definition.name));

@@ -1,6 +1,7 @@
-// How the hub's rows refer to versions and to places in the change feed. The rows replicate to the
-// peer region, where this region's revisions mean nothing, so a paired cluster stores more.
-// The design is in docs/decisions/0021-hub-in-two-regions.md.
+// Identifies record versions and change feed positions in a form that is valid in both regions. The
+// hub's rows replicate to the peer region, which has its own revision numbers. A paired cluster
+// therefore stores timestamps and region numbers as well. The design is in
+// docs/decisions/0021-hub-in-two-regions.md.
 #pragma once
 
 #include <string>
@@ -15,29 +16,31 @@ namespace mainstay::integration {
 
 SourceOrder order_of(const placement::RegionRole& role, const record::Record& record);
 
-// Whether the effect was made from this version of its source record, or from a later one.
+// Returns whether the outbound operation was created from this version of its source record, or
+// from a later one.
 bool covers(const record::StateReader& view, const EffectRow& effect,
             const record::Record& version);
 
-// Names a version in the same way in both regions.
+// Returns a name for the version that is the same in both regions.
 std::string version_name(const placement::RegionRole& role, const record::Record& record);
 
-// Whether the version existed when the other region was last lost, so that it may have exported it.
+// Returns whether the version predates the take-over, so that the lost region may have exported it.
 bool precedes(const SourceOrder& order, const placement::TakeOver& take_over);
 
-// The first revision after the last restore, or 0. Joining as a region does not count, because it
-// loses nothing.
+// Returns the first revision after the last restore, or 0. Joining a pair of regions does not count
+// as a restore, because it loses no data.
 record::Revision restored_at(const record::StateReader& view, const placement::RegionRole& role);
 
 // How far an adapter has exported the change feed.
 struct ExportPosition {
-  record::Revision revision = 0;  // local
-  record::FeedMark mark = {};     // the same place, as it is stored
+  record::Revision revision = 0;  // The position as a revision of this region.
+  record::FeedMark mark = {};  // The same position in its stored form, which both regions can read.
 
   bool operator==(const ExportPosition&) const = default;
 };
 ExportPosition position_at(const record::StateReader& view, record::Revision revision);
-// If the peer stored it, some changes after it may be exported already.
+// Returns the adapter's stored position. If the peer region stored it, some later changes may
+// already have been exported.
 ExportPosition export_position(const record::StateReader& view, const std::string& adapter);
 record::Action put_export_position(const std::string& adapter, const ExportPosition& position,
                                    WallTime now, const std::vector<ExportDefinition>& exports);
@@ -45,8 +48,8 @@ record::Action put_export_position(const std::string& adapter, const ExportPosit
 std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
                                                    const AdapterDefinition& definition);
 
-// Says when to look at the conflicts that a returning region has caused. The last ones can arrive
-// after its acknowledgement, so the look is repeated at growing intervals.
+// Schedules the checks for conflicts that a returning region has caused. The last conflicts can
+// arrive after the region's acknowledgement, so the check is repeated at growing intervals.
 class ReturnWatch {
  public:
   bool is_due(const record::StateReader& view, MonotonicTime now);
@@ -56,8 +59,9 @@ class ReturnWatch {
   Millis pause_{};
 };
 
-// Fails if a command was refused because this region has lost its lease or the default home. The
-// data is not to blame then, so nothing may be parked or skipped.
+// Returns an error if a command was rejected because this region has lost its lease or is no longer
+// the default home region. The data is not at fault in that case, so the caller must not skip it or
+// create a dead letter.
 Result<void> check_not_deposed(cluster::Port& port, const record::Command& command,
                                const record::Outcome& outcome);
 

@@ -10,7 +10,7 @@ namespace mainstay::integration {
 
 namespace {
 
-// Behind more changes than that it is quicker to read the rows again.
+// With more revisions than this to catch up on, reading all rows again is faster.
 constexpr record::Revision changes_max = 100'000;
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Which rows of an adapter have changed, by the change feed: who has read them once is kept up to
-// date without reading them again, so that waiting costs nothing however many there are. One
-// thread.
+// Follows the change feed for one adapter's rows in the hub's collections. A worker reads its rows
+// once, and afterwards receives only the changed ones. The cost of waiting thus does not depend on
+// the number of rows. RowFeed is not thread-safe.
 #pragma once
 
 #include <functional>
@@ -15,23 +15,26 @@ namespace mainstay::integration {
 
 class RowFeed {
  public:
-  // Of the hub's collections, whose keys begin with the adapter.
+  // `collections` must be hub collections whose keys begin with the adapter's name.
   RowFeed(const std::string& adapter, std::vector<std::string_view> collections);
 
-  // What the view shows is known.
+  // Records that the caller has read all rows in `view`.
   void begin(const record::StateReader& view) { seen_ = view.counters().revision; }
-  // Nothing is known, as in the beginning.
+  // Resets the feed, so that all rows must be read again.
   void forget() { seen_ = 0; }
 
-  // Every row that was written since, once, as it stands in the view. False: everything has to be
-  // read again, for nothing was read yet, the feed does not reach so far back, or that is quicker.
+  // Receives the current value of a changed row.
   using Visit = std::function<void(const std::string& collection, const std::string& key,
                                    const json::Value& value)>;
+  // Calls `visit` once for each row that was written since the last call. Returns false if the
+  // caller must read all rows instead. That happens if nothing has been read yet, if the feed no
+  // longer reaches back far enough, or if a full read is faster.
   bool follow(const record::StateReader& view, const Visit& visit);
 
-  // The same for those who want the rows that ask for something: tells which have changed, or calls
-  // `clear` and tells all that do.
+  // Receives the current value of a changed or open row.
   using See = std::function<void(std::string_view key, const json::Value& value)>;
+  // Calls `see` for each changed row. If follow() fails, it calls `clear` instead, and then `see`
+  // for every open row.
   void keep_up(const record::StateReader& view, const std::function<void()>& clear, const See& see);
 
  private:

@@ -1,5 +1,5 @@
-// The records of the hub's collections (hub.hpp) as values, and back. Unknown members of a row are
-// kept out; a row that cannot be read is an error that names it. Pure.
+// Defines the rows of the hub's collections (collections.hpp), and converts them to and from JSON.
+// Parsing ignores unknown fields, and returns a descriptive error for a malformed row.
 #pragma once
 
 #include <compare>
@@ -31,30 +31,34 @@ using record::put_action;
 using record::scan_rows;
 using record::set_if_any;
 
-// hub-inbox/<adapter>/<id>/<version>, or a longer key (see inbox.hpp)
+// One received message. Its key is hub-inbox/<adapter>/<id>/<version>, or a longer one (see
+// inbox.hpp).
 struct InboxRow {
   std::string adapter;
   std::string id;
   std::string version;
   std::string type;
+  // The ordering key.
   std::string subject;
   std::string trace;
   std::string at;
-  std::string mapping;     // "erp-order@3"
-  std::string hash;        // of the raw body
-  std::string first_hash;  // of what came, where people have released another body; else ""
-  std::vector<std::pair<std::string, std::string>> records;  // collection, key
-  std::string topic = {};   // "" if the adapter names none, and in rows of release 0.5
-  std::string remark = {};  // why a record was skipped, or written out of sequence
+  std::string mapping;  // The mapping's name and version, such as "erp-order@3".
+  std::string hash;     // The hash of the raw body.
+  // The hash of the original body if an operator has replayed an edited one, or "".
+  std::string first_hash;
+  std::vector<std::pair<std::string, std::string>> records;  // Pairs of collection and key.
+  std::string topic = {};   // Empty if the adapter names no topic, and in rows of release 0.5.
+  std::string remark = {};  // Why a record was skipped or written out of sequence.
 };
 
+// The state of an outbound operation, which the code calls an effect.
 enum class EffectState : std::uint8_t {
-  intent,        // to be done
-  sent,          // a call began
-  unknown,       // it may have happened: look
-  acknowledged,  // done, with a receipt
-  refused,       // given up by people
-  parked,        // waits for people, as a dead letter
+  intent,        // It is waiting to be sent.
+  sent,          // A call has begun.
+  unknown,       // It may have been applied, and must be looked up.
+  acknowledged,  // It was applied, and has a receipt.
+  refused,       // An operator has discarded it.
+  parked,        // It is a dead letter that waits for an operator.
 };
 std::string_view to_string(EffectState state);
 std::optional<EffectState> effect_state_of(std::string_view name);
@@ -62,12 +66,13 @@ inline bool is_open(EffectState state) {
   return state <= EffectState::unknown;
 }
 
-// What the counterpart has under an effect's number is not what the mapping made.
+// A value of EffectRow::content. It means that the external system has different content under this
+// operation's revision number.
 inline constexpr const char* other_content = "other";
 
-// The place of a record's version among all versions. Each region counts its own revisions, so a
-// version that was written while the cluster had a peer is placed by the revision at which the
-// pairing began, and then by its timestamp and its region. Otherwise these two are 0.
+// Orders record versions across regions, each of which counts its own revisions. A version that was
+// written while the cluster had a peer is ordered by the revision at which the pairing began, then
+// by its timestamp, then by its region. For any other version, `stamp` and `region` are 0.
 struct SourceOrder {
   record::Revision revision = 0;
   HlcStamp stamp = {};
@@ -76,33 +81,37 @@ struct SourceOrder {
   auto operator<=>(const SourceOrder&) const = default;
 };
 
-// hub-effects/<adapter>/<effect key>
+// One outbound operation. Its key is hub-effects/<adapter>/<effect key>.
 struct EffectRow {
   std::string adapter;
   std::string key;
   std::string type;
+  // The ordering key.
   std::string subject;
   std::string trace;
   EffectState state = EffectState::intent;
-  std::uint32_t attempt = 0;  // calls begun
+  std::uint32_t attempt = 0;  // The number of calls begun.
   json::Value document;
-  std::string mapping;            // that made it; "": the row is older than this member
-  std::string source_collection;  // the record whose change made it
+  std::string mapping;            // The mapping that created it. Older rows lack this field.
+  std::string source_collection;  // The record whose change caused the operation.
   std::string source_key;
   std::uint64_t source_version = 0;
   std::uint64_t source_revision = 0;
-  std::uint64_t position = 0;  // among the effects of that change
-  // Of one with revisions: the hash of what the mapping made, but its number; or other_content.
+  std::uint64_t position = 0;  // Its index among the operations of that change.
+  // Set only for operations with revision numbers. It is the hash of the mapping's output without
+  // the revision number, or `other_content`.
   std::string content;
   std::string created;
-  std::string sent;      // the last call began
-  std::string finished;  // acknowledged or refused
+  std::string sent;      // The time at which the last call began.
+  std::string finished;  // The time at which it was acknowledged or discarded.
   json::Value receipt;
   std::string detail;
   HlcStamp source_stamp = {};
   std::uint32_t source_region = 0;
   std::string results =
-      {};  // The collection for its result. Set when it is acknowledged or parked.
+      // The collection for its result. It is set when the operation is acknowledged or becomes a
+      // dead letter.
+      {};
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
   void set_source_order(const SourceOrder& order) {
@@ -112,7 +121,7 @@ struct EffectRow {
   }
 };
 
-// hub-commands/<adapter>/<id>
+// One command to an adapter. Its key is hub-commands/<adapter>/<id>.
 struct CommandRow {
   std::string adapter;
   std::string id;
@@ -120,7 +129,7 @@ struct CommandRow {
   json::Value arguments;
   std::string asked_by;
   std::string at;
-  std::string state = "asked";  // asked, running, done, failed
+  std::string state = "asked";  // One of "asked", "running", "done" and "failed".
   json::Value progress;
   std::string detail;
 };
@@ -129,15 +138,15 @@ json::Value to_value(const InboxRow& row);
 json::Value to_value(const EffectRow& row);
 json::Value to_value(const CommandRow& row);
 
-// Errors: corrupt, naming what is missing.
+// These functions parse a stored row. Errors: corrupt, naming the missing field.
 Result<EffectRow> effect_row(const json::Value& value);
 Result<CommandRow> command_row(const json::Value& value);
 
-// Record keys.
+// These functions return the key of a row in `hub-inbox` and in `hub-effects`.
 std::string inbox_key(std::string_view adapter, std::string_view id, std::string_view version);
 std::string effect_key(std::string_view adapter, std::string_view key);
 
-// The records of an adapter that ask for something to be done.
+// Visits the adapter's open rows, which are the rows that still need action.
 void scan_open(const record::StateReader& view, std::string_view collection,
                std::string_view adapter,
                const std::function<bool(std::string_view key, const json::Value& value,

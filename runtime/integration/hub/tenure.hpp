@@ -1,6 +1,7 @@
-// Who may act for an adapter: the node that the replicated state names, for as long as the epoch
-// there is its own. Every commit of a worker checks it, so that whoever was replaced cannot write
-// any more, and with it cannot begin any call to the counterpart (each begins with a commit).
+// Fences the workers of an adapter with an epoch. The replicated state names the node that runs the
+// adapter, and the current epoch. Every commit of a worker checks that epoch, so a replaced worker
+// can no longer write. It cannot start a call to the external system either, because each call
+// begins with a commit.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +17,16 @@ struct Tenure {
   std::uint64_t epoch = 0;
 };
 
-// Holds while the adapter is this tenure's.
+// Returns a check that succeeds only while the adapter still has this epoch.
 record::RecordCheck check_of(const Tenure& tenure);
-// The commit was refused because another tenure began.
+// Returns whether the commit was rejected because a later epoch has begun.
 bool is_over(const record::Outcome& outcome, const record::Command& command);
 
-// What a worker's step came to.
+// The result of one step of a worker.
 enum class Step : std::uint8_t {
-  idle,    // nothing to do now; come again when something changes, or after the pause
-  worked,  // come again at once
-  ended,   // the tenure is over
+  idle,    // There is no work. Call again after a change or a pause.
+  worked,  // Call again immediately.
+  ended,   // The adapter's epoch has ended.
 };
 
 }  // namespace mainstay::integration

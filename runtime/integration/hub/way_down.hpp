@@ -1,4 +1,5 @@
-// What the hub stores only from cluster version 5 on, and what must go before release 0.7.0 runs.
+// Prepares the hub for a downgrade to release 0.7.0, which supports neither the rows nor the
+// settings that were introduced with cluster version 5.
 #pragma once
 
 #include <string>
@@ -10,15 +11,16 @@
 
 namespace mainstay::integration {
 
-// From this version on, hub-states has the beginnings of sources and the past factors of items.
+// From this cluster version on, `hub-states` holds the lists of pre-existing source rows
+// (inbound/beginning.hpp) and the former conversion factors of items.
 inline constexpr record::ClusterVersion beginnings_version = 5;
 
-// Removes some of these rows, and returns whether it did. A standby region cannot remove any.
-// Errors: of the port.
+// Removes one batch of these rows, and returns whether it removed any. A standby region cannot
+// remove them. Errors: those of the port.
 Result<bool> remove_rows_of_version_five(cluster::Port& port);
 
-// The settings of a definition that release 0.7.0 rejects. This list only serves the preview of a
-// downgrade. The downgrade itself lets the older daemon check the files of each node.
+// Returns the settings of a definition that release 0.7.0 rejects. The list is used only for the
+// preview of a downgrade. The downgrade itself has the older daemon check the files on each node.
 std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition);
 
 }  // namespace mainstay::integration

@@ -25,7 +25,7 @@ std::string old_id_prefix(const std::string& adapter, const RawMessage& message)
   return old_rows_key(adapter, message.type) + "/" + hex_of(xxh3_128(message.id)).substr(0, 16);
 }
 
-// The content counts, because an old row can be changed and become pending again.
+// The key includes the content, because an old row can be changed and become pending again.
 std::string old_row_key(const std::string& adapter, const RawMessage& message) {
   return old_id_prefix(adapter, message) +
          hex_of(xxh3_128(message.version.empty() ? message.body : message.version)).substr(0, 16);
@@ -42,7 +42,8 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
   if (row) return !json::flag_at(*row, "complete");
-  // A position that was set before cluster version 5 has left no trace.
+  // A position that was set before cluster version 5 is not recorded, so the kind of source
+  // decides.
   return marks_rows(definition, type) ||
          (definition.kind == "postgres" && !consumes_messages(definition, type));
 }
@@ -73,7 +74,7 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
   const AdapterDefinition& definition = parts_.definition;
   std::vector<Notice> notices;
   std::erase_if(messages, [&](const RawMessage& message) {
-    // An operator's own resync also goes back behind a position that was set.
+    // A resync that an operator requests also imports the rows before a manually set position.
     if (!is_recovery(sweep) && !marks_rows(definition, message.type)) return false;
     if (precedes_beginning(view, definition.name, message))
       return was_never_read(view, definition, message);

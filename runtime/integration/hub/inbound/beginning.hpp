@@ -1,10 +1,10 @@
-// A source may hold rows that the hub was never meant to read: rows that were marked as done or
-// archived before the first start, or that precede a position which an operator has set. A recovery
-// would take them for lost messages, so the hub lists them once while nothing is lost. The rows are
-// in hub-states:
+// Lists the source rows that the hub was never meant to import. These are rows that were marked as
+// done or archived before the adapter's first start, and rows before a position that an operator
+// has set. The full resync after a restore would mistake them for lost messages, so the hub lists
+// them once, at a time when no such resync is pending. The list is stored in `hub-states`:
 //
 //   %before/<adapter>/<type>                     whether the list is complete
-//   %before/<adapter>/<type>/<ID hash><content>  one such row
+//   %before/<adapter>/<type>/<ID hash><content>  one listed row
 #pragma once
 
 #include "runtime/integration/hub/inbound/review.hpp"
@@ -18,11 +18,11 @@ class Beginning final : public Review {
  public:
   using Review::Review;
 
-  // The actions that have the rows listed, because the source begins somewhere else than at its
-  // first row.
+  // Returns the writes that schedule the listing, for use when the source starts at a position
+  // other than its first row.
   std::vector<record::Action> moved() const;
-  // Takes the listed rows out of a page of a full resync. Returns notices about the remaining rows
-  // that may be from before the beginning too.
+  // Removes the listed rows from a page of a full resync. Returns notices about unlisted rows that
+  // may also predate the adapter's first start.
   std::vector<Notice> leave_out(const record::StateReader& view, const CommandRow& sweep,
                                 std::vector<RawMessage>& messages) const;
 
@@ -32,15 +32,16 @@ class Beginning final : public Review {
   Result<Step> settle(std::vector<RawMessage> held) override;
   Result<Step> finish(const std::map<std::string, Error>& failures) override;
 
-  std::vector<std::string> types_;  // that are being listed
+  std::vector<std::string> types_;  // The message types that are being listed.
   MonotonicTime next_attempt_{};
 };
 
-// Whether the type's list is due, or not complete.
+// Returns whether the type needs a list that is still missing or incomplete.
 bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& definition,
                     const std::string& type);
 bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
                     const RawMessage& message);
+// Returns whether the message is on the list.
 bool precedes_beginning(const record::StateReader& view, const std::string& adapter,
                         const RawMessage& message);
 

@@ -12,7 +12,8 @@ namespace mainstay::integration {
 class FindsDeleted {
  public:
   virtual ~FindsDeleted() = default;
-  // Returns those message IDs whose items no longer exist in any status. Errors: as of backfill().
+  // Returns the IDs in `ids` whose items no longer exist in any status. The errors are those of
+  // Adapter::backfill().
   virtual Result<std::set<std::string>> deleted_among(const std::string& type,
                                                       std::set<std::string> ids) = 0;
 };

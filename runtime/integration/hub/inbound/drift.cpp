@@ -15,7 +15,8 @@ using json::Value;
 
 namespace {
 
-// A document with all known fields. It shows what the mapping read before the structure changed.
+// Builds a document that has all known fields. Running the mapping on it shows which fields the
+// mapping read before the structure changed.
 Value skeleton_of(const Fingerprint& known) {
   Value root;
   for (const auto& [pointer, field] : known.fields()) {
@@ -30,7 +31,8 @@ Value skeleton_of(const Fingerprint& known) {
   return root;
 }
 
-// Each pointer gets a final slash, so that only parents are prefixes.
+// Collects the pointers of all values that the mapping reads. Each pointer gets a trailing slash,
+// so that only an ancestor's pointer is a prefix of it.
 void add_read_fields(const std::function<bool(const Value&)>& is_read, const Value& value,
                      const std::string& pointer, std::set<std::string>& fields) {
   if (is_read(value)) fields.insert(pointer + "/");
@@ -41,8 +43,8 @@ void add_read_fields(const std::function<bool(const Value&)>& is_read, const Val
       add_read_fields(is_read, member, pointer + json::step_to(name), fields);
 }
 
-// Leaves one object at each place of the field, alone or as a list. Returns false if the field has
-// other content.
+// Replaces each occurrence of the field with a single object, which is wrapped in an array if
+// `as_list` is set. Returns false if the field holds anything other than objects.
 bool reshape_field(Value& value, std::span<const std::string> steps, bool as_list) {
   if (steps.empty()) {
     Value item = value.is(Type::array) && !value.items().empty() ? value.items().front() : value;
@@ -59,8 +61,9 @@ bool reshape_field(Value& value, std::span<const std::string> steps, bool as_lis
   return member == nullptr || reshape(*member);
 }
 
-// XML gives an object for one element and an array for several. That is no change for a mapping
-// that reads the same fields of both.
+// Returns whether the mapping reads the same inner fields from a single object as from an array of
+// objects. XML gives an object for one element and an array for several, which is then not a
+// breaking change.
 bool reads_one_like_many(const Mapping& mapping, const Value& document, const std::string& field) {
   if (!json::check_pointer(field)) return false;
   const auto read_within = [&](bool as_list) {

@@ -1,4 +1,5 @@
-// Decides whether a change in the structure of messages matters to their mapping. Pure.
+// Decides whether a change in the structure of messages (drift) affects their mapping. The function
+// is pure.
 #pragma once
 
 #include <string>
@@ -10,8 +11,10 @@
 namespace mainstay::integration {
 
 struct DriftEffect {
-  bool parks = false;                // A field has another type, or may have been renamed.
-  std::vector<std::string> missing;  // Fields that have only been left out.
+  // Whether the message becomes a dead letter, because a field has changed its type or may have
+  // been renamed.
+  bool parks = false;
+  std::vector<std::string> missing;  // The relevant fields that are missing from the message.
 };
 DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known,
                             const json::Value& document, const Compared& compared);

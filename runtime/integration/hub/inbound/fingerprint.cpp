@@ -24,11 +24,11 @@ std::uint8_t bit_of(Type type) {
   return static_cast<std::uint8_t>(1u << static_cast<unsigned>(type));
 }
 
-// Some systems, such as Odoo, write false for an empty field of any type. So false has a bit of its
-// own, and only true shows that a field is a boolean. That bit is always set with the boolean's.
+// Some systems, such as Odoo, write false for an empty field of any type. The value false therefore
+// sets only this bit. The value true sets both this bit and the bit of Type::boolean.
 constexpr std::uint8_t false_bit = 1u << 7;
-// A sender that renames a field may use both names for a while. A field that first appeared with
-// the value of a sibling has this bit, and keeps counting as added.
+// Marks a field that first appeared with the same value as a sibling field. A sender that renames a
+// field may send both names for a while, so such a field keeps counting as added.
 constexpr std::uint8_t twin_bit = 1u << 6;
 
 bool has_twin(const Value& object, const Value& member) {
@@ -41,7 +41,7 @@ std::uint8_t bits_of(const Value& value) {
   return value.as_boolean() ? false_bit | bit_of(Type::boolean) : false_bit;
 }
 
-// Without null and false.
+// Returns only the bits that indicate a real type, without those for null, false and `twin_bit`.
 std::uint8_t told(std::uint8_t types) {
   return types & static_cast<std::uint8_t>(~(bit_of(Type::null) | false_bit | twin_bit));
 }
@@ -63,16 +63,18 @@ std::string names_of(std::uint8_t types) {
 }
 
 void append_step(std::string& pointer, std::string_view name) {
-  // A member named "*" is none of an array.
+  // A field named "*" is escaped, to distinguish it from array items.
   pointer += name == "*" ? "/~2" : json::step_to(name);
 }
 
-// What one document has: each field's types, and how often it and its parents are there.
+// The structure of one document: the types and number of occurrences of each field, and the number
+// of objects at each pointer.
 struct Shape {
   struct Seen {
     std::uint8_t types = 0;
     std::uint64_t times = 0;
-    const Value* first = nullptr;  // In the document, with the object that has it.
+    // The field's first value in the document, and the object that contains it.
+    const Value* first = nullptr;
     const Value* parent = nullptr;
   };
   std::map<std::string, Seen, std::less<>> fields;
@@ -146,7 +148,7 @@ class FingerprintUpdate {
 
  private:
   bool everywhere(std::string_view pointer, std::uint64_t times) const {
-    if (is_item(pointer)) return true;  // an array may be empty
+    if (is_item(pointer)) return true;  // An array may be empty.
     const auto parents = shape_.objects.find(parent_of(pointer));
     return parents == shape_.objects.end() || parents->second == times;
   }
@@ -156,7 +158,7 @@ class FingerprintUpdate {
     const auto at = fields.find(pointer);
     if (at == fields.end()) {
       if (fields.size() >= limits::fingerprint_fields_max) return;
-      // In documents before, its parent was without it, if it was there at all.
+      // An added field is optional if earlier documents had its parent without it.
       const bool had_parent = known_.fields_.count(std::string{parent_of(pointer)}) != 0;
       fields.emplace(pointer,
                      Field{seen.types, (first_ || !had_parent) && everywhere(pointer, seen.times)});
@@ -237,7 +239,9 @@ std::string_view to_string(Drift drift) {
   UNREACHABLE();
 }
 
-// {"documents":50,"fields":{"/lines/*/quantity":{"types":["number"],"always":true}}}
+// The stored form is:
+//
+//   {"documents":50,"fields":{"/lines/*/quantity":{"types":["number"],"always":true}}}
 Value Fingerprint::to_json() const {
   Value fields = Value::object();
   for (const auto& [pointer, field] : fields_) {

@@ -1,9 +1,10 @@
-// The shape of a source's documents of one type: which fields there are, of which JSON types, and
-// which of them always. A document is compared with what is known, so that a source that changes is
-// seen at its first message and not in the books. Kept in hub-fingerprints. Plain values.
+// A Fingerprint describes the structure of a source's documents of one type: their fields, the JSON
+// types of these fields, and which fields are always present. Each document is compared with it, so
+// that a format change is detected at the first message, before it corrupts business data.
+// Fingerprints are plain values, and are stored in `hub-fingerprints`.
 //
-// A field is a pointer whose steps into arrays are "*": "/lines/*/quantity". A null counts as
-// there, and says nothing of the type.
+// A field is named by a JSON pointer with "*" for array items, such as "/lines/*/quantity". A null
+// value counts as present, but does not determine the type.
 #pragma once
 
 #include <cstdint>
@@ -19,18 +20,18 @@ namespace mainstay::integration {
 class Fingerprint {
  public:
   struct Field {
-    std::uint8_t types = 0;  // bits 1 << json::Type
-    bool always = true;      // in every object that could have it
+    std::uint8_t types = 0;  // A bit mask of 1 << json::Type.
+    bool always = true;      // Whether every parent object so far had the field.
     bool operator==(const Field&) const = default;
   };
 
-  // Errors: invalid_argument.
+  // Parses the output of to_json(). Errors: invalid_argument.
   static Result<Fingerprint> parse(const json::Value& value);
   json::Value to_json() const;
-  std::string hash() const;  // of the fields, for people
+  std::string hash() const;  // Returns a hash of the fields, for display.
 
   const std::map<std::string, Field, std::less<>>& fields() const { return fields_; }
-  // How many documents it is made of; counted up to limits::fingerprint_documents.
+  // Returns the number of documents seen, up to limits::fingerprint_documents.
   std::uint64_t documents() const { return documents_; }
   bool operator==(const Fingerprint&) const = default;
 
@@ -42,23 +43,27 @@ class Fingerprint {
 
 enum class Drift : std::uint8_t {
   unchanged,
-  grew,      // an unknown field, or the first that is not null: kept and reported
-  breaking,  // a field is of another type, or one that was always there is missing
+  grew,      // A field was added, or has its first non-null value. It is accepted and reported.
+  breaking,  // A field has changed its type, or an always present field is missing.
 };
 std::string_view to_string(Drift drift);
 
 struct Compared {
   Drift drift = Drift::unchanged;
-  std::vector<std::string> changes;  // for people; the first limits::fingerprint_changes_max
-  // What is known with this document; if it breaks: what will be, once somebody accepts it.
+  // Descriptions for the operator, at most limits::fingerprint_changes_max.
+  std::vector<std::string> changes;
+  // The fingerprint including this document. After a breaking change, it takes effect only once an
+  // operator accepts the change.
   Fingerprint next;
-  std::vector<std::string> added = {}, retyped = {}, missing = {};  // fields
+  // The pointers of the affected fields.
+  std::vector<std::string> added = {}, retyped = {}, missing = {};
 };
-// A field counts as always there once limits::fingerprint_documents documents had it; before, its
-// absence is only learned. The first document of all grew nothing.
+// Compares a document with the known structure. A missing field is a breaking change only after
+// limits::fingerprint_documents documents have all had it. Before that, the field just becomes
+// optional. The very first document never counts as a change.
 Compared compare(const Fingerprint& known, const json::Value& document);
-// Whether compare() would find nothing and leave `known` as it is: what nearly every document comes
-// to, without the copy.
+// Returns whether compare() would find no drift and leave the fingerprint unchanged. This is true
+// for nearly every document, and avoids copying the fingerprint.
 bool teaches_nothing(const Fingerprint& known, const json::Value& document);
 
 }  // namespace mainstay::integration

@@ -13,11 +13,11 @@ using json::Value;
 
 namespace {
 
-// The place of a message in the inbox.
+// The inbox row that a message has or would get.
 struct InboxSlot {
   record::RecordCheck unchanged;
   std::optional<Value> row;
-  std::optional<Value> sibling;  // the row of another type or topic that has the short key
+  std::optional<Value> sibling;  // The row of another channel that occupies the short key.
 };
 
 std::string state_key(const InboxRow& message) {
@@ -70,7 +70,8 @@ std::optional<Value> row_of_version(const record::StateReader& view, const Inbox
   return row && is_of_channel(*row, message) ? row : std::nullopt;
 }
 
-// Release 0.5 writes no "channels". Its row is about the type that it received last.
+// Returns whether the stored last state equals the message's version. Release 0.5 writes no field
+// "channels", and its row refers to the type that it received last.
 bool is_last_state(const record::StateReader& view, const Value& last, const InboxRow& message) {
   if (const Value* channels = last.find("channels"))
     return text_of(*channels, channel_name(message)) == message.version;
@@ -90,15 +91,15 @@ bool is_state_of_earlier_release(const record::StateReader& view, const InboxRow
   return !slot.row && row_of_version(view, message, message.version.substr(1));
 }
 
-// Whether a message without a row of its own was received all the same.
+// Returns whether a message without its own inbox row has nevertheless been received before.
 bool is_known_by_sibling(const record::StateReader& view, const InboxRow& message,
                          const Value& sibling, const SourceDefinition& source) {
-  // Release 0.5 replaced its row when somebody replayed the conflicting sibling.
+  // Release 0.5 overwrote the message's row when an operator replayed the conflicting sibling.
   if (text_of(sibling, "first_hash") == message.hash) return true;
   const bool type_was_renamed =
       !text_of(sibling, "mapping").empty() && !source.types.contains(text_of(sibling, "type"));
   if (type_was_renamed && text_of(sibling, "hash") == message.hash) return true;
-  // Release 0.5 took the message for a conflict. Its dead letter stands for it.
+  // Release 0.5 treated the message as a conflict, and recorded it only as a dead letter.
   const std::string short_key = inbox_key(message.adapter, message.id, message.version);
   const auto letter = find_letter(view, conflict_letter_key(message, short_key));
   return letter && is_same_channel(identity_of(*letter), message);

@@ -36,9 +36,10 @@ using json::Value;
 using record::Action;
 
 constexpr std::size_t reason_bytes_max = 4 * limits::kib;
-// A message that is refused for what others wrote at the same moment is planned again so often.
+// How often a rejected commit may be planned again, in addition to three times per message.
+// Concurrent writes cause such rejections.
 constexpr std::size_t replans_max = 8;
-// Letters that are read and tried together.
+// The limits on the dead letters that are retried in one batch.
 constexpr std::size_t letters_tried_max = 200;
 constexpr std::size_t letters_tried_bytes_max = 8 * limits::mib;
 
@@ -65,7 +66,8 @@ std::string shape_key(const std::string& adapter, const std::string& type) {
   return adapter + "/" + key_part(type);
 }
 
-// A merge that has all lines of a document replaces that document.
+// Returns a copy without the value. A merge that contains all lines of a document counts as a put,
+// because it replaces that document.
 MappedRecord without_value(const MappedRecord& mapped) {
   const bool is_whole = mapped.lists.empty() && mapped.value.find("lines") != nullptr;
   return {is_whole ? MappedRecord::Operation::put : mapped.operation, mapped.collection, mapped.key,
@@ -118,7 +120,7 @@ bool Intake::waits_behind(const Incoming& incoming) const {
   if (definition_.source->order == SubjectOrder::latest || MUTANT(parked_subject_overtaken))
     return false;
   const auto& letters = letters_.of(subject_of(incoming.message));
-  // One that is tried again waits for those before it only.
+  // A retried dead letter waits only for earlier dead letters.
   return !letters.empty() &&
          (!incoming.letter || letters.begin()->first.second != incoming.letter_key);
 }
@@ -195,7 +197,8 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   letter.last = now;
   letter.state = LetterState::parked;
   Action put = put_action(hub::letters, plan.letter_key, to_value(letter));
-  // What was whole stays so: it may have been edited, and is nowhere else.
+  // A body that was stored completely is never truncated. An operator may have edited it, and there
+  // is no other copy.
   const bool was_whole = incoming.letter && incoming.letter->has_whole_body();
   if (!was_whole && (letter.body != message.body || bytes_of(put) > commit_bytes_max)) {
     keep_beginning(message.body, letter);
@@ -205,7 +208,8 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   plan.letters.emplace_back(plan.letter_key, std::move(letter));
 }
 
-// The letter of a message that is known, if it has but the message's beginning.
+// Attaches the message's existing dead letter to `incoming`, if that dead letter has only a
+// truncated body.
 void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
   for (const auto& [place, letter] : letters_.of(subject_of(incoming.message))) {
     if (letter.row.body_hash != message.hash || !is_letter_of(letter.row, message)) continue;
@@ -234,8 +238,9 @@ void Intake::add_notices(const record::StateReader& view, Plan& plan) const {
     plan.add(std::move(action));
 }
 
-// A source that changes is seen at its first message. What only grew is taken and reported; what
-// breaks parks, and its release accepts the new shape.
+// Compares the document with the fingerprint of its type. Added fields are accepted and reported. A
+// breaking change creates a dead letter and returns false. Replaying that dead letter accepts the
+// changed structure.
 bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const Value& document,
                         Plan& plan, const Shapes& shapes) {
   const std::string& type = incoming.message.type;
@@ -258,7 +263,8 @@ bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const 
                  fmt::format("this is the first message of type '{}' without {}. If the mapping "
                              "needs such a field, mark it as required",
                              type, fmt::join(effect.missing, ", "))});
-  // The columns of a table do not vary from one document to the next.
+  // A missing CSV column is always breaking, because the columns of a table do not vary between
+  // documents.
   if (effect.parks ||
       (!effect.missing.empty() && incoming.message.content_type.starts_with("text/csv"))) {
     park(incoming, LetterClass::drift,
@@ -276,7 +282,7 @@ bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const 
   return true;
 }
 
-// What the messages of this commit taught.
+// Adds the writes for the fingerprints that the group's messages have changed.
 void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
   for (const auto& [type, shape] : group.shapes) {
     const auto known = shapes_.find(type);
@@ -299,7 +305,8 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   const auto type = definition_.source->types.find(message.type);
   const bool is_mapped = type != definition_.source->types.end();
   if (is_mapped) plan.inbox.mapping = type->second->label();
-  // Also without a mapping: what cannot be read says why.
+  // The message is decoded even if it has no mapping, because a decoding error is the more useful
+  // reason.
   auto documents = adapter_.decode(message);
   if (!documents) {
     std::string reason = to_string(documents.error());
@@ -385,7 +392,7 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       return plan;
     }
     if (!known.is_same && known.is_other) {
-      // Never applied, never overwritten: shown, each content once.
+      // Conflicting content is not applied. Each distinct body gets one dead letter.
       plan.letter_key = conflict_letter_key(plan.inbox, key);
       if (find_value(view, hub::letters, plan.letter_key))
         plan.end = Plan::End::duplicate;
@@ -414,7 +421,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   Value row = to_value(plan.inbox);
   if (incoming.recovers || incoming.is_new)
     row.set(read_again_member, Value::boolean(incoming.recovers));
-  // A replayed message is still newer than all that a resync has recovered.
+  // A replay keeps the mark that the message is newer than all messages that a resync has
+  // recovered.
   if (incoming.letter && was_recovered(view, key) == false)
     row.set(read_again_member, Value::boolean(false));
   plan.add(put_action(hub::inbox, key, row));
@@ -436,7 +444,7 @@ void Intake::count(const Group& group) {
     for (const auto& [key, letter] : plan.letters) letters_.take(key, letter);
     if (!refused_.empty()) refused_.erase(identity_hash(plan.inbox));
   }
-  // One line for each commit keeps the log readable. The trace has every remark.
+  // Only one line is logged per commit, to keep the log readable. The trace shows every remark.
   const auto warns = [](const Plan& plan) { return plan.warns; };
   const auto first = std::find_if(group.plans.begin(), group.plans.end(), warns);
   if (first == group.plans.end()) return;
@@ -447,18 +455,20 @@ void Intake::count(const Group& group) {
            first->inbox.trace.empty() ? first->inbox.subject : first->inbox.trace);
 }
 
-// After a refused commit: whose fault, and what then.
+// Handles a rejected commit. It shrinks the group until the offending message is alone, and then
+// marks that message to become a dead letter.
 Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) {
   if (is_over(outcome, group.command)) return Step::ended;
   TRY(check_not_deposed(port_, group.command, outcome));
   const bool by_action = outcome.part == record::Part::action;
-  // A check failed: somebody else wrote meanwhile, or an earlier copy of this very commit came
-  // through. What is there now decides.
+  // A failed check means a concurrent write, or that an earlier attempt of this commit succeeded.
+  // The messages are planned again against the current state.
   if (outcome.part == record::Part::check) return Step::worked;
   if (!by_action || outcome.position >= group.action_owner.size() ||
       group.action_owner[outcome.position] >= group.plans.size())
     return fail(Errc::internal, "cannot save the incoming messages: " + outcome.detail);
-  // A broken bound names the last entry that lowers the balance, which need not be at fault.
+  // A violated balance limit is attributed to the last entry that lowers the balance, which need
+  // not be the cause. The group is therefore shrunk until it has one message.
   group_max_ = std::clamp<std::size_t>(group.action_owner[outcome.position], 1,
                                        (group.plans.size() + 1) / 2);
   if (group.plans.size() > 1) return Step::worked;
@@ -477,7 +487,7 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
   for (; at < messages.size() && group.plans.size() < group_max_ && group.parts.empty(); ++at) {
-    // What this message does depends on letters that are only being written.
+    // The message depends on dead letters that this group has not committed yet.
     if (group.with_letters.contains(subject_of(messages[at].message))) break;
     Bytes author;
     if (const auto& letter = messages[at].letter; letter && letter->state == LetterState::replay)
@@ -489,7 +499,8 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
     Plan one = plan(*view, messages[at], group.shapes);
     const bool fits = group.plans.empty() || (group.has_room_for(one) && !group.touches(one));
     if (!fits) break;
-    // Only what was taken teaches: else the first bad one would make all good ones drift.
+    // Only accepted messages update the fingerprint. Otherwise one malformed message would make all
+    // correct ones count as drift.
     if (one.end == Plan::End::accepted && one.learned)
       group.shapes.insert_or_assign(messages[at].message.type, one.learned);
     if (one.end == Plan::End::parked && MUTANT(parked_message_dropped)) continue;
@@ -499,7 +510,8 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
 }
 
 Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> with) {
-  // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
+  // The ordering key is stored in rows and indexes. An overlong key is shortened, since it only has
+  // to stay unique.
   for (Incoming& one : messages)
     if (one.message.subject.size() > limits::record_key_bytes_max)
       one.message.subject = key_part(one.message.subject);
@@ -513,8 +525,8 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
     std::vector<Action> more;
     add_shapes(group, more);
     if (last || MUTANT(position_before_messages)) more.insert(more.end(), with.begin(), with.end());
-    // What has no room beside the messages follows with commits of its own: if it is lost, they
-    // come again and are known.
+    // Actions that do not fit beside the messages follow in separate commits. If those are lost,
+    // the messages are fetched again and dropped as duplicates.
     ActionGroups after;
     for (Action& action : more) {
       group.bytes += bytes_of(action);

@@ -1,5 +1,7 @@
-// From messages to commits: deduplication, mapping, order within a subject, and what parks. Used by
-// the source for what it fetches, replays and backfills. One thread.
+// Intake turns inbound messages into commits. It drops duplicates, applies the mappings, and keeps
+// the order of messages with the same ordering key (subject). A message that fails is "parked",
+// which means that it is stored as a dead letter. The source worker uses Intake for fetches,
+// replays and backfills. It is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -23,31 +25,34 @@
 
 namespace mainstay::integration {
 
-// Of one worker's life: fetched = duplicates + accepted + parked.
+// Counters since the worker started. `fetched` equals `duplicates` + `accepted` + `parked`.
 struct SourceCounts {
-  std::uint64_t fetched = 0;     // messages, repetitions too
-  std::uint64_t duplicates = 0;  // known already
-  std::uint64_t accepted = 0;    // committed, with or without records
+  std::uint64_t fetched = 0;     // All messages, including duplicates.
+  std::uint64_t duplicates = 0;  // Messages that were already known.
+  std::uint64_t accepted = 0;    // Messages that were committed, with or without records.
   std::uint64_t parked = 0;
-  std::uint64_t records = 0;   // changed
-  std::uint64_t stale = 0;     // a newer version was there already
-  std::uint64_t unmapped = 0;  // messages with fields that no rule knows
-  std::uint64_t grown = 0;     // messages with fields that none had before
+  std::uint64_t records = 0;   // Records that were changed.
+  std::uint64_t stale = 0;     // Record updates that were skipped as outdated.
+  std::uint64_t unmapped = 0;  // Messages with fields that no mapping rule covers.
+  std::uint64_t grown = 0;     // Messages with fields that no earlier message had.
 };
 
-// A message on its way in. `letter`: it was parked before and is tried again. `asked_for`: people
-// have it read again, and so a letter that could not keep it whole is tried with it.
+// A message to be processed, with the circumstances under which it was read.
 struct Incoming {
   RawMessage message;
+  // An operator is having it read again. If its dead letter has only a truncated body, that dead
+  // letter is retried with this message.
   bool asked_for = false;
+  // It is read to repair a record, so it is applied even if it is a duplicate.
   bool repairs = false;
+  // Its dead letter, if this is a retry.
   std::optional<LetterRow> letter = std::nullopt;
   std::string letter_key = {};
   WallTime asked_at = {};
   bool follows_reset = false;     // It comes from a position that an operator has set.
-  bool recovers = false;          // A lost cluster or region has probably read it.
-  bool is_new = false;            // A lost cluster or region has not finished reading it.
-  bool may_be_forgotten = false;  // An earlier release may have read it.
+  bool recovers = false;          // A cluster or region that was lost has probably read it.
+  bool is_new = false;            // A cluster or region that was lost had not finished reading it.
+  bool may_be_forgotten = false;  // An earlier release may have read it without keeping a digest.
   bool is_of_read_file = false;   // An earlier release has read its file.
 
   bool is_of_past() const { return asked_for || follows_reset; }
@@ -60,27 +65,30 @@ class Intake {
   Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapter& adapter,
          cluster::Port& port);
 
-  // Sees which subjects wait behind parked messages, and which letters are to be tried.
+  // Updates the cached dead letters, which determine the blocked ordering keys and the due retries.
   void follow(const record::StateReader& view);
 
-  // Commits all of them, in order; with the last commit go the actions of `with` (a position). Each
-  // message ends accepted, recognised as known, or parked. Errors: of the port.
+  // Commits all messages in order. The actions in `with`, such as the read position, are committed
+  // with or after the last message. Each message is accepted, dropped as a duplicate, or stored as
+  // a dead letter. Errors: those of the port.
   Result<Step> take(std::vector<Incoming> messages, std::vector<record::Action> with);
 
-  // Letters to be tried now, in order, some at a time: those that people released, and those that
-  // waited behind one that is gone.
+  // Returns the next batch of dead letters to retry, in order. These are the dead letters that an
+  // operator has replayed, and those that were waiting for an earlier one that is no longer open.
   std::vector<Incoming> due(const record::StateReader& view) const;
 
-  // What take() would try to commit for one message. Use the Intake for nothing else afterwards.
+  // The writes that take() would try to commit for one message. After a call to preview(), the
+  // Intake must not be used for anything else.
   struct Preview {
     InboxRow inbox;
     std::vector<record::Action> actions;
-    std::optional<LetterRow> letter;                        // if the message would fail
+    std::optional<LetterRow> letter;                        // Set if the message would fail.
     std::vector<std::vector<record::Action>> leading = {};  // The commits before `actions`.
   };
   Preview preview(const record::StateReader& view, Incoming incoming);
 
-  // What the current mapping makes of a message. Errors: of the adapter and of the mapping.
+  // Returns the records that the current mapping produces for a message. Errors: those of the
+  // adapter and of the mapping.
   Result<std::vector<MappedRecord>> records_in(const RawMessage& message, const std::string& at);
 
   const SourceCounts& counts() const { return counts_; }
@@ -93,7 +101,8 @@ class Intake {
   struct Plan;
   struct Group;
 
-  // By message type. Shared, because hardly any message changes one and some have many fields.
+  // The fingerprint of each message type. They are shared pointers because they can be large and
+  // rarely change.
   using Shapes = std::map<std::string, std::shared_ptr<const Fingerprint>>;
 
   Plan plan(const record::StateReader& view, Incoming& incoming, const Shapes& shapes);
@@ -124,7 +133,7 @@ class Intake {
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   void report_skipped(const Incoming& incoming, Plan& plan);
   void complete(const record::StateReader& view, const Incoming& incoming, Plan& plan);
-  // Parks a message that the state machine would reject.
+  // Plans a dead letter for a message that the state machine would reject.
   void reject(const Incoming& incoming, const Error& error, Plan& plan);
   Mapped names_of(RawMessage message, const std::string& at);
   std::vector<MappedRecord> records_of(const LetterRow& letter);
@@ -152,12 +161,14 @@ class Intake {
   SourceCounts counts_;
   OpenLetters letters_;
   MoveCheck moves_{tenure_.adapter};
-  // Messages that the state machine refused, by identity, until their letter is committed.
+  // The errors of messages that the state machine has rejected, keyed by identity hash. An entry is
+  // kept until the dead letter is committed.
   std::map<std::string, Error> refused_;
   std::map<std::string, std::pair<record::Revision, record::Declaration>> declarations_;
-  // Messages in one commit. It shrinks after a rejection, because all of them are planned again.
+  // The most messages per commit. It shrinks after a rejection, because all messages of a rejected
+  // commit must be planned again.
   std::size_t group_max_ = SIZE_MAX;
-  Shapes shapes_;  // as committed
+  Shapes shapes_;  // The fingerprints as of the last commit.
   bool is_preview_ = false;
   bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.
 };

@@ -13,7 +13,7 @@ using json::Value;
 
 namespace {
 
-// Whether both have a field, with different values.
+// Returns whether any field other than `origin` exists in both values with different contents.
 bool contradicts_data(const Value& stored, const Value& read) {
   if (stored.is(json::Type::null)) return false;
   if (!stored.is(json::Type::object)) return stored != read;
@@ -26,12 +26,13 @@ bool contradicts_data(const Value& stored, const Value& read) {
 
 }  // namespace
 
-// A changed mapping or definition gives the same message other data. The stored entry stays.
+// Returns whether an entry with a known key is a duplicate of the stored entry. A changed mapping
+// or definition can give the same message different `data`. The stored entry is kept in that case.
 bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, const Value& stored,
                            const Value& read, Plan& plan) const {
   if (without_origin(stored) == without_origin(read) &&
       text_of(origin_in(stored), "system") == text_of(origin_in(read), "system"))
-    return true;                                     // Files can overlap.
+    return true;                                     // Two files can contain the same entry.
   if (!plan.inbox.first_hash.empty()) return false;  // An operator has supplied another body.
   if (plan.was_read) return true;
   const Value origin = origin_in(stored);
@@ -59,7 +60,8 @@ bool Intake::plan_entry(const record::StateReader& view, const Incoming& incomin
     reject(incoming, entry.error(), plan);
     return false;
   }
-  // The replay of a conflict is an operator's decision to post the move.
+  // Replaying a dead letter of class `conflict` skips this check, because the operator has decided
+  // to post the move.
   if (mapped.collection == "stock_moves" && !incoming.is_of_past() &&
       !(incoming.letter && incoming.letter->kind == to_string(LetterClass::conflict)))
     if (auto why = moves_.objection(view, mapped.key, mapped.value, port_.wall()); !why.empty()) {

@@ -17,7 +17,8 @@ using json::Value;
 
 namespace {
 
-// A recovery reads files in their original order, but new files arrive meanwhile.
+// Returns whether the message originally arrived after the dead letter's message. The resync after
+// a restore reads files in their original order, but fresh files arrive in between.
 bool arrived_after(const record::StateReader& view, const Incoming& incoming,
                    const LetterRow& letter) {
   const RawMessage& message = incoming.message;
@@ -27,7 +28,8 @@ bool arrived_after(const record::StateReader& view, const Incoming& incoming,
   return !row || json::flag_at(*row, read_again_member, true);
 }
 
-// A parked change of single lines may be waiting for the later message to create its record.
+// Returns whether the later update makes the dead letter's update obsolete. A change to individual
+// lines is never obsolete, because it may be waiting for the later message to create its record.
 bool replaces_record(const MappedRecord& later, const MappedRecord& parked) {
   return later.operation != MappedRecord::Operation::merge && parked.lists.empty() &&
          compare_sequences(later.sequence, parked.sequence) >= 0;
@@ -35,6 +37,8 @@ bool replaces_record(const MappedRecord& later, const MappedRecord& parked) {
 
 }  // namespace
 
+// Returns the keys of the records that a message would write, even if the message is invalid. The
+// list is empty if some document yields no keys.
 Mapped Intake::names_of(RawMessage message, const std::string& at) {
   const auto type = definition_.source->types.find(message.type);
   if (type == definition_.source->types.end()) return {};
@@ -45,7 +49,7 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
   for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
     MapContext context = context_of(tenure_.adapter, message, at);
     Mapped one = names_in(*type->second, document, context);
-    // A key that is made of the row's number identifies no document.
+    // A key that depends on the row number does not identify a document, and is dropped.
     if (const std::string file = file_in(message.id); file != message.id) {
       context.message_id = file + "#0";
       if (!std::ranges::equal(one.records, names_in(*type->second, document, context).records, {},
@@ -90,10 +94,10 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
          std::ranges::all_of(letter.records, is_replaced) && arrived_after(view, incoming, row);
 }
 
-// Resolves the message's own letter, and those that the message supersedes.
+// Resolves the message's own dead letter, and the dead letters that the message supersedes.
 void Intake::resolve_letters(const record::StateReader& view, const Incoming& incoming,
                              Plan& plan) {
-  // One that could not even be read has its id as subject.
+  // The dead letter of an unreadable message has its ID as the ordering key.
   std::set<std::string> subjects = plan.outdated;
   subjects.insert({plan.inbox.subject, plan.inbox.id, file_in(plan.inbox.id)});
   for (const auto& [name, mapped] : plan.named) letters_.add_subjects_about(name, subjects);
@@ -108,7 +112,8 @@ void Intake::resolve_letters(const record::StateReader& view, const Incoming& in
       Value patch = letter_patch(resolved.state, resolved.last);
       patch.set("reason", Value::string(resolved.reason));
       if (own || plan.has_room_for(letter.body_bytes)) {
-        // With a patch: the records that its body became may be as large again. It is read, though.
+        // A patch avoids writing the body again beside its records, which may be just as large. The
+        // body still counts towards the size limit, because the patch has to read it.
         plan.bytes += letter.body_bytes;
         plan.add(patch_action(hub::letters, place.second, patch));
       } else if (auto row = find_value(view, hub::letters, place.second)) {

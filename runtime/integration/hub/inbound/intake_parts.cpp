@@ -1,6 +1,6 @@
 // The part of Intake that stores a message with more records than one commit can hold. The inbox
-// row comes last. After a crash, the message is therefore read again, and its stored records
-// change nothing.
+// row is committed last. After a crash, the message is therefore read again, and writing its
+// already stored records again changes nothing.
 #include <fmt/format.h>
 
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
@@ -12,16 +12,17 @@ using record::Action;
 
 namespace {
 
-// A message with up to so many records is stored at once or not at all.
+// A message with up to this many records is stored atomically.
 constexpr std::size_t atomic_records_max = 200;
-// Both leave room for the message's inbox row, dead letter and notices.
+// Both limits leave room for the message's inbox row, dead letter and notices.
 constexpr std::size_t message_bytes_max = limits::record_value_bytes_max - 16 * limits::kib;
 constexpr std::size_t last_part_actions_max = 100;
 
 }  // namespace
 
 void Intake::Plan::split(std::size_t last_bytes_max) {
-  // Documents stay with the inbox row if possible, because that row shows who wrote them.
+  // Ledger entries go into the early commits. Other records stay in the commit of the inbox row if
+  // possible, because that row identifies their author.
   std::stable_partition(actions.begin(), actions.end(), [](const Action& action) {
     return action.kind == record::ActionKind::post;
   });
@@ -67,7 +68,7 @@ void Intake::fit_into_commits(const record::StateReader& view, const Incoming& i
                             bytes, message_bytes_max),
                 plan);
   if (!is_long) return;
-  // The checks of the documents need room too.
+  // The lower limit leaves room for the inbox row and for the records' version checks.
   plan.split(commit_bytes_max - std::min(inbox_bytes, commit_bytes_max));
   // No part is written if a later one would be rejected.
   if (const record::Outcome outcome = record::dry_run_in_turn(view, plan.commits());
@@ -75,7 +76,8 @@ void Intake::fit_into_commits(const record::StateReader& view, const Incoming& i
     reject(incoming, {*outcome.refused, outcome.detail}, plan);
 }
 
-// If a part is rejected, it becomes the group's command, so that the outcome refers to it.
+// Commits the group's leading parts and then its command. A rejected part replaces the group's
+// command, so that the outcome's positions refer to it.
 Result<record::Outcome> Intake::commit(Group& group) {
   if (group.command.actions.empty()) return record::Outcome{};
   bool is_begun = false;

@@ -1,4 +1,5 @@
-// What Intake plans to commit, for one message and for one transaction. Private to Intake.
+// The writes that Intake plans for one message (Plan) and for one commit (Group). This header is
+// private to Intake.
 #pragma once
 
 #include <algorithm>
@@ -10,39 +11,45 @@
 
 namespace mainstay::integration {
 
-// What one message comes to.
+// The outcome and the planned writes of one message.
 struct Intake::Plan {
   enum class End : std::uint8_t { accepted, duplicate, parked } end = End::accepted;
   InboxRow inbox;
-  std::string letter_key;  // under which it parks
+  std::string letter_key;  // The key of its dead letter, should it fail.
   std::vector<record::Action> actions;
   std::vector<record::RecordCheck> checks;
-  std::vector<std::pair<std::string, LetterRow>> letters;  // written with it
-  // Letters that it makes obsolete, and notes of what it removes, that have no room beside it:
-  // written before it.
+  // The dead letters that it writes or resolves.
+  std::vector<std::pair<std::string, LetterRow>> letters;
+  // Writes that do not fit into the message's commit, and are committed before it. They update dead
+  // letters and record deletions.
   ActionGroups before;
   std::size_t bytes = 0;
   std::size_t records = 0;
   std::size_t stale = 0;
-  bool warns = false;     // the remark of its inbox row also belongs in the log
-  bool approved = false;  // an operator replayed it to override the stored sequence
-  bool was_read = false;  // it is known, and is processed again all the same
+  bool warns = false;     // Whether the inbox row's remark is also logged.
+  bool approved = false;  // Whether an operator replayed it to override the stored sequence.
+  bool was_read = false;  // Whether it is a known message that is processed again anyway.
   std::set<std::pair<std::string, std::string>> records_of_other_topic;
-  // A dead letter about a skipped update has the record as its ordering key, so that it holds up no
-  // message. These are the keys whose letters the message outdates.
+  // The ordering keys whose dead letters this message makes obsolete. A dead letter about a skipped
+  // update uses the record's name as its ordering key, so that it blocks no message.
   std::set<std::string> outdated;
-  std::string disputed_subject, dispute;  // The key and the reason of its own such letter.
+  // The ordering key and reason of the dead letter for an update that this message has skipped.
+  std::string disputed_subject, dispute;
   bool unmapped = false;
   bool grown = false;
-  std::shared_ptr<const Fingerprint> learned;  // of the message's type; null: nothing
-  // Without their values: the records that it has not skipped, or those that its letter is about.
+  // The updated fingerprint of the message's type, or null if it is unchanged.
+  std::shared_ptr<const Fingerprint> learned;
+  // The records that the message has not skipped or, if it failed, that it would have written.
+  // Their values are omitted.
   std::map<RecordName, MappedRecord> named;
   std::vector<record::Command> parts;  // Records that are committed before `actions`.
-  std::vector<Notice> notices;         // Stored if it is accepted.
+  std::vector<Notice> notices;         // They are stored if the message is accepted.
 
+  // Moves actions into `parts` until the rest fits into the last commit.
   void split(std::size_t last_bytes_max);
   ActionGroups commits() const;
-  // Keeps the first notice of each kind. Without a document, it is about the message.
+  // Adds a notice unless the plan has one of the same kind. A notice with an empty `document`
+  // refers to the message.
   void notice(Notice one) {
     if (std::ranges::count(notices, one.kind, &Notice::kind) == 0)
       notices.push_back(std::move(one));
@@ -51,28 +58,31 @@ struct Intake::Plan {
     bytes += bytes_of(action);
     actions.push_back(std::move(action));
   }
-  // Keeps the first remark, unless only a later one is worth a warning.
+  // Keeps the first remark, except that the first warning replaces an ordinary remark.
   void remark(std::string text, bool warn) {
     if (inbox.remark.empty() || (warn && !warns)) inbox.remark = std::move(text);
     warns = warns || warn;
   }
-  // Beside the message's records, for what can as well be written before them.
+  // Returns whether an extra write of `more` bytes fits into the message's commit. If not, the
+  // caller adds it to `before`.
   bool has_room_for(std::size_t more) const {
     return actions.size() < commit_actions_max / 2 && bytes + more <= commit_bytes_max;
   }
 };
 
-// What one commit holds.
+// The messages that are written in one commit.
 struct Intake::Group {
   record::Command command;
   std::vector<Plan> plans;
-  // Of each action and check: which plan; the tenure's check belongs to none.
+  // For each action and each check, the index of its plan. The value is SIZE_MAX if there is none,
+  // as for the epoch check.
   std::vector<std::size_t> action_owner;
   std::vector<std::size_t> check_owner;
   std::set<std::pair<std::string, std::string>> touched;
-  std::set<std::string> with_letters;  // subjects of which it writes letters
+  std::set<std::string> with_letters;  // The ordering keys for which the group writes dead letters.
   ActionGroups before;
-  std::vector<record::Command> parts;  // Of its only plan.
+  // The leading commits. If there are any, the group has only one plan.
+  std::vector<record::Command> parts;
   Shapes shapes;
   std::size_t bytes = 0;
 
@@ -82,7 +92,8 @@ struct Intake::Group {
            command.checks.size() + plan.checks.size() <= commit_actions_max &&
            bytes + plan.bytes <= commit_bytes_max;
   }
-  // Also what one of them leaves as it was: it looked at the record before this commit.
+  // Returns whether the plan involves a record that the group already involves. Unchanged records
+  // count too, because each plan is based on the state before this commit.
   bool touches(const Plan& plan) const {
     const auto is_touched = [this](const auto& name) { return touched.contains(name); };
     return std::any_of(plan.inbox.records.begin(), plan.inbox.records.end(), is_touched) ||

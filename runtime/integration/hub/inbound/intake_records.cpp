@@ -45,13 +45,15 @@ bool is_current_state(const AdapterDefinition& definition, const Incoming& incom
          text_of(*origin, "id") == incoming.message.id && is_from_mapping(*origin, mapping);
 }
 
-// A backfill and a replay are expected to bring old data, unless they recover lost messages.
+// Returns whether the message may carry current data. Backfills and replays are expected to bring
+// old data, unless they recover lost messages or were only waiting for an earlier dead letter.
 bool may_be_news(const Incoming& incoming) {
   if (incoming.letter) return incoming.letter->kind == to_string(LetterClass::behind);
   return !incoming.is_of_past() || incoming.recovers;
 }
 
-// An order change deletes a line by cancelling it with the quantity 0. A new quantity revives it.
+// Returns the numbers of the deleted lines. An order change deletes a line by cancelling it with
+// the quantity 0. A later nonzero quantity restores the line.
 std::set<std::string> deleted_lines(const Value& stored, const Value& change) {
   std::set<std::string> names;
   for (const Value* order : {&stored, &change})
@@ -69,7 +71,8 @@ void revive_lines(const std::set<std::string>& deleted, Value& merged) {
       line.erase("status");
 }
 
-// A change may repeat the ID of the order's destination without its address.
+// Keeps the stored address if a change repeats the ID of the order's destination without its
+// address.
 void keep_address(const Value& stored, Value& change) {
   const Value* address = json::find(change, "/extension/ship_to");
   const std::string place = text_of(change, "ship_to");
@@ -89,7 +92,7 @@ Value merged_record(const std::optional<Value>& stored, MappedRecord& mapped) {
   return value;
 }
 
-// The record that the update would leave, or null.
+// Returns the record as it would be after the update, or null for a deletion.
 Value updated_record(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
   if (mapped.operation == MappedRecord::Operation::remove) return {};
   Value value = mapped.operation == MappedRecord::Operation::merge ? merged_record(stored, mapped)
@@ -107,7 +110,7 @@ bool says_the_same(const std::string& collection, const Value& one, const Value&
 struct UpdateReview {
   std::string doubt;  // The reason for a dead letter.
   std::vector<Notice> notices;
-  std::optional<Value> kept;  // It takes the place of the mapped value.
+  std::optional<Value> kept;  // An edited record to keep instead of the mapped value.
 };
 
 UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming,
@@ -154,7 +157,7 @@ void Intake::report_skipped(const Incoming& incoming, Plan& plan) {
   plan.letters.push_back(std::move(report.letters.front()));
 }
 
-// Returns whether an update that looks older than the stored record is applied all the same.
+// Returns whether an update that appears older than the stored record is applied anyway.
 bool Intake::admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan) {
   using Outcome = LateDecision::Outcome;
   if (plan.approved) return true;
@@ -216,10 +219,10 @@ bool Intake::meets_other_topic(const Incoming& incoming, const MappedRecord& map
   return true;
 }
 
-// An ID and a version prove neither that a message is new nor that it is a copy. The functions
-// below therefore also ask the record which message has written it.
+// An ID and a version do not prove whether a message is a duplicate. The functions below therefore
+// also check the record's `origin`, which names the message that last wrote it.
 
-// Returns whether a new message may replace the record of an earlier one with its ID.
+// Returns whether a message may replace the record that an earlier message with the same ID wrote.
 bool Intake::admits_reuse(const record::StateReader& view, const Incoming& incoming,
                           const MappedRecord& mapped, const Value& stored, Plan& plan) {
   const RawMessage& message = incoming.message;
@@ -247,7 +250,8 @@ bool Intake::admits_reuse(const record::StateReader& view, const Incoming& incom
          plan);
     return false;
   }
-  // Some senders have a topic for each step of a document.
+  // A changed topic alone gets no notice, because some senders use a separate topic for each step
+  // of a document.
   if (reuse == Reuse::version || is_report || is_moved)
     plan.notice({"reused_id", mapped.collection + "/" + mapped.key,
                  fmt::format("on {}, a message reused the ID of this record with a known version "
@@ -271,7 +275,8 @@ Result<std::vector<MappedRecord>> Intake::records_in(const RawMessage& message,
   return records;
 }
 
-// Returns whether a known ID and version with other content is only a later state of its tests.
+// Returns whether a message with a known ID and version but different content only carries later
+// states of its quality results.
 bool Intake::corrects_results(const record::StateReader& view, const Incoming& incoming,
                               const Plan& plan) {
   const auto records = records_in(incoming.message, plan.inbox.at);
@@ -283,8 +288,9 @@ bool Intake::corrects_results(const record::StateReader& view, const Incoming& i
   });
 }
 
-// If a version only names the content, a late copy looks like a return to an earlier state. The
-// message stays a duplicate, but a person is told if another one has replaced its record since.
+// Handles a duplicate whose version is only derived from its content. A late copy then cannot be
+// distinguished from a return to an earlier state. The message is still dropped, but the operator
+// is notified if another message has replaced its record in the meantime.
 void Intake::plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
   const RawMessage& message = incoming.message;
   const auto type = definition_.source->types.find(message.type);
@@ -325,8 +331,8 @@ void Intake::plan_repeated(const record::StateReader& view, const Incoming& inco
   }
 }
 
-// Returns whether the update is skipped because its record was purged. News about such a record
-// gets a dead letter, and only the replay of that letter creates the record again.
+// Returns whether the update is skipped because its record was purged. An update with different
+// content also gets a dead letter, and only a replay of that dead letter recreates the record.
 bool Intake::meets_purge(const record::StateReader& view, const Incoming& incoming,
                          const MappedRecord& mapped, Plan& plan) {
   const auto mark = purge_mark(view, mapped.collection, mapped.key);
@@ -350,6 +356,7 @@ bool Intake::meets_purge(const record::StateReader& view, const Incoming& incomi
   return true;
 }
 
+// Plans the write of one mapped record. Returns false if the message has become a dead letter.
 bool Intake::plan_record(const record::StateReader& view, const Incoming& incoming,
                          const Mapping& mapping, MappedRecord mapped, Plan& plan) {
   using Operation = MappedRecord::Operation;

@@ -29,7 +29,8 @@ using LateOutcome = LateDecision::Outcome;
 constexpr std::chrono::hours time_ahead_max{24};
 // How far a timestamp may be from the hub's clock and still count as the present.
 constexpr std::chrono::minutes clock_error_max{5};
-// Late messages come in a burst. A source that has restarted its sequence keeps sending.
+// The thresholds for assuming that a source has restarted its sequence. Late messages come in a
+// short burst, whereas such a source keeps sending low values.
 constexpr std::uint64_t restart_messages_min = 3;
 constexpr std::chrono::minutes restart_duration_min{1};
 constexpr std::size_t quoted_bytes_max = 100;
@@ -42,7 +43,8 @@ std::string record_name(const MappedRecord& mapped) {
   return fmt::format("the record '{}' in '{}'", mapped.key, mapped.collection);
 }
 
-// A dead letter of release 0.6.0 has no barrier code, and only quotes this text.
+// Describes the sequence that blocks the update. A dead letter of release 0.6.0 has no barrier
+// code, and is matched by this text.
 std::string barrier_of(const LateUpdate& update) {
   return update.stored ? "the stored sequence " + quoted_value(sequence_of(*update.stored))
                        : "the sequence at which the record was deleted";
@@ -61,14 +63,16 @@ LateDecision park_late(const LateUpdate& update, std::string_view cause) {
                       lateness_of(update), cause)};
 }
 
-// Compares texts, because years such as 9999 are beyond what a WallTime can hold.
+// Returns whether the stored sequence is a time that was far in the future when it was stored. The
+// times are compared as text, because WallTime cannot hold years such as 9999.
 bool was_stored_ahead(const LateUpdate& update) {
   const std::string sequence = update.stored ? sequence_of(*update.stored) : "";
   const bool is_time = sequence.size() > 10 && time_of("2000" + sequence.substr(4));
   return is_time && sequence > time_text(update.stored_at + time_ahead_max);
 }
 
-// Decides if the stored time is in the future and the message's time is not.
+// Handles the case that the stored sequence is a future time and the message's time is not. Returns
+// nothing in other cases.
 std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   const auto time = time_of(update.mapped.sequence);
   if (!time || *time > update.now + clock_error_max || !was_stored_ahead(update) ||
@@ -125,7 +129,7 @@ bool is_older_version(const LateUpdate& update, const Value& stored) {
          is_lower_version(message.version, text_of(origin, "version"));
 }
 
-// Whether somebody has changed the status since a message last wrote the record.
+// Returns whether another writer has changed the status since a message last wrote the record.
 bool has_edited_status(const record::StateReader& view, const MappedRecord& mapped,
                        const Value& stored) {
   for (auto version = version_at(view, mapped.collection, mapped.key); version;
@@ -137,7 +141,8 @@ bool has_edited_status(const record::StateReader& view, const MappedRecord& mapp
   return false;
 }
 
-// The status goes back, and no sequence says which state is newer.
+// Handles an update that moves the status backwards while the sequences do not show which state is
+// newer.
 LateDecision decide_by_status(const record::StateReader& view, const LateUpdate& update,
                               const Value& stored) {
   const bool is_old = is_older_version(update, stored);
@@ -156,7 +161,8 @@ LateDecision decide_by_status(const record::StateReader& view, const LateUpdate&
       .is_disputed = is_plausible && !is_old};
 }
 
-// If the sequence is the time at which the goods moved, a correction can lower it.
+// Returns whether an update with a lower sequence may be a correction. If the sequence is the time
+// at which the goods moved, a correction can lower it.
 bool may_be_backdated(const MappedRecord& mapped, const Value& stored) {
   // A skipped test result must not hide a reason to block its lot.
   if (mapped.collection == "quality_results")
