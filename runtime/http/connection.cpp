@@ -15,11 +15,13 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr std::size_t first_read_bytes = 4 * limits::kib;  // held by every idle connection
+// Every idle connection holds a buffer of this size.
+constexpr std::size_t first_read_bytes = 4 * limits::kib;
 constexpr std::size_t body_read_bytes = 64 * limits::kib;
 constexpr Millis linger_time{1000};
 constexpr std::size_t linger_bytes_max = 4 * limits::mib;
-// Answers from this size on are worth compressing; so many may wait for it, others go as they are.
+// Responses of at least `compress_bytes_min` are compressed. If `compressions_max` responses are
+// already waiting for compression, further ones are sent uncompressed.
 constexpr std::size_t compress_bytes_min = 16 * limits::kib;
 constexpr std::size_t compressions_max = 16;
 
@@ -32,14 +34,16 @@ void append_header(std::string& head, std::string_view name, std::string_view va
   head += "\r\n";
 }
 
-// Without a word about it, a cache on the way may guess for how long an answer is good (RFC 9111,
-// 4.2.2), also that there is no such record. So it asks each time, by the ETag where there is one.
+// Returns true if the response has a Cache-Control header. Without one, a cache may guess how long
+// a response stays valid, even a 404 (RFC 9111, section 4.2.2). write_head() therefore adds
+// "no-cache", which makes caches revalidate each time, with the ETag if there is one.
 bool says_how_to_cache(const Response& response) {
   return std::any_of(response.headers.begin(), response.headers.end(),
                      [](const auto& field) { return field.first == "Cache-Control"; });
 }
 
-// "10.0.0.7:51234"; "" when the client is gone already.
+// Returns the client's address, such as "10.0.0.7:51234", or "" if the client has already
+// disconnected.
 std::string address_of(const asio::ip::tcp::socket& socket) {
   error_code error;
   const asio::ip::tcp::endpoint client = socket.remote_endpoint(error);
@@ -47,7 +51,7 @@ std::string address_of(const asio::ip::tcp::socket& socket) {
   const std::string port = ":" + std::to_string(client.port());
   if (client.address().is_v4()) return client.address().to_string() + port;
   const asio::ip::address_v6 address = client.address().to_v6();
-  // This is how a listener on [::] sees an IPv4 client.
+  // A listener on [::] sees an IPv4 client as an IPv4-mapped address.
   if (address.is_v4_mapped())
     return asio::ip::make_address_v4(asio::ip::v4_mapped, address).to_string() + port;
   return "[" + address.to_string() + "]" + port;
@@ -97,7 +101,7 @@ void IoThread::sweep_in(Millis time) {
 }
 
 void IoThread::begin_drain() {
-  const auto all = connections_;  // ending one may change the set
+  const auto all = connections_;  // The set is copied, because ending a stream may change it.
   for (const auto& connection : all) connection->end_stream_early();
 }
 
@@ -146,13 +150,14 @@ Connection::Connection(std::shared_ptr<IoThread> thread, asio::ip::tcp::socket s
 }
 
 void Connection::start() {
-  error_code ignored;  // a socket that does not take the option fails at the first read
+  error_code ignored;  // If setting the option fails, the first read fails too.
   transport_.socket().set_option(asio::ip::tcp::no_delay{true}, ignored);
   from_ = address_of(transport_.socket());
   thread_->adopt(shared_from_this());
   error_code blocks;
   transport_.socket().non_blocking(true, blocks);
-  if (blocks || thread_->is_closed()) {  // or taken in while it closed
+  // The thread may have closed while this connection was being accepted.
+  if (blocks || thread_->is_closed()) {
     close();
     return;
   }
@@ -205,7 +210,8 @@ void Connection::deadline_in(Millis time) {
 
 bool Connection::overdue(MonotonicTime now) {
   if (now < deadline_) return false;
-  // A thread that was held up looks at the time before it looks at the sockets.
+  // An idle connection with unread data is not overdue. A delayed thread may run this check before
+  // it has polled its sockets.
   error_code error;
   return !idle() || transport_.socket().available(error) == 0;
 }
@@ -222,7 +228,7 @@ void Connection::begin_request() {
   head_request_ = false;
   get_request_ = false;
   request_bytes_ = 0;
-  keep_alive_ = false;  // until a whole request said so
+  keep_alive_ = false;  // It stays false until a complete request allows keep-alive.
   state_ = State::idle;
   idle_since_ = shared_.clock.monotonic();
   wait_for_request();
@@ -256,11 +262,12 @@ void Connection::on_read(error_code error, std::size_t size) {
     return;
   }
   buffer_.commit(size);
-  // The next request, sent ahead while an answer is streamed, waits for its turn.
+  // A pipelined request that arrives while a response is being sent stays in the buffer until
+  // later.
   if (state_ != State::streaming && state_ != State::sending) consume();
 }
 
-// Parses what is in the buffer; reads on if the request is not whole yet.
+// Parses the buffered input, and reads more if the request is incomplete.
 void Connection::consume() {
   while (buffer_.size() > 0 && !reader_->is_done()) {
     if (state_ == State::idle) {
@@ -289,7 +296,8 @@ void Connection::consume() {
     read();
 }
 
-// Only the bytes that have arrived count, so announcing a large body reserves nothing.
+// Charges the request to the memory budget. Only received bytes count, so announcing a large body
+// reserves nothing.
 bool Connection::hold_request() {
   if (request_lease_.try_hold(request_bytes_)) return true;
   reader_.reset();
@@ -326,7 +334,7 @@ void Connection::dispatch_request() {
     return;
   }
   state_ = State::handling;
-  deadline_ = MonotonicTime::max();  // the handler keeps the request's own deadline
+  deadline_ = MonotonicTime::max();  // The handler enforces the request's own deadline.
   ++shared_.requests;
   if (!is_away()) return call_handler(std::move(request));
   join_round(std::move(request));
@@ -336,14 +344,14 @@ void Connection::call_handler(Request request) {
   try {
     shared_.handler(std::move(request), Responder{shared_from_this()});
   } catch (const std::exception& error) {
-    // The responder is gone with the handler's frame: that has answered for it.
+    // Unwinding has destroyed the Responder, and its destructor has sent an error response.
     log_error("http", "an internal error occurred while the node was handling an HTTP request: {}",
               error.what());
   }
 }
 
-// Answers without the handler and ends the connection: what follows in the stream cannot be
-// trusted.
+// Sends an error response without calling the handler, and closes the connection, because the
+// remaining input cannot be trusted.
 void Connection::refuse_request(const Error& error, int status) {
   keep_alive_ = false;
   ProblemDetails details;
@@ -362,7 +370,8 @@ void Connection::answer(Response response) {
   });
 }
 
-// Answers with the response once it is compressed; false: too many wait, and it is left as it was.
+// Compresses the response on the compressor thread and then sends it. Returns false, and leaves the
+// response unchanged, if too many responses are waiting.
 bool Connection::compress(Response& response) {
   const auto compressor = shared_.compressor.lock();
   if (!compressor) return false;
@@ -384,7 +393,8 @@ void Connection::post(std::function<void()> work) {
   home_->post(std::move(work));
 }
 
-// Only the response to a GET can be refused, because any other one may be the outcome of a write.
+// Charges the response to the memory budget. Only a response to a GET can be rejected, because any
+// other response may carry the outcome of a write.
 bool Connection::hold_response(const Response& response) {
   if (head_request_) return true;
   if (!get_request_) {
@@ -397,7 +407,7 @@ bool Connection::hold_response(const Response& response) {
 }
 
 void Connection::send(Response response) {
-  if (state_ != State::handling) return;  // closed meanwhile
+  if (state_ != State::handling) return;  // The connection was closed in the meantime.
   if (!hold_response(response)) response = problem(buffers_full());
   if (response.close || shared_.draining || shared_.stopping) keep_alive_ = false;
   write_head(response, Framing::length);
@@ -406,7 +416,8 @@ void Connection::send(Response response) {
   write({}, &Connection::on_sent);
 }
 
-// Sends head_, body_ and `tail` (text that stays) within the time a client has to take them.
+// Sends `head_`, `body_` and `tail` within the request timeout. `tail` must stay valid until the
+// write ends.
 void Connection::write(std::string_view tail, void (Connection::*then)(error_code)) {
   deadline_in(shared_.options.request_timeout);
   const Transport::Parts parts{asio::buffer(head_), asio::buffer(body_.view().data(), body_.size()),
@@ -414,8 +425,8 @@ void Connection::write(std::string_view tail, void (Connection::*then)(error_cod
   auto go_on = [self = shared_from_this(), then](error_code error) {
     if (self->state_ != State::closed) (*self.*then)(error);
   };
-  // A next piece, or a next request that is here already, waits for a turn of the loop: else one
-  // connection could keep the thread, and fill its stack.
+  // If another piece or a pipelined request follows, the write completes through the event loop.
+  // Otherwise one connection could monopolize the thread and overflow its stack by recursion.
   if (state_ == State::streaming || buffer_.size() > 0)
     transport_.write(parts, std::move(go_on));
   else if (transport_.write_at_once(parts, go_on))
@@ -451,9 +462,9 @@ void Connection::write_head(const Response& response, Framing framing) {
 void Connection::on_sent(error_code error) {
   body_ = Bytes{};
   body_lease_.release();
-  if (error)
-    close();
-  else if (keep_alive_)  // promised: the next request may be on its way
+  if (error) close();
+  // The response promised keep-alive, so the next request may already be in transit.
+  else if (keep_alive_)
     begin_request();
   else
     linger();
@@ -461,7 +472,7 @@ void Connection::on_sent(error_code error) {
 
 void Connection::linger() {
   error_code error;
-  // A stopping server does not wait for clients that have nothing more to say.
+  // A stopping server does not linger if the client has sent nothing more.
   const bool unread = buffer_.size() > 0 || transport_.socket().available(error) > 0;
   if (shared_.stopping && !unread) {
     close();

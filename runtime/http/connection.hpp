@@ -1,13 +1,14 @@
-// One client connection of the server; internal to runtime/http. It is on one IoThread at a time:
-// its home, or the borrowed loop. Only answer(), stream(), post() and resume() may be called
-// elsewhere.
+// One client connection of the HTTP server. This header is internal to runtime/http. A connection
+// runs on one IoThread at a time, which is either its own HTTP thread ("home") or the borrowed loop
+// (server.hpp). Only answer(), stream(), post() and resume() may be called from other threads. The
+// states change as follows:
 //
-//   (handshaking ->) idle -> receiving -> handling -> sending -> idle …
-//   when it must end after an answer: sending -> lingering -> closed
-//   with a body that is made while it is sent: handling -> streaming -> sending (its end) -> …
+//   normal request:        (handshaking ->) idle -> receiving -> handling -> sending -> idle
+//   last response:         sending -> lingering -> closed
+//   with a streamed body:  handling -> streaming -> sending (the last chunk) -> …
 //
-// Lingering reads and drops what the client still sends, so that the kernel does not reset the
-// connection before the answer is read.
+// A lingering connection reads and discards further input, so that the kernel does not reset the
+// connection before the client has read the response.
 #pragma once
 
 #include <array>
@@ -35,7 +36,7 @@ class Connection;
 class IoThread;
 class Rounds;
 
-// What all connections of a server share.
+// The state that all connections of a server share.
 struct Shared {
   Shared(const ServerOptions& given, const sys::Clock& time, Server::Handler handle,
          std::unique_ptr<tls::ServerContextSource> certificates)
@@ -44,10 +45,10 @@ struct Shared {
   const ServerOptions options;
   const sys::Clock& clock;
   const Server::Handler handler;
-  const std::unique_ptr<tls::ServerContextSource> tls;  // null: plain HTTP
+  const std::unique_ptr<tls::ServerContextSource> tls;  // Null for plain HTTP.
 
-  // Where answers are compressed, so that it holds up no connection. Set once, before the server
-  // takes any.
+  // The thread that compresses responses, so that compression does not delay other connections. It
+  // is set once, before the server accepts connections.
   std::weak_ptr<IoThread> compressor;
   std::atomic<std::size_t> compressing = 0;
 
@@ -57,7 +58,7 @@ struct Shared {
                              timeouts = 0, streams = 0, handshakes_failed = 0,
                              requests_borrowed = 0, buffer_refusals = 0;
   BufferBudget receiving{options.receiving_bytes_max}, sending{options.sending_bytes_max};
-  LoopShare share;  // of the borrowed loop
+  LoopShare share;  // Limits the clients' use of the borrowed loop.
 
   void closed_one() {
     --open;
@@ -69,7 +70,8 @@ struct Shared {
     accepting = false;
     closed.notify_all();
   }
-  // Waits in real time until no connection is open or comes, at most this long.
+  // Waits until the server has stopped accepting and all connections are closed, or until `at_most`
+  // has passed in real time.
   void wait_until_closed(Millis at_most) {
     std::unique_lock lock{closed_mutex};
     closed.wait_for(lock, at_most, [this] { return !accepting && open == 0; });
@@ -77,20 +79,21 @@ struct Shared {
 
   std::mutex closed_mutex;
   std::condition_variable closed;
-  bool accepting = true;  // guarded by closed_mutex
+  bool accepting = true;  // Guarded by `closed_mutex`.
 };
 
-// An io_context with the connections that live on it. Outlives its thread as long as a responder is
-// out.
+// An io_context and the connections that run on it. The object outlives its thread as long as a
+// Responder still exists.
 class IoThread : public std::enable_shared_from_this<IoThread> {
  public:
   explicit IoThread(std::shared_ptr<Shared> shared)
       : shared_{std::move(shared)}, own_{std::in_place, 1}, context_{*own_} {}
-  // Of a loop that somebody else runs.
+  // Creates an IoThread for an event loop that another component runs.
   IoThread(std::shared_ptr<Shared> shared, boost::asio::io_context& borrowed);
 
-  void run();  // the thread's main; returns after close()
-  // Runs `work` on the thread, at once if called from it. Dropped after close(). Any thread.
+  void run();  // The thread's main function. It returns after close().
+  // Runs `work` on the thread, immediately if it is called from that thread. Work is dropped after
+  // close(). Any thread may call this.
   template <class Work>
   void dispatch(Work work) {
     if (context_.get_executor().running_in_this_thread()) {
@@ -105,21 +108,22 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
     if (!closed_) boost::asio::post(context_, std::move(work));
   }
 
-  // On the thread only, from here on.
+  // The following functions may be called only on the thread itself.
   void adopt(std::shared_ptr<Connection> connection);
   void sweep();
   void sweep_in(Millis time);
-  void begin_drain();  // ends streams that have no end of their own
-  // Also ends connections that stay idle; the others end after their answer.
+  void begin_drain();  // Ends the streams that have no natural end, such as change feeds.
+  // Like begin_drain(), but also closes connections that stay idle. The other connections close
+  // after their response.
   void begin_stop();
-  void close();  // ends everything; run() returns when the last operation is cancelled
+  void close();  // Closes all connections. run() returns when the last operation is cancelled.
 
   bool is_closed() const { return closed_; }
-  Rounds& rounds() { return *rounds_; }  // of a borrowed loop only
+  Rounds& rounds() { return *rounds_; }  // Available only for a borrowed loop.
   Shared& shared() { return *shared_; }
   boost::asio::io_context& context() { return context_; }
   std::unordered_set<std::shared_ptr<Connection>>& connections() { return connections_; }
-  // The current second as an HTTP date.
+  // Returns the current time as an HTTP date. The text is cached for one second.
   const std::string& date(WallTime now);
 
  private:
@@ -133,14 +137,15 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   std::shared_ptr<Rounds> rounds_;
   std::unordered_set<std::shared_ptr<Connection>> connections_;
   std::mutex mutex_;
-  bool closed_ = false;  // written on the thread, under the mutex
+  bool closed_ = false;  // Written only on the thread, with `mutex_` held.
   std::int64_t date_second_ = -1;
   std::string date_;
 };
 
 class Connection final : public Exchange, public std::enable_shared_from_this<Connection> {
  public:
-  // `refuse`: over the limit of connections; its first request is answered with busy.
+  // If `refuse` is true, the connection exceeds the connection limit, and its first request is
+  // rejected as `busy`.
   Connection(std::shared_ptr<IoThread> thread, boost::asio::ip::tcp::socket socket, bool refuse,
              std::shared_ptr<IoThread> borrowed = nullptr);
 
@@ -148,11 +153,12 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void close();
   bool idle() const { return state_ == State::idle; }
   bool overdue(MonotonicTime now);
-  void wait_for_request();  // while idle: only so long
-  // Ends a stream that waits for its source, unless it is to come to its own end.
+  // Sets the deadline by which an idle connection must begin its next request.
+  void wait_for_request();
+  // Ends a stream that is waiting for its source, unless the source is finite.
   void end_stream_early();
 
-  // Exchange
+  // The implementation of Exchange.
   void answer(Response response) override;
   void stream(Response head, std::shared_ptr<BodySource> source) override;
   void post(std::function<void()> work) override;
@@ -207,22 +213,22 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void deadline_in(Millis time);
 
   const std::shared_ptr<IoThread> home_;
-  const std::shared_ptr<IoThread> borrowed_;  // null: there is none
-  IoThread* thread_;  // one of the two; changes only while no answer is owed
-  Shared& shared_;    // kept alive by the threads
+  const std::shared_ptr<IoThread> borrowed_;  // Null if there is no borrowed loop.
+  IoThread* thread_;  // `home_` or `borrowed_`. It changes only while no response is pending.
+  Shared& shared_;    // The IoThreads keep it alive.
   Transport transport_;
-  std::string from_;  // the client's address
+  std::string from_;  // The client's address.
   boost::beast::flat_buffer buffer_;
   std::optional<RequestReader> reader_;
   MonotonicTime deadline_ = MonotonicTime::max();
-  MonotonicTime idle_since_{};  // the end of the last response
-  std::string head_;            // of the response, or the chunk, being sent
+  MonotonicTime idle_since_{};  // When the last response ended.
+  std::string head_;            // The header of the response or chunk that is being sent.
   Bytes body_;
-  BufferLease request_lease_{shared_.receiving};  // for the request in reader_
-  BufferLease body_lease_{shared_.sending};       // for body_
-  std::size_t request_bytes_ = 0;                 // received so far
-  std::shared_ptr<BodySource> source_;            // while streaming
-  std::uint64_t pulls_ = 0;                       // pieces asked for so far
+  BufferLease request_lease_{shared_.receiving};  // Accounts for the request in `reader_`.
+  BufferLease body_lease_{shared_.sending};       // Accounts for `body_`.
+  std::size_t request_bytes_ = 0;                 // The bytes of the request received so far.
+  std::shared_ptr<BodySource> source_;            // Set while streaming.
+  std::uint64_t pulls_ = 0;  // The number of pieces requested from sources so far.
   std::size_t lingered_bytes_ = 0;
   unsigned brief_in_a_row_ = 0;
   State state_ = State::idle;
@@ -233,9 +239,9 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   bool get_request_ = false;
   bool takes_gzip_ = false;
   bool continue_sent_ = false;
-  bool thread_chosen_ = false;  // for this request
-  bool reading_ = false;        // one read at a time
-  bool pulling_ = false;        // the source owes a piece
+  bool thread_chosen_ = false;  // Whether the thread for the current request has been chosen.
+  bool reading_ = false;        // A read is pending. Only one may run at a time.
+  bool pulling_ = false;        // A piece was requested from the source and has not arrived yet.
 };
 
 }  // namespace mainstay::http

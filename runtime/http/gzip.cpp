@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#define ZLIB_CONST  // it only reads its input
+#define ZLIB_CONST  // Makes zlib's input pointers const.
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/rfc7230.hpp>
 #include <zlib.h>
@@ -14,10 +14,11 @@ namespace mainstay::http {
 
 namespace {
 
-constexpr int gzip_window_bits = 15 + 16;  // the largest window; 16: with gzip's head and end
-constexpr int memory_level = 8;            // zlib's own choice
-constexpr int any_window_bits = 15 + 32;   // 32: of gzip or zlib, as the text says itself
-constexpr int bare_window_bits = -15;      // neither: what some servers call deflate
+constexpr int gzip_window_bits = 15 + 16;  // The largest window. Adding 16 selects the gzip format.
+constexpr int memory_level = 8;            // The default of zlib.
+// Adding 32 detects the gzip or zlib format automatically.
+constexpr int any_window_bits = 15 + 32;
+constexpr int bare_window_bits = -15;  // Raw deflate without a header, as some servers send it.
 
 struct Inflater {
   explicit Inflater(int window_bits) { ASSERT(inflateInit2(&stream, window_bits) == Z_OK); }
@@ -35,7 +36,7 @@ Result<std::string> inflate_all(std::string_view packed, std::size_t bytes_max, 
   stream.avail_in = static_cast<uInt>(packed.size());
   std::string out;
   for (int state = Z_OK; state != Z_STREAM_END || stream.avail_in > 0;) {
-    if (state == Z_STREAM_END) inflateReset(&stream);  // gzip may have several members
+    if (state == Z_STREAM_END) inflateReset(&stream);  // A gzip stream may have several members.
     const std::size_t size = out.size();
     if (size > bytes_max)
       return fail(Errc::too_large, "the decompressed response exceeds the limit of " +

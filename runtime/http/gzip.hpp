@@ -1,5 +1,5 @@
-// The content codings gzip and deflate: large answers for who asks for them, and what others send.
-// Pure.
+// Implements the HTTP content codings gzip and deflate, for compressing large responses and for
+// decompressing received bodies.
 #pragma once
 
 #include <string>
@@ -10,16 +10,18 @@
 
 namespace mainstay::http {
 
-// Whether Accept-Encoding takes gzip (RFC 9110, 12.5.3). Without the field: no.
+// Returns true if the Accept-Encoding header allows gzip (RFC 9110, section 12.5.3). Returns false
+// if the header is missing.
 bool accepts_gzip(const Headers& headers);
 
-// As the content coding gzip (RFC 1952), fast rather than small.
+// Compresses `text` with gzip (RFC 1952), favoring speed over size.
 std::string gzip(std::string_view text);
 
-// Whether Content-Encoding names one of the two.
+// Returns true if the Content-Encoding header is gzip or deflate.
 bool is_packed(const Headers& headers);
 
-// What was packed with either. Errors: too_large; invalid_argument: it is broken or cut off.
+// Decompresses gzip or deflate data. Fails with `too_large`, or with `invalid_argument` if the data
+// is corrupted or truncated.
 Result<std::string> unpack(std::string_view packed, std::size_t bytes_max);
 
 }  // namespace mainstay::http

@@ -1,4 +1,4 @@
-// Opening a port; internal to runtime/http.
+// Opens a listening TCP socket. This header is internal to runtime/http.
 #pragma once
 
 #include <string_view>
@@ -11,8 +11,8 @@
 
 namespace mainstay::http {
 
-// Port 0: a free one. Errors: invalid_argument (the host has no address; names `option`),
-// unavailable (the address cannot be bound).
+// Port 0 selects a free port. Fails with `invalid_argument` if the host cannot be resolved, and the
+// message then names `option`. Fails with `unavailable` if the address cannot be bound.
 Result<boost::asio::ip::tcp::acceptor> listen_on(boost::asio::io_context& context,
                                                  const config::Endpoint& endpoint,
                                                  std::string_view option);

@@ -1,5 +1,6 @@
-// How much of a borrowed loop (server.hpp) the clients may have; internal to runtime/http. Its
-// owner has work of its own that must be in time, whatever the disk and the clients do. Pure.
+// Limits how much of a borrowed event loop (server.hpp) the HTTP clients may use. The loop's owner
+// has time-critical work of its own, which neither the disk nor the clients may delay. This header
+// is internal to runtime/http. The class does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -12,14 +13,16 @@ namespace mainstay::http {
 
 class LoopShare {
  public:
-  // So many requests may have to be read before the owner's next event.
+  // The limit on connections on the loop. This many requests may have to be read before the owner's
+  // next event is handled.
   static constexpr std::size_t seats_max = 1024;
-  // Clients may stall the loop for half of the time, and may be this much ahead of it.
+  // Clients may stall the loop for half of the time, and may exceed that share by this much.
   static constexpr Millis ahead_max{20};
-  // Then they get none for so long.
+  // After the clients have exceeded their share, the loop is closed to them for at least this long.
   static constexpr Millis pause{1000};
 
-  // A connection's place on the loop. Any thread.
+  // Reserves a slot for a connection on the loop. Returns false if none is free. Any thread may
+  // call this.
   bool take_seat() {
     if (seats_.fetch_add(1) < seats_max) return true;
     leave_seat();
@@ -27,10 +30,11 @@ class LoopShare {
   }
   void leave_seat() { seats_.fetch_sub(1); }
 
-  // Any thread.
+  // Returns true if the clients may use the loop. Any thread may call this.
   bool is_open(MonotonicTime now) const { return now >= open_from_.load(); }
 
-  // Work for clients has stalled the loop, for example in a disk read. On the loop only.
+  // Records that work for clients stalled the loop, for example in a disk read. Call it only on the
+  // loop.
   void spend(MonotonicTime from, MonotonicTime to) {
     even_at_ = std::max(even_at_, from) + 2 * (to - from);
     if (even_at_ - to > ahead_max) open_from_ = std::max(to + pause, even_at_);
@@ -39,7 +43,8 @@ class LoopShare {
  private:
   std::atomic<std::size_t> seats_{0};
   std::atomic<MonotonicTime> open_from_{MonotonicTime{}};
-  MonotonicTime even_at_{};  // when the owner will have had as much time as the clients
+  // The time at which the owner will have had as much time as the clients.
+  MonotonicTime even_at_{};
 };
 
 }  // namespace mainstay::http

@@ -1,5 +1,5 @@
-// HTTP requests and responses as plain values, without Beast: what the server hands to its handler
-// and the client to its caller.
+// HTTP requests and responses as plain values that do not depend on Boost.Beast. The server passes
+// them to its handler, and the client returns their headers to its caller.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,14 @@
 namespace mainstay::http {
 
 enum class Method : std::uint8_t { get, head, put, post, remove, options, patch, other };
-std::string_view to_string(Method method);  // "DELETE"; "" for other
+std::string_view to_string(Method method);  // For example "DELETE". Returns "" for Method::other.
 
-// Header fields in the order they came; names compare without case. One buffer holds them all.
+// Header fields in their original order, stored in one buffer. Names are compared
+// case-insensitively.
 class Headers {
  public:
   void add(std::string_view name, std::string_view value);
-  // The first field of this name.
+  // Returns the value of the first field with this name.
   std::optional<std::string_view> find(std::string_view name) const;
   std::size_t count(std::string_view name) const;
   std::size_t size() const { return spans_.size(); }
@@ -37,35 +38,36 @@ class Headers {
 
 struct Request {
   Method method = Method::get;
-  std::string target;  // as sent: path and query, percent-encoded
+  std::string target;  // The percent-encoded path and query, as sent.
   Headers headers;
   Bytes body;
-  std::string from;  // the client's address, "10.0.0.7:51234"; "" where there is none
+  std::string from;  // The client's address, such as "10.0.0.7:51234", or "" if unknown.
 
-  // Set by the router, percent-decoded: what the pattern's {…} matched, and the query's names and
-  // values.
+  // The router sets the next two fields, percent-decoded. `captures` holds the path segments that
+  // matched the pattern's {…} parts. `query` holds the names and values of the query parameters.
   std::vector<std::string> captures;
   std::vector<std::pair<std::string, std::string>> query;
 
-  std::string_view path() const;  // the target without its query
-  // The first query parameter of this name.
+  std::string_view path() const;  // Returns the target without its query.
+  // Returns the first query parameter with this name, or null.
   const std::string* parameter(std::string_view name) const;
 };
 
 struct Response {
   int status = 200;
-  std::string content_type = {};  // "" with an empty body
-  // Further fields. Control characters in values are replaced when written, so that no value can
-  // end its line.
+  std::string content_type = {};  // Empty if the body is empty.
+  // Additional header fields. Control characters in values are replaced on output, so that no value
+  // can inject a line break.
   std::vector<std::pair<std::string, std::string>> headers = {};
   Bytes body = {};
-  bool close = false;  // end the connection after this response
-  // May go out as gzip to who asks for it. Not for a body that holds secrets beside text that
-  // somebody else chose: its length would tell of them.
+  bool close = false;  // Close the connection after this response.
+  // Allows gzip compression if the client accepts it. Do not set it for a body that holds both
+  // secrets and text that a third party controls, because the compressed length would leak the
+  // secrets.
   bool compressible = false;
 };
 
-std::string_view reason_of(int status);  // "Not Found"
+std::string_view reason_of(int status);  // For example "Not Found".
 
 Response json_response(int status, std::string body);
 

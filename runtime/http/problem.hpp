@@ -1,6 +1,6 @@
-// Problem documents (RFC 9457): how every refusal is told. `type` is a stable relative reference,
-// "/errors/<name of the Errc>", which every node serves as a page of its own; the names never
-// change meaning (docs/errors.md).
+// Builds problem documents (RFC 9457), the format of every error response. `type` is the stable
+// relative reference "/errors/<name of the Errc>", for which every node serves a page. The names
+// never change their meaning (docs/errors.md).
 #pragma once
 
 #include <string>
@@ -13,22 +13,24 @@
 namespace mainstay::http {
 
 struct ProblemDetails {
-  std::string instance = {};   // the path of the request
-  std::string operation = {};  // the operation id, where the request has one
-  std::string pointer = {};    // the part of the body that was refused: a JSON pointer
-  // further members, in their order: name and value as JSON
+  std::string instance = {};   // The path of the request.
+  std::string operation = {};  // The request's idempotency key, if it has one.
+  std::string pointer = {};    // A JSON pointer to the rejected part of the body.
+  // Additional fields in order, each as a name and a value in JSON text.
   std::vector<std::pair<std::string, std::string>> members = {};
-  int status = 0;                // 0: as the table of errors says
-  int retry_after_seconds = -1;  // -1: 1 for those that may be repeated soon, else none
+  int status = 0;  // 0 selects the usual status for the error code.
+  // -1 selects one second if retry_soon() is true, and otherwise no header.
+  int retry_after_seconds = -1;
 };
 
-// application/problem+json with type, title, status, detail and what `details` gives; Retry-After
-// where repeating may help.
+// Returns an application/problem+json response with the fields type, title, status and detail, and
+// those in `details`. It has a Retry-After header if a retry may help.
 Response problem(const Error& error, const ProblemDetails& details = {});
 
-// True for the kinds that mean "try again soon": busy, not_ready, not_leader, unavailable.
+// Returns true for the codes that mean "try again soon": busy, not_ready, not_leader and
+// unavailable.
 bool retry_soon(Errc code);
 
-std::string problem_type(Errc code);  // "/errors/not_found"
+std::string problem_type(Errc code);  // For example "/errors/not_found".
 
 }  // namespace mainstay::http

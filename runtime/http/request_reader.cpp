@@ -38,8 +38,8 @@ Method method_of(beast_http::verb verb) {
 
 using Message = beast_http::request<beast_http::string_body>;
 
-// The path and query of a target. Proxies send it with scheme and host before them (RFC 9112,
-// 3.2.2).
+// Returns the path and query of a request target. Proxies send the target with a scheme and a host
+// in front (RFC 9112, section 3.2.2).
 std::string path_of(std::string_view target) {
   for (const std::string_view scheme : {"http://", "https://"}) {
     if (!boost::beast::iequals(target.substr(0, scheme.size()), scheme)) continue;
@@ -71,7 +71,7 @@ Headers headers_of(const Message& message) {
 RequestReader::RequestReader(const RequestLimits& limits) : limits_{limits} {
   parser_.header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
   parser_.body_limit(limits.body_bytes_max);
-  parser_.eager(false);  // the header is looked at before what follows it
+  parser_.eager(false);  // Stop after the header, so that it is checked before the body is parsed.
 }
 
 std::size_t RequestReader::put(boost::asio::const_buffer bytes) {
@@ -125,13 +125,13 @@ std::optional<BadRequest> RequestReader::wrong_header() const {
   const auto wrong = [](std::string why) {
     return BadRequest{Error{Errc::invalid_argument, std::move(why)}};
   };
-  // Which of several would be meant cannot be known (RFC 9112, 3.2).
+  // Several Host headers would be ambiguous (RFC 9112, section 3.2).
   if (message.version() >= 11 && message.count(beast_http::field::host) != 1)
     return wrong("the request must have exactly one Host header");
   const std::size_t codings = message.count(beast_http::field::transfer_encoding);
   if (codings == 0) return std::nullopt;
-  // Where the body ends must be beyond doubt, or its rest would be read as the next request (RFC
-  // 9112, 6.1 and 6.3).
+  // The end of the body must be unambiguous, or its remainder would be read as the next request
+  // (RFC 9112, sections 6.1 and 6.3).
   if (message.version() < 11)
     return wrong("an HTTP/1.0 request must not have a Transfer-Encoding header");
   const auto coding = message[beast_http::field::transfer_encoding];

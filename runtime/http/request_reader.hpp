@@ -1,5 +1,5 @@
-// Bytes of a connection to requests: HTTP/1.1 (RFC 9112) as Beast parses it, within limits.
-// Internal to runtime/http; the fuzzers read with it too. Pure.
+// Parses HTTP/1.1 requests (RFC 9112) with Boost.Beast, and enforces size limits. It does no I/O.
+// This header is internal to runtime/http, but the fuzzers use it too.
 #pragma once
 
 #include <optional>
@@ -18,17 +18,17 @@ struct RequestLimits {
   std::size_t body_bytes_max;
 };
 
-// What a request says about its connection.
+// The properties of a request that affect how its connection is handled.
 struct RequestTraits {
   bool http_1_0 = false;
   bool keep_alive = false;
-  bool head = false;              // wants no body
-  bool expects_continue = false;  // sends its body when told so
+  bool head = false;              // A HEAD request, whose response has no body.
+  bool expects_continue = false;  // The client sends its body only after "100 Continue".
 };
 
 struct BadRequest {
   Error error;
-  int status = 0;  // 0: that of the error
+  int status = 0;  // 0 selects the usual status for the error code.
 };
 
 // Reads one request.
@@ -36,18 +36,19 @@ class RequestReader {
  public:
   explicit RequestReader(const RequestLimits& limits);
 
-  // Takes bytes; gives how many of them belong to this request. Nothing more is taken when
-  // is_done() or bad().
+  // Parses more input, and returns how many of the bytes were consumed. It consumes nothing once
+  // is_done() is true or bad() is set.
   std::size_t put(boost::asio::const_buffer bytes);
   const std::optional<BadRequest>& bad() const { return bad_; }
   bool is_done() const { return !bad_ && parser_.is_done(); }
   bool is_header_done() const { return parser_.is_header_done(); }
   bool expects_continue() const { return traits_.expects_continue; }
-  // REQUIRES of both: is_header_done().
+  // The next two functions require is_header_done().
   const Request& head() const { return request_; }
-  std::optional<std::uint64_t> body_bytes() const;  // nothing: it comes in chunks
+  std::optional<std::uint64_t> body_bytes() const;  // Returns nullopt for a chunked body.
 
-  // REQUIRES: is_done(); once.
+  // Moves the request out of the reader. Call it only once.
+  // REQUIRES: is_done().
   std::pair<Request, RequestTraits> take();
 
  private:
@@ -58,7 +59,8 @@ class RequestReader {
   const RequestLimits limits_;
   boost::beast::http::request_parser<boost::beast::http::string_body> parser_;
   bool has_header_ = false;
-  // From the header alone: fields behind a chunked body are no part of it (RFC 9110, 6.5.1).
+  // Built from the header alone. Trailer fields after a chunked body are not treated as header
+  // fields (RFC 9110, section 6.5.1).
   Request request_;
   RequestTraits traits_;
   std::optional<BadRequest> bad_;

@@ -1,4 +1,4 @@
-// The one answer that a request is owed.
+// The interfaces through which a handler sends the single response to an HTTP request.
 #pragma once
 
 #include <functional>
@@ -9,52 +9,60 @@
 
 namespace mainstay::http {
 
-// A body that is made while it is sent: feeds, exports. Dropped when the client has gone.
+// Produces a response body while it is being sent, as for change feeds and exports. The source is
+// released when the client disconnects.
 class BodySource {
  public:
   virtual ~BodySource() = default;
-  // Called on the connection's HTTP thread when the client has taken all pieces before: so a slow
-  // client slows its source down, and one that stops taking is cut off. Gives the next piece, at
-  // once or later from any thread; an empty piece ends the response. Nothing is given twice. When
-  // the last copy of `give` goes unused, or this throws, the response is broken off.
+  // Requests the next piece of the body. It is called on the connection's HTTP thread after all
+  // earlier pieces have been sent. A slow client thus slows its source down, and a client that
+  // stops reading is disconnected.
+  //
+  // The source calls `give` exactly once, either immediately or later from any thread. An empty
+  // piece ends the response. The response is aborted if next() throws, or if the last copy of
+  // `give` is destroyed without being called.
   virtual void next(std::function<void(Bytes piece)> give) = 0;
-  // True for a body with an end of its own, such as an export: a server that drains lets it come to
-  // that end, and one that stops breaks it off visibly. The others, such as feeds, are ended
-  // properly in both cases.
+  // Returns true for a body with a natural end, such as an export. A draining server lets such a
+  // body finish, and a stopping server aborts it visibly. Other bodies, such as change feeds, are
+  // ended cleanly in both cases.
   virtual bool finite() const { return false; }
 };
 
-// Where an answer goes: a connection of the server, or what a test records.
+// The destination of a response. It is a connection of the server, or a recorder in a test.
 class Exchange {
  public:
   virtual ~Exchange() = default;
-  // Any thread; called once for a request: this or stream().
-  virtual void answer(Response response) = 0;
-  // `head` without a body; what follows comes from `source`, chunked (HTTP/1.0: until the end of
-  // the connection).
-  virtual void stream(Response head, std::shared_ptr<BodySource> source) = 0;
-  // Runs `work` on the HTTP thread of this connection, or drops it if the server is gone. Any
+  // Sends the response. Either this or stream() is called exactly once per request, from any
   // thread.
+  virtual void answer(Response response) = 0;
+  // Sends `head`, which has no body, followed by the body from `source`. The body is chunked,
+  // except in HTTP/1.0, where it lasts until the connection closes.
+  virtual void stream(Response head, std::shared_ptr<BodySource> source) = 0;
+  // Runs `work` on the HTTP thread of this connection, or drops it if the server has stopped. Any
+  // thread may call this.
   virtual void post(std::function<void()> work) = 0;
-  // The same, but where the handler ran. REQUIRES: not answered yet.
+  // Like post(), but runs `work` on the thread on which the handler ran.
+  // REQUIRES: no response has been sent yet.
   virtual void resume(std::function<void()> work) { post(std::move(work)); }
 };
 
-// Copies share the one answer. Thread-safe. When the last copy goes without an answer, the client
-// gets a problem document (internal).
+// A thread-safe handle for sending the response. All copies refer to the same response. If the last
+// copy is destroyed without a response, the client gets a problem document with the code
+// `internal`.
 class Responder {
  public:
   explicit Responder(std::shared_ptr<Exchange> exchange);
 
-  // REQUIRES: not answered yet.
+  // REQUIRES: no response has been sent yet.
   void answer(Response response) const;
-  // REQUIRES: not answered yet.
+  // REQUIRES: no response has been sent yet.
   void stream(Response head, std::shared_ptr<BodySource> source) const;
-  // Runs `work` on the HTTP thread that serves this request: the place to read a view of the
-  // records.
+  // Runs `work` on the HTTP thread that serves this request. Use it for work that reads a view of
+  // the records.
   void post(std::function<void()> work) const;
-  // Runs `work` where the handler ran, which for a brief request may be a loop that must not wait
-  // (server.hpp). REQUIRES: not answered yet.
+  // Runs `work` on the thread on which the handler ran. For a small request, that may be the
+  // borrowed loop, which must not block (server.hpp).
+  // REQUIRES: no response has been sent yet.
   void resume(std::function<void()> work) const;
 
  private:

@@ -1,6 +1,7 @@
-// Decides how long a request waits for others, so that they share one read round and one log entry.
-// A client that sends its next request as soon as it has an answer would only lose by waiting. Only
-// requests of connections that were idle for much longer therefore wait. Pure.
+// Decides how long a request waits to be batched with others. The requests of one batch ("round")
+// share one read-index request and one log entry. Waiting would only slow down a client that sends
+// its next request as soon as it has a response. A request therefore waits only if its connection
+// was idle for much longer than the wait. The class does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,17 +13,19 @@ namespace mainstay::http {
 class RoundPace {
  public:
   static constexpr Millis period{2};
-  // Requests wait only from 1,000 requests per second.
+  // Requests wait only at a rate of at least 1,000 requests per second.
   static constexpr std::size_t busy_requests = 32;
   static constexpr Millis busy_within{32};
-  // A request waits for at most this fraction of the time for which its connection was idle.
+  // A request waits for at most 1/`idle_per_wait` of the time for which its connection was idle.
   static constexpr int idle_per_wait = 4;
-  // One client may use many connections in turn. Nobody joins its requests, so the waits stop.
+  // Waiting is suspended for `rest` after several waits in a row that gathered too few requests.
+  // This happens if a single client uses many connections in turn.
   static constexpr std::size_t useful_requests_min = 3;
   static constexpr int useless_waits_max = 8;
   static constexpr Millis rest{1000};
 
-  // A request has arrived. Returns the latest start of its round, which is `now` or later.
+  // Records the arrival of a request. Returns the latest time at which its round must start, which
+  // is `now` or later.
   MonotonicTime arrived(MonotonicTime idle_since, MonotonicTime now) {
     if (++counted_ == busy_requests) {
       if (now - counted_since_ <= busy_within) busy_until_ = now + 2 * busy_within;
@@ -36,7 +39,7 @@ class RoundPace {
   }
 
   void begin_round(MonotonicTime now) { last_round_ = now; }
-  // A wait has lasted until its end, and has gathered so many requests.
+  // Records that a wait ran until its end and gathered this many requests.
   void waited(std::size_t requests, MonotonicTime now) {
     useless_waits_ = requests < useful_requests_min ? useless_waits_ + 1 : 0;
     if (useless_waits_ >= useless_waits_max) rests_until_ = now + rest;
@@ -45,7 +48,7 @@ class RoundPace {
  private:
   std::size_t counted_ = 0;
   MonotonicTime counted_since_{}, busy_until_{}, last_round_{}, rests_until_{};
-  int useless_waits_ = 0;  // in a row
+  int useless_waits_ = 0;  // Counts consecutive waits only.
 };
 
 }  // namespace mainstay::http

@@ -8,7 +8,8 @@ namespace mainstay::http {
 
 namespace {
 
-// The loop needs one pass to poll its sockets, one to read a message and one to act on it.
+// The passes of the event loop that its owner gets between two slices. It needs one pass to poll
+// its sockets, one to read a message and one to act on it.
 constexpr int passes_for_owner = 3;
 
 }  // namespace
@@ -71,7 +72,8 @@ void Rounds::run_slice() {
   if (is_running_) run_after(passes_for_owner);
 }
 
-// Short slices add up, so that not each request pays for a system call.
+// Charges a stall to the clients' share of the loop. Short slices are accumulated, so that counting
+// the page faults does not cost a system call per request.
 void Rounds::charge(MonotonicTime began, MonotonicTime now) {
   uncharged_ += now - began;
   if (uncharged_ < slice) return;

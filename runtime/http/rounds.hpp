@@ -1,5 +1,6 @@
-// The clients' work on a borrowed loop (server.hpp); internal to runtime/http. It runs in short
-// slices, and the loop's owner goes first in between, however many clients wait. On the loop only.
+// Runs the work for HTTP clients on a borrowed event loop (server.hpp). The work runs in short
+// slices. The loop's owner gets its turn between the slices, however many clients are waiting. Use
+// this class only on that loop. This header is internal to runtime/http.
 #pragma once
 
 #include <cstdint>
@@ -23,11 +24,13 @@ namespace mainstay::http {
 class Rounds : public std::enable_shared_from_this<Rounds> {
  public:
   static constexpr Millis slice{2};
-  // A shorter slice without a disk read has probably only waited for a processor.
+  // A slice counts as a stall if it had a major page fault or took this long. A shorter slice
+  // without a disk read has probably only waited for a processor.
   static constexpr Millis stall{50};
 
   struct Job {
-    std::shared_ptr<Exchange> exchange;  // Its own thread does the work while the share is closed.
+    // Its own HTTP thread runs the work while the loop is closed to clients.
+    std::shared_ptr<Exchange> exchange;
     std::function<void()> work;
   };
 
@@ -36,11 +39,11 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
          std::function<std::int64_t()> count_faults = sys::major_faults_of_thread)
       : loop_{loop}, clock_{clock}, share_{share}, count_faults_{std::move(count_faults)} {}
 
-  // A new request, which may wait for the next round (round_pace.hpp).
+  // Adds a new request, which may wait for the next round (round_pace.hpp).
   void add_request(Job job, MonotonicTime idle_since);
-  // Work that waits only for the work before it.
+  // Adds work that does not wait for a round.
   void add(Job job);
-  // Drops all waiting and later work.
+  // Drops all waiting work, and any work that is added later.
   void close();
 
  private:
@@ -55,11 +58,11 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   const std::function<std::int64_t()> count_faults_;
   RoundPace pace_;
   boost::asio::steady_timer timer_{loop_};
-  std::vector<Job> gathered_;  // for the next round
+  std::vector<Job> gathered_;  // The requests that wait for the next round.
   std::deque<Job> ready_;
-  std::int64_t faults_ = 0;              // major page faults, as of the last charge
-  MonotonicTime::duration uncharged_{};  // the time of the slices since then
-  bool is_running_ = false;              // A slice is posted or under way.
+  std::int64_t faults_ = 0;              // The count of major page faults at the last charge.
+  MonotonicTime::duration uncharged_{};  // The total time of the slices since the last charge.
+  bool is_running_ = false;              // A slice is posted or running.
   bool is_closed_ = false;
 };
 

@@ -10,7 +10,7 @@ namespace mainstay::http {
 
 namespace {
 
-// No pattern is this deep; the rest of a longer path stays in one piece and matches nothing.
+// No pattern has this many segments, so a longer path is not split further and matches nothing.
 constexpr std::size_t segments_max = 16;
 
 std::vector<std::string_view> split(std::string_view path) {

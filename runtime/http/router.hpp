@@ -1,6 +1,6 @@
-// From method and path to a handler. Patterns are "/v1/collections/{collection}/records/{key}":
-// each {…} matches one segment, which is percent-decoded after the split, so that an encoded slash
-// stays part of it.
+// Dispatches HTTP requests to handlers by method and path. A pattern looks like
+// "/v1/collections/{collection}/records/{key}", where each {…} matches one segment. Segments are
+// percent-decoded after the path is split, so that an encoded slash stays part of its segment.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,7 @@
 
 namespace mainstay::http {
 
-// Filled before use, constant afterwards: then thread-safe.
+// Add all routes before use. The router is thread-safe once it is no longer modified.
 class Router {
  public:
   using Handler = std::function<void(Request& request, const Responder& responder)>;
@@ -22,12 +22,12 @@ class Router {
     std::string pattern;
   };
 
-  // REQUIRES: the pattern starts with '/', and this method has none yet for it. GET serves HEAD
-  // too.
+  // Adds a route. A GET route also serves HEAD.
+  // REQUIRES: the pattern starts with '/', and has no handler for this method yet.
   void add(Method method, std::string_view pattern, Handler handler);
 
-  // Answers with not_found or method_not_allowed (with Allow) itself, and with invalid_argument for
-  // a broken percent-encoding.
+  // Calls the matching handler. Otherwise it responds with `not_found`, with `method_not_allowed`
+  // and an Allow header, or with `invalid_argument` for an invalid percent-encoding.
   void operator()(Request request, const Responder& responder) const;
 
   std::vector<Route> routes() const;
@@ -35,7 +35,7 @@ class Router {
  private:
   struct Resource {
     std::string pattern;
-    std::vector<std::string> segments;  // "" for {…}
+    std::vector<std::string> segments;  // A parameter such as {key} is stored as "".
     std::vector<std::pair<Method, Handler>> handlers;
   };
 

@@ -18,11 +18,13 @@ using boost::system::error_code;
 
 namespace {
 
-// Connections over the limit that are still told why, before the rest are closed at once.
+// This many connections beyond the limit still get an error response. Further ones are closed at
+// once.
 constexpr std::size_t refusing_connections_max = 64;
 constexpr Millis accept_pause{100};
 constexpr int backlog = 4096;
-// RFC 9325, 3.4, asks for a new key at least once a week.
+// How often the key for TLS session tickets is replaced. RFC 9325, section 3.4, requires a new key
+// at least once a week.
 constexpr std::chrono::hours ticket_key_life{24};
 
 }  // namespace
@@ -38,7 +40,8 @@ Result<tcp::acceptor> listen_on(asio::io_context& context, const config::Endpoin
     return fail(Errc::invalid_argument, std::string{option} + ": '" + endpoint.host +
                                             "' cannot be resolved: " + error.message());
   tcp::endpoint address = found.begin()->endpoint();
-  // [::] means all addresses of IPv4 and IPv6, whatever the host supports or has as its default.
+  // [::] means all IPv4 and IPv6 addresses, regardless of the host's defaults. A host without IPv6
+  // gets only IPv4.
   const bool everywhere = address.address() == asio::ip::address{asio::ip::address_v6::any()};
   if (everywhere && !sys::has_ipv6_sockets()) address.address(asio::ip::address_v4::any());
   tcp::acceptor acceptor{context};
@@ -91,9 +94,9 @@ class Server::Core {
   std::shared_ptr<Shared> shared_;
   std::vector<std::shared_ptr<IoThread>> threads_;
   std::shared_ptr<IoThread> compressor_ = std::make_shared<IoThread>(shared_);
-  std::shared_ptr<IoThread> borrowed_;  // null: none
+  std::shared_ptr<IoThread> borrowed_;  // Null if there is no borrowed loop.
   std::vector<std::thread> running_;
-  std::optional<tcp::acceptor> acceptor_;  // on the first thread
+  std::optional<tcp::acceptor> acceptor_;  // Runs on the first thread.
   std::optional<asio::steady_timer> accept_timer_, certificate_timer_;
   MonotonicTime tickets_renewed_{};
   config::Endpoint endpoint_, agent_endpoint_;
@@ -151,7 +154,8 @@ void Server::Core::on_accept(error_code error, tcp::socket socket,
   if (!error) take(std::move(socket), thread);
   if (!acceptor_->is_open()) return;
   if (error) {
-    // Out of file descriptors, most likely: accepting at once again would only burn the processor.
+    // The likely cause is a lack of file descriptors, so an immediate retry would only waste CPU
+    // time.
     log_warn("http", "cannot accept a connection: {}", error.message());
     accept_timer_->expires_after(accept_pause);
     accept_timer_->async_wait([this](error_code cancelled) {
@@ -174,8 +178,8 @@ void Server::Core::take(tcp::socket socket, const std::shared_ptr<IoThread>& thr
   }
 }
 
-// Clients whose connection the kernel has taken already do not know that the server stops: closing
-// the acceptor would reset them.
+// Accepts the connections in the kernel's backlog before closing the acceptor, which would
+// otherwise reset them.
 void Server::Core::stop_accepting() {
   error_code error;
   acceptor_->non_blocking(true, error);
@@ -201,14 +205,15 @@ void Server::Core::stop(Millis grace) {
   shared_->stopping = true;
   threads_.front()->post([this] {
     stop_accepting();
-    // After what was accepted just before.
+    // Posting again lets the connections that were just accepted start first.
     threads_.front()->post([this] {
       for (const auto& thread : threads_) thread->post([thread] { thread->begin_stop(); });
       if (borrowed_) borrowed_->post([thread = borrowed_] { thread->begin_stop(); });
       shared_->accepted_last();
     });
   });
-  // Waited out in real time: it is a bound for the operator, and nothing is decided by it.
+  // This wait uses real time instead of the injected clock. It only bounds the shutdown for the
+  // operator, and no decision depends on it.
   shared_->wait_until_closed(grace);
   close_borrowed();
   for (const auto& thread : threads_) thread->post([thread] { thread->close(); });
@@ -216,14 +221,14 @@ void Server::Core::stop(Millis grace) {
   for (std::thread& thread : running_) thread.join();
 }
 
-// No handler runs there afterwards.
+// Closes the connections on the borrowed loop. When this returns, no handler runs there any more.
 void Server::Core::close_borrowed() {
   if (!borrowed_) return;
   const auto closed = std::make_shared<std::promise<void>>();
   const std::future<void> is_closed = closed->get_future();
   borrowed_->post([thread = borrowed_, closed] {
     thread->close();
-    // After what was posted just before.
+    // Posting again lets the work that is already queued finish first.
     asio::post(thread->context(), [closed] { closed->set_value(); });
   });
   is_closed.wait();
@@ -278,7 +283,7 @@ std::optional<WallTime> Server::certificate_expires() const {
 
 void Server::reload_certificates() {
   if (!core_->shared().tls) return;
-  // Refused or taken: the log has it.
+  // reload() logs its result itself.
   static_cast<void>(core_->shared().tls->reload());
 }
 

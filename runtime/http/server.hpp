@@ -1,7 +1,7 @@
-// The HTTP/1.1 server. It owns its threads; each connection is on one thread at a time, so that
-// nothing in it is locked. Requests of one connection are handled one after the other, in order,
-// pipelined or not. Everything is bounded: connections, header and body sizes, the time a client
-// may take to send a request or to take an answer.
+// The HTTP/1.1 server. It owns its threads. Each connection runs on one thread at a time, so it
+// needs no locks. The requests of one connection are handled sequentially and in order, even if
+// they are pipelined. The server limits the number of connections, the sizes of headers and bodies,
+// and the time that a client may take to send a request or to read a response.
 #pragma once
 
 #include <cstdint>
@@ -25,36 +25,42 @@ class io_context;
 
 namespace mainstay::http {
 
-// Somebody else's event loop, on which brief requests are served as far as it has time
-// (rounds.hpp): where that is the loop that their answers wait for, no thread is woken for
-// them. Their handler must not wait, except in what it gives to Responder::post(), nor stream.
+// Another component's event loop, which serves small ("brief") requests when it has time
+// (rounds.hpp). If the responses depend on that loop anyway, this saves waking another thread. The
+// handler of a brief request must not stream. It must not block either, except in work that it
+// passes to Responder::post().
 struct BorrowedLoop {
-  // Null: none. It runs until the server has stopped, and outlives every responder.
+  // Null for no borrowed loop. The loop must run until the server has stopped, and must outlive
+  // every Responder.
   boost::asio::io_context* context = nullptr;
-  // Of a request without its body, which is small. Any thread.
+  // Decides from its header whether a request with a small body is brief. It is called from any
+  // thread.
   std::function<bool(const Request& head)> is_brief = nullptr;
 };
 
 struct ServerOptions {
-  config::Endpoint listen;  // port 0: a free one
+  config::Endpoint listen;  // Port 0 selects a free port.
   std::size_t threads = 2;
   std::size_t connections_max = limits::http_connections_max;
   std::size_t header_bytes_max = limits::http_header_bytes_max;
   std::size_t body_bytes_max = limits::http_body_bytes_max;
-  Millis idle_timeout{75'000};     // without a request
-  Millis request_timeout{15'000};  // for a whole request to come in, and for an answer to be taken
-  Millis sweep_interval{200};      // how often those times are checked
-  Millis last_requests{100};       // from a stop: for requests that are on their way
-  // TLS: PEM files of the certificate chain and its key; both empty: plain HTTP.
+  Millis idle_timeout{75'000};  // How long a connection may stay open without a request.
+  // The time limit for receiving a request, and for sending a response.
+  Millis request_timeout{15'000};
+  Millis sweep_interval{200};  // How often these timeouts are checked.
+  // How long an idle connection stays open after stop(), for requests that are in transit.
+  Millis last_requests{100};
+  // The PEM files of the TLS certificate chain and its key. If both are empty, the server uses
+  // plain HTTP.
   std::string tls_certificate = {};
   std::string tls_key = {};
-  // HAProxy's agent-check, on a port of its own; null: none.
+  // The callback for HAProxy's agent-check, which is served at `agent_listen`. Null disables it.
   AgentCheck agent_check = nullptr;
   config::Endpoint agent_listen = {};
-  Millis certificate_interval{2'000};  // how often those files are looked at
+  Millis certificate_interval{2'000};  // How often the certificate files are checked for changes.
   BorrowedLoop borrowed = {};
-  // Memory for the requests that all clients together are still sending, and for the responses that
-  // they are still reading (buffer_budget.hpp).
+  // The total memory for requests that are still being received, and for responses that are still
+  // being sent (buffer_budget.hpp).
   std::size_t receiving_bytes_max = 128 * limits::mib;
   std::size_t sending_bytes_max = 256 * limits::mib;
 };
@@ -62,48 +68,51 @@ struct ServerOptions {
 struct ServerCounts {
   std::uint64_t connections_open = 0;
   std::uint64_t connections_accepted = 0;
-  std::uint64_t connections_refused = 0;  // over connections_max
-  std::uint64_t requests = 0;             // handed to the handler
-  std::uint64_t requests_bad = 0;         // refused before: not HTTP, too large
-  std::uint64_t timeouts = 0;             // clients cut off for being slow
-  std::uint64_t streams_open = 0;         // answers whose body is made while it is sent
-  std::uint64_t handshakes_failed = 0;    // of TLS
-  std::uint64_t requests_borrowed = 0;    // handed to the handler on the borrowed loop
-  std::uint64_t buffered_bytes = 0;       // of large requests and responses in transit
-  std::uint64_t buffer_refusals = 0;      // over receiving_bytes_max or sending_bytes_max
+  std::uint64_t connections_refused = 0;  // Connections beyond `connections_max`.
+  std::uint64_t requests = 0;             // Requests that were passed to the handler.
+  std::uint64_t requests_bad = 0;         // Requests that were rejected as malformed or too large.
+  std::uint64_t timeouts = 0;             // Clients that were disconnected for being slow.
+  std::uint64_t streams_open = 0;         // Responses whose body is being streamed.
+  std::uint64_t handshakes_failed = 0;    // Failed TLS handshakes.
+  std::uint64_t requests_borrowed = 0;    // Requests that were handled on the borrowed loop.
+  std::uint64_t buffered_bytes = 0;       // The memory for large requests and responses in transit.
+  // Rejections due to `receiving_bytes_max` or `sending_bytes_max`.
+  std::uint64_t buffer_refusals = 0;
 };
 
 class Server {
  public:
-  // Runs on an HTTP thread, or on the borrowed loop, and must not block for long. It answers from
-  // any thread, through the responder.
+  // Runs on an HTTP thread or on the borrowed loop, and must not block for long. It may respond
+  // later from any thread, through the Responder.
   using Handler = std::function<void(Request request, const Responder& responder)>;
 
-  // Errors: invalid_argument (the host has no address; certificate and key do not belong together),
-  // not_found (their files), unavailable (the address cannot be bound).
-  // `clock` must outlive the server.
+  // Starts the server. `clock` must outlive it.
+  // Errors: invalid_argument (the host cannot be resolved, or the certificate and the key do not
+  // match), not_found (a certificate or key file is missing), unavailable (the address cannot be
+  // bound).
   static Result<std::unique_ptr<Server>> start(const ServerOptions& options,
                                                const sys::Clock& clock, Handler handler);
-  ~Server();  // stop with no grace
+  ~Server();  // Stops the server without a grace period.
 
-  config::Endpoint endpoint() const;        // with the port that was bound
-  config::Endpoint agent_endpoint() const;  // the same of agent_listen
+  config::Endpoint endpoint() const;        // Includes the port that was actually bound.
+  config::Endpoint agent_endpoint() const;  // The bound address of `agent_listen`.
   ServerCounts counts() const;
-  // When the certificate in use ends; nothing without TLS. Any thread.
+  // Returns the expiry time of the certificate in use, or nullopt without TLS. Any thread may call
+  // this.
   std::optional<WallTime> certificate_expires() const;
 
-  // Reads certificate and key again, for new connections; done by itself too when the files change.
-  // A pair that is no good is refused, and the one before stays; the log tells either way. Does
-  // nothing without TLS. Any thread.
+  // Reloads the certificate and the key for new connections. The server also does this
+  // automatically when the files change. If the files are invalid, the previous certificate stays
+  // in use. The result is logged in both cases. Does nothing without TLS. Any thread may call this.
   void reload_certificates();
-  // Goes on serving, but every answer ends its connection, and feeds end, so that clients move to
-  // other nodes.
+  // Makes clients move to other nodes. The server keeps serving, but closes each connection after
+  // its response, and ends change feeds.
   void drain();
-  // Connections stay open again.
+  // Ends the drain, so that connections stay open again.
   void end_drain();
-  // Takes no more connections, but every request that a client has sent already: idle connections
-  // end after `last_requests`. Requests in flight have up to `grace` to finish; then the rest ends.
-  // Blocks; idempotent.
+  // Stops accepting connections, but serves every request that a client has already sent. Idle
+  // connections close after `last_requests`. Running requests have up to `grace` to finish, and all
+  // remaining connections are then closed. The call blocks, and is idempotent.
   void stop(Millis grace);
 
  private:

@@ -1,5 +1,5 @@
-// Answers whose body is made while it is sent: the part of Connection that pulls pieces out of a
-// source and sends each as a chunk.
+// The part of Connection that streams a response body. It pulls pieces from a BodySource, and sends
+// each piece as an HTTP chunk.
 #include <array>
 #include <atomic>
 #include <charconv>
@@ -22,7 +22,8 @@ std::string chunk_head(std::size_t size) {
 
 }  // namespace
 
-// What a source holds while it owes a piece.
+// Represents one outstanding request for a piece. If the source destroys it without giving a piece,
+// the stream is aborted.
 class Connection::Ticket {
  public:
   Ticket(std::shared_ptr<Connection> connection, std::uint64_t pull)
@@ -58,7 +59,7 @@ void Connection::stream(Response head, std::shared_ptr<BodySource> source) {
 }
 
 void Connection::begin_stream(Response head, std::shared_ptr<BodySource> source) {
-  if (state_ != State::handling) return;  // closed meanwhile
+  if (state_ != State::handling) return;  // The connection was closed in the meantime.
   ASSERT_MSG(head.body.empty() && head.status != 204 && head.status != 304,
              "a streamed answer has its body from the source");
   if (head.close || http_1_0_ || shared_.draining || shared_.stopping) keep_alive_ = false;
@@ -87,8 +88,8 @@ bool Connection::must_end_stream() const {
   return (shared_.draining || shared_.stopping) && !source_->finite();
 }
 
-// A client that goes away while its answer is made is noticed by reading. One that only closes its
-// sending side counts as gone too.
+// Keeps a read pending, in order to notice a client that disconnects during the stream. A client
+// that closes only its sending side also counts as disconnected.
 void Connection::watch() {
   if (buffer_.size() == 0) read();
 }
@@ -98,11 +99,13 @@ void Connection::pull() {
     end_stream();
     return;
   }
-  deadline_ = MonotonicTime::max();  // the source takes its time, not the client
+  // The client's timeout does not apply while the source produces a piece.
+  deadline_ = MonotonicTime::max();
   watch();
   pulling_ = true;
   const auto ticket = std::make_shared<Ticket>(shared_from_this(), ++pulls_);
-  const auto source = source_;  // may be dropped by what it gives
+  // The copy keeps the source alive, because its last piece may reset `source_`.
+  const auto source = source_;
   try {
     source->next([ticket](Bytes piece) { ticket->give(std::move(piece)); });
   } catch (const std::exception& error) {
@@ -112,7 +115,8 @@ void Connection::pull() {
 }
 
 void Connection::on_piece(std::uint64_t pull, Bytes piece) {
-  if (state_ != State::streaming || !pulling_ || pull != pulls_) return;  // ended meanwhile
+  // The stream ended in the meantime.
+  if (state_ != State::streaming || !pulling_ || pull != pulls_) return;
   pulling_ = false;
   if (piece.empty()) {
     end_stream();
@@ -120,7 +124,7 @@ void Connection::on_piece(std::uint64_t pull, Bytes piece) {
   }
   if (!body_lease_.try_hold(piece.size())) {
     ++shared_.buffer_refusals;
-    close();  // without the last chunk, so that the client resumes from its position
+    close();  // The last chunk is not sent, so that the client resumes from its position.
     return;
   }
   body_ = std::move(piece);
@@ -133,7 +137,7 @@ void Connection::on_piece_lost(std::uint64_t pull) {
   log_error("http",
             "the node could not finish a streamed response and closed the connection. The client "
             "received only part of the response");
-  close();  // without the last chunk, so that the client knows
+  close();  // The last chunk is not sent, so that the client notices the failure.
 }
 
 void Connection::end_stream() {

@@ -1,4 +1,4 @@
-// Percent-encoding and the parts of a request target (RFC 3986). Pure.
+// Decodes the percent-encoding and the query of a request target (RFC 3986).
 #pragma once
 
 #include <string>
@@ -11,12 +11,13 @@
 
 namespace mainstay::http {
 
-// Errors: invalid_argument for a '%' without two hexadecimal digits.
+// Fails with `invalid_argument` if a '%' is not followed by two hexadecimal digits.
 Result<std::string> percent_decode(std::string_view text);
 using mainstay::percent_encode;
 
 using Query = std::vector<std::pair<std::string, std::string>>;
-// "a=1&b=x%20y", where '+' means a space as HTML forms write it. Errors: invalid_argument.
+// Parses a query such as "a=1&b=x%20y". A '+' means a space, as in HTML forms. Fails with
+// `invalid_argument`.
 Result<Query> parse_query(std::string_view text);
 
 }  // namespace mainstay::http

@@ -1,6 +1,6 @@
-// A TCP socket with or without TLS on it, for asynchronous reading and writing; internal to
-// runtime/http. At most one read and one write at a time; the handlers keep the owner alive. Plain
-// sockets go straight to Asio.
+// An asynchronous TCP socket with optional TLS. Without TLS, the operations go directly to Asio. At
+// most one read and one write may be pending at a time. The handlers must keep the Transport's
+// owner alive. This header is internal to runtime/http.
 #pragma once
 
 #include <algorithm>
@@ -31,10 +31,11 @@ class Transport {
 
   Socket& socket() { return socket_; }
   tls::Channel* channel() { return channel_.get(); }
-  // REQUIRES: the channel is over this socket, which does not block. Null: plain again.
+  // Enables TLS, or disables it if `channel` is null.
+  // REQUIRES: the channel uses this socket, and the socket is non-blocking.
   void secure(std::unique_ptr<tls::Channel> channel) { channel_ = std::move(channel); }
 
-  // handler(error): the handshake is done, or has failed for the reason the channel tells.
+  // Performs the TLS handshake and calls handler(error). After a failure, channel() has the reason.
   template <class Handler>
   void handshake(Handler handler) {
     const tls::Progress progress = channel_->handshake();
@@ -47,7 +48,7 @@ class Transport {
            [this](Handler again) { this->handshake(std::move(again)); });
   }
 
-  // handler(error, bytes); eof at the end.
+  // Reads some bytes and calls handler(error, bytes). The error is `eof` at the end of the stream.
   template <class Handler>
   void read_some(boost::asio::mutable_buffer buffer, Handler handler) {
     if (!channel_) {
@@ -66,7 +67,7 @@ class Transport {
           [this, buffer](Handler again) { read_some(buffer, std::move(again)); }, std::size_t{0});
   }
 
-  // All of it; handler(error).
+  // Writes all parts and calls handler(error).
   template <class Handler>
   void write(const Parts& parts, Handler handler) {
     if (!channel_) {
@@ -79,8 +80,9 @@ class Transport {
     write_on(write_left(), std::move(handler));
   }
 
-  // The same, but true instead of a call of the handler where all of it has left at once: that
-  // spares a turn of the loop. REQUIRES: the socket does not block.
+  // Like write(), but if all data can be sent immediately, it returns true and does not call the
+  // handler. This saves a pass of the event loop.
+  // REQUIRES: the socket is non-blocking.
   template <class Handler>
   bool write_at_once(Parts parts, Handler handler) {
     if (channel_) {
@@ -89,7 +91,7 @@ class Transport {
       if (progress != tls::Progress::done) write_on(progress, std::move(handler));
       return progress == tls::Progress::done;
     }
-    Error ignored;  // comes again with the rest
+    Error ignored;  // An error will occur again when the rest is written.
     std::size_t sent = socket_.write_some(parts, ignored);
     if (sent == boost::asio::buffer_size(parts)) return true;
     for (boost::asio::const_buffer& part : parts) {
@@ -101,8 +103,9 @@ class Transport {
     return false;
   }
 
-  // Handlers run there from now on. False: the socket is of no more use. REQUIRES: none is owed,
-  // and the socket does not block.
+  // Moves the socket to another io_context, on which later handlers run. Returns false if the
+  // socket has become unusable.
+  // REQUIRES: no operation is pending, and the socket is non-blocking.
   bool move_to(boost::asio::io_context& context) {
     Error error;
     const auto protocol = socket_.local_endpoint(error).protocol();
@@ -114,13 +117,13 @@ class Transport {
     return !error;
   }
 
-  // What was sent arrives, then the end.
+  // Closes the sending side. Data that was already written is still delivered.
   void shutdown_send(Error& error) {
     if (channel_) channel_->say_end();
     socket_.shutdown(Socket::shutdown_send, error);
   }
-  // Whether the other side has said nothing, not even that it ends. Between two requests: what it
-  // said then belongs to none.
+  // Returns true if the peer has neither sent data nor closed the connection. Call it between two
+  // requests, when any received data would belong to no request.
   bool is_quiet() {
     if (channel_ && channel_->has_pending()) return false;
     Error error;
@@ -144,7 +147,8 @@ class Transport {
     });
   }
 
-  // Again(handler) when the socket is ready; handler(error, rest...) when it is not to be.
+  // Waits until the socket is ready, and then calls again(handler). On failure it calls
+  // handler(error, rest...).
   template <class Handler, class Again, class... Rest>
   void wait(tls::Progress progress, Handler handler, Again again, Rest... rest) {
     socket_.async_wait(
@@ -159,7 +163,7 @@ class Transport {
         });
   }
 
-  // Short parts are put together, so that they travel in one record.
+  // Prepares a TLS write. Short parts are concatenated, so that they are sent in one TLS record.
   void gather(const Parts& parts) {
     left_ = parts;
     at_ = 0;
@@ -170,7 +174,7 @@ class Transport {
     left_ = {boost::asio::buffer(gathered_)};
   }
 
-  // As far as the channel takes it.
+  // Writes as much of the remaining data as the TLS channel accepts.
   tls::Progress write_left() {
     while (at_ < left_.size()) {
       boost::asio::const_buffer& part = left_.at(at_);
@@ -198,7 +202,7 @@ class Transport {
 
   Socket socket_;
   std::unique_ptr<tls::Channel> channel_;
-  std::string gathered_;  // while writing over TLS
+  std::string gathered_;  // The concatenated parts of the current TLS write.
   Parts left_;
   std::size_t at_ = 0;
 };

@@ -1,7 +1,7 @@
-// A read position may end in an extension: state that belongs to the position, such as the identity
-// of the source's history. The hub stores the extension in a field of its own. An older release
-// therefore reads the position without it, and so does an operator. A position that an operator
-// sets has no extension. Pure.
+// Splits and joins an adapter's read position and its optional extension. An extension is
+// additional state that belongs to the position, such as the identity of the source's history. The
+// hub stores the extension in a separate field, so older releases and operators see the position
+// without it. A position that an operator sets has no extension.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// The canonical records (schemas/records/*.json): orders, stock_moves, …
+// Declares the collections of the canonical records, such as orders and stock_moves
+// (schemas/records/*.json), and validates mapped records against them.
 #pragma once
 
 #include <optional>
@@ -11,15 +12,15 @@ namespace mainstay::integration {
 
 struct DeclaredCollection {
   std::string name;
-  std::string declaration;       // JSON, as PUT /v1/collections takes it
-  std::string relations = "{}";  // of canonical records: relations.hpp reads them
+  std::string declaration;       // The JSON body for PUT /v1/collections.
+  std::string relations = "{}";  // The relations of a canonical record, which relations.hpp reads.
 };
 
 const std::vector<DeclaredCollection>& canonical_collections();
 
-// What is wrong with a mapped record, for people; for looking before writing (tests of mappings),
-// since the state machine itself checks every write against what is declared. Nothing: it is fine,
-// its collection is not a canonical one, or it is a merge, which tells only a part.
+// Explains why a mapped record violates its canonical schema. It is meant for testing mappings,
+// because the state machine checks every real write itself. Returns nullopt if the record is valid,
+// if its collection is not canonical, or if it is a merge and thus holds only a part of the record.
 std::optional<std::string> canonical_violation(const MappedRecord& record);
 
 }  // namespace mainstay::integration

@@ -29,7 +29,8 @@ class OriginalSearch {
         type_{collection.substr(0, collection.size() - 1)},
         system_{system_prefix(key)} {}
 
-  // `name` is the end of the operation's key, the original's key, or its number.
+  // Finds the original by `name`, which is the end of the outbound operation's key, the original's
+  // key, or its document number.
   std::optional<Fact> by_name(const std::string& name) const {
     if (auto found = by_operation(type_ + "/" + name)) return found;
     if (auto found = foreign(name)) return found;
@@ -40,12 +41,13 @@ class OriginalSearch {
               return numbered.size() < 2;
             });
     if (numbered.size() == 1) return std::move(numbered.front());
-    // The copies of a shipment for several orders add " #" and the order.
+    // If a shipment covers several orders, the name of each copy ends with " #" and the order.
     const std::size_t part = name.rfind(" #");
     return part == std::string::npos ? std::nullopt : by_name(name.substr(0, part));
   }
 
-  // The ERP's reference is a prefix and the key of the operation.
+  // Finds the original by the ERP's reference, which consists of a prefix and the key of the
+  // outbound operation.
   std::optional<Fact> by_reference(const std::string& reference) const {
     const std::string usual = "HUB:" + type_ + "/";
     if (reference.starts_with(usual)) return by_name(reference.substr(usual.size()));
@@ -73,19 +75,22 @@ class OriginalSearch {
   }
 
  private:
+  // Returns the live record with this key if it comes from another system and is not itself a copy.
   std::optional<Fact> foreign(const std::string& key) const {
     if (key.empty() || key.size() > limits::record_key_bytes_max || system_prefix(key) == system_)
       return std::nullopt;
     const auto stored = view_.find_record(collection_, key);
     if (!stored || stored->tombstone) return std::nullopt;
     Fact fact{key, json::parse(stored->value.view()).value_or(Value{})};
-    // If two records named each other, neither would count.
+    // A copy cannot be an original. Otherwise two records could refer to each other, and neither
+    // would count.
     if (json::find(fact.value, "/extension/copy_of") != nullptr) return std::nullopt;
     fact.at = fact_time(fact.value, *stored);
     return fact;
   }
 
-  // A shrunk operation names its collection under "in".
+  // Returns the record from which an outbound operation was created. An operation whose row has
+  // been shrunk stores the collection in the field "in".
   std::optional<Fact> source_of(const Value& operation) const {
     const Value* source = operation.find("source");
     if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
@@ -100,7 +105,8 @@ class OriginalSearch {
 
   const record::StateReader& view_;
   const std::string collection_;
-  const std::string type_;  // Of the operation. It is also the field with the document's number.
+  // The type of the operation, which is also the name of the field with the document's number.
+  const std::string type_;
   const std::string system_;
 };
 
@@ -115,7 +121,8 @@ CopyDifferences copy_differences(const Fact& original, const Fact& copy, bool ar
         without_lots.insert(text_of(line, "item"));
       if (one == &copy) orders.insert(order_of_line(copy.value, line));
     }
-  // A shipment for several orders has a copy for each.
+  // A shipment for several orders has one copy per order, so only the lines of this copy's orders
+  // are compared.
   const auto is_copied = [&](const Value& line) {
     return orders.contains(order_of_line(original.value, line));
   };
@@ -175,7 +182,7 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   const bool are_orders = collection == "orders";
   const std::string ours = text_of(original.value, "status"),
                     theirs = text_of(copy.value, "status");
-  // The ERP decides about an order, but it cannot call back goods that have left.
+  // The ERP may cancel an order at any time, but cannot cancel a shipment whose goods have left.
   if (theirs == "cancelled") return are_orders || !has_left(original.value);
   if (!are_orders && !has_left(copy.value)) return true;
   if (are_orders ? ours == "cancelled" : !has_left(original.value)) return false;

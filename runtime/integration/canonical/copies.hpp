@@ -1,6 +1,7 @@
-// The hub posts a shop's order or a warehouse's shipment to the ERP, and then reads the ERP's copy
-// back. Both records stay, but each pair counts once: as the ERP's order, and as the warehouse's
-// shipment. Pure.
+// Links an ERP's copy of a document to its original. The hub posts a shop's order or a warehouse's
+// shipment to the ERP, and then reads the ERP's copy back. Both records are kept, but each pair
+// counts only once. For an order the ERP's copy counts, and for a shipment the warehouse's
+// original. The functions do no I/O.
 #pragma once
 
 #include <optional>
@@ -12,20 +13,23 @@
 
 namespace mainstay::integration {
 
-// Returns the live record of which this order, shipment or receipt is a copy. The evidence is
-// `extension.copy_of`, or else the outbound operation that made the copy.
+// Returns the live record of which this order, shipment or receipt is a copy. It uses
+// `extension.copy_of` if that is set, and otherwise the outbound operation that created the copy.
 std::optional<Fact> original_of(const record::StateReader& view, std::string_view collection,
                                 std::string_view key, const json::Value& value);
 
-// Rules out most shipments by their stored text, which saves parsing them for original_of().
+// A quick test on the stored text. It returns false for most shipments that are not copies, which
+// saves parsing them for original_of().
 bool may_be_copy(std::string_view stored);
 
-// Returns the ERP's copy of an order, if that has the order's number as `customer_reference`.
+// Returns the ERP's copy of an order. The copy is found only if its `customer_reference` is the
+// order's number.
 std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_view key,
                                   const json::Value& order);
 
-// Whether both have the same quantity of each item, and of each lot if both name lots. A copy of a
-// shipment that has not left yet agrees, because the ERP is still posting it.
+// Returns true if the original and the copy have the same quantity of each item, and of each lot if
+// both name lots. A copy of a shipment that is not marked as shipped yet also agrees, because the
+// ERP is still posting it.
 bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
                  ItemUnits& units);
 

@@ -30,7 +30,8 @@ const json::Array& list_in(const Value& object, std::string_view name) {
   return found != nullptr && found->is(Type::array) ? found->items() : none;
 }
 
-// Of the names that a record has, the one that a fact means: one system writes 10, another 000010.
+// Returns the element of `names` that `meant` refers to, or null. Leading zeros of numbers are
+// ignored, because one system writes 10 and another 000010.
 const std::string* same_name(const std::vector<std::string>& names, const std::string& meant) {
   const auto exact = std::find(names.begin(), names.end(), meant);
   if (exact != names.end()) return &*exact;
@@ -43,7 +44,7 @@ const std::string* same_name(const std::vector<std::string>& names, const std::s
   const std::string* found = nullptr;
   for (const std::string& name : names) {
     if (number.empty() || number_of(name) != number) continue;
-    if (found != nullptr) return nullptr;  // it cannot be told which
+    if (found != nullptr) return nullptr;  // The match is ambiguous.
     found = &name;
   }
   return found;
@@ -55,18 +56,18 @@ std::vector<std::string> names_in(const json::Array& list, const char* member) {
   return names;
 }
 
-// 0 when nothing is said.
+// Returns 0 if the field is missing or empty.
 Result<Decimal> quantity_of(const Value& fact, const char* name) {
   const std::string text = text_of(fact, name);
   return text.empty() ? Result<Decimal>{Decimal{}} : Decimal::parse(text);
 }
 
-// --- the lines of an order, from its shipments ---
+// --- The lines of an order, from its shipments ---
 
-// What left for one line.
+// The quantities that were shipped for one order line.
 struct Shipped {
   DatedAmounts amounts;
-  std::string wrong;    // what of it is no quantity; "": nothing
+  std::string wrong;    // An error message if a shipped amount is invalid, and otherwise "".
   std::string unnamed;  // The last shipment that did not state `order_line`.
 };
 
@@ -89,8 +90,9 @@ Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, I
   return add_amount(shipped.amounts, std::move(amount));
 }
 
-// A clerk may enter a shipment in a second system without any link. With the same number and
-// quantities, it counts once. Weaker signs are reported.
+// Returns true if `later` duplicates an earlier shipment from another system. A clerk may enter a
+// shipment in a second system without linking the two. If the number and the quantities are equal,
+// it counts only once. A partial match is only reported.
 bool is_entered_again(const Value& order, const Fact& later, const Facts& shipments,
                       ItemUnits& units, Uncounted& uncounted) {
   const std::string system = system_prefix(later.key);
@@ -109,7 +111,7 @@ bool is_entered_again(const Value& order, const Fact& later, const Facts& shipme
   return false;
 }
 
-// Of all shipments that left, by the index of the order's line.
+// Sums up the shipments whose goods have left. The result is keyed by the index of the order line.
 std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipments,
                                           ItemUnits& units, Uncounted& uncounted) {
   std::map<std::size_t, Shipped> shipped;
@@ -138,7 +140,9 @@ std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipm
   return shipped;
 }
 
-// A warehouse may number the lines of each shipment from 1. Up to 10% more is an ordinary delivery.
+// Returns true if the line is overdelivered while another line of the same item is open. This
+// suggests a wrong match, because a warehouse may number the lines of each shipment from 1. An
+// excess of up to 10% counts as a normal delivery.
 bool may_have_goods_of_other_line(const Value& line, const json::Array& lines) {
   const auto amount = [](const Value& of, const char* name) {
     return quantity_of(of, name).value_or(Decimal{});
@@ -152,7 +156,8 @@ bool may_have_goods_of_other_line(const Value& line, const json::Array& lines) {
          });
 }
 
-// A warehouse may number the lots of one order line as if they were lines of their own.
+// Returns true if the line's shipped quantity would also fit an earlier open line of the same item.
+// A warehouse may number the lots of one order line as if they were separate lines.
 bool may_be_rest_of_earlier_line(std::size_t index, const json::Array& lines,
                                  const std::map<std::size_t, Shipped>& shipped) {
   const Decimal own = quantity_of(lines[index], "shipped").value_or(Decimal{});
@@ -165,14 +170,15 @@ bool may_be_rest_of_earlier_line(std::size_t index, const json::Array& lines,
   });
 }
 
-// --- what was made for a production order, from its reports ---
+// --- The output of a production order, from its reports ---
 
-// The step that a report belongs to. What earlier steps made goes into the next one.
+// The production step that a report belongs to. The good parts of an earlier step are input to the
+// next step, so they do not count as output.
 enum class ReportedStep : std::uint8_t {
   earlier,
   last,
-  shared,   // Its machine does the last step and an earlier one.
-  unknown,  // It counts like the last.
+  shared,   // The report's machine performs both the last step and an earlier one.
+  unknown,  // The report counts as if it belonged to the last step.
 };
 
 class ProductionSteps {
@@ -216,8 +222,9 @@ Result<ProductionFact> production_of(const Fact& report, ReportedStep step) {
   return fact;
 }
 
-// With the lot in its key, a counter has one record for each lot. The records do not say whether it
-// began at 0 for each lot or ran on.
+// Warns if one counting session of a machine counter covers several lots. If the lot is part of the
+// key, the counter has one record per lot. These records do not show whether the counter restarted
+// at 0 for each lot or kept counting.
 class CounterLots {
  public:
   void add(const Fact& report, const ProductionFact& fact) {
@@ -237,12 +244,13 @@ class CounterLots {
   }
 
  private:
-  std::map<std::pair<std::string, std::string>, std::string> lots_;  // By machine and session.
+  // The first lot of each machine and session.
+  std::map<std::pair<std::string, std::string>, std::string> lots_;
   std::string further_;
 };
 
-// Finds reports of good parts that may describe the same parts. They may also be right, so they
-// still count.
+// Warns about reports of good parts that may describe the same parts twice. The reports may also be
+// correct, so they still count.
 class RepeatedParts {
  public:
   void add(const Fact& report, ReportedStep step) {
@@ -252,7 +260,7 @@ class RepeatedParts {
     if (!segment.empty()) segments_.insert(segment);
     if (step == ReportedStep::shared && shared_.empty()) shared_ = report.key;
     sources_.insert(step == ReportedStep::unknown ? machine + "/" + segment : "/");
-    // A report without a machine or a segment speaks for the whole order.
+    // A report that has neither a machine nor a segment applies to the whole order.
     if (step == ReportedStep::unknown && unplaced_.empty() && !(machine.empty() && segment.empty()))
       unplaced_ = report.key;
   }
@@ -260,7 +268,8 @@ class RepeatedParts {
   void tell(std::size_t steps, const Decimal& good, const Decimal& ordered,
             Uncounted& uncounted) const {
     const bool exceeds_order = good > ordered;
-    // Parallel machines share the quantity, whereas each step reports all of it.
+    // Parallel machines share the ordered quantity, while sequential steps each report all of it. A
+    // total above 1.5 times the order therefore suggests steps.
     const bool has_steps = steps > 1 || segments_.size() > 1 ||
                            (sources_.size() > 1 && good > ordered.times({15, 1}).value_or(good));
     for (const auto& [machine, key] : sheets_)
@@ -276,22 +285,26 @@ class RepeatedParts {
   }
 
  private:
-  // A counter names its machine by a Sparkplug path, and an MES only by the end of that path.
+  // A counter names its machine by a full Sparkplug path, while an MES uses only the end of that
+  // path.
   bool has_counter(const std::string& machine) const {
     return std::ranges::any_of(counters_, [&machine, end = "/" + machine](const auto& one) {
       return one.first == machine || one.first.ends_with(end);
     });
   }
 
-  std::map<std::string, std::string> counters_, sheets_;  // The first report of each machine.
+  // The key of the first report of each machine. `counters_` has the cumulative reports, and
+  // `sheets_` the others.
+  std::map<std::string, std::string> counters_, sheets_;
   std::set<std::string> sources_, segments_;
   std::string unplaced_, shared_;
 };
 
-// By unit, and by the period of the item's factors.
+// Production reports, grouped by unit and by the period in which the item's conversion factors were
+// valid.
 using ReportGroups = std::map<std::pair<std::string, WallTime>, std::vector<ProductionFact>>;
 
-// In the order's unit. Returns nothing if no group can be converted.
+// Returns the totals in the order's unit, or nullopt if no group can be converted.
 std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& groups,
                                         ItemUnits& units, Uncounted& uncounted) {
   const std::string item = text_of(order, "item"), wanted = text_of(order, "unit");
@@ -319,7 +332,7 @@ std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& 
   return made;
 }
 
-// --- what may be done with a lot, from its quality results ---
+// --- The state of a lot, from its quality results ---
 
 std::uint64_t run_of(const Value& result) {
   const Value* run = result.find("run");
@@ -331,13 +344,13 @@ std::uint64_t run_of(const Value& result) {
 
 std::optional<bool> releases(const Value& result) {
   const std::string disposition = text_of(result, "disposition");
-  // After rework there is another test: until then the lot stays blocked.
+  // Rework is followed by another test, and the lot stays blocked until then.
   if (disposition.empty() || disposition == "rework") return std::nullopt;
   return disposition == "released";
 }
 
-// A release also decides the results that led to it: the earlier runs of its test, unless they have
-// another item or a later time.
+// Finds the quality results that a later release covers. A release also covers the earlier runs of
+// the same test, unless they have another item or a later time.
 class LotReleases {
  public:
   explicit LotReleases(const Facts& results) {
@@ -361,7 +374,7 @@ class LotReleases {
   }
 
  private:
-  using Item = std::optional<std::string>;  // Nothing stands for all items.
+  using Item = std::optional<std::string>;  // nullopt stands for all items.
   using Test = std::tuple<std::string, std::string, Item>;
 
   static Test test_of(const Value& result, const Item& item) {
@@ -375,7 +388,8 @@ class LotReleases {
            time_of(text_of(result, "time")).value_or(WallTime{}) <= later->second;
   }
 
-  std::map<Test, std::map<std::uint64_t, WallTime>> times_;  // The last release from each run on.
+  // For each test and run, the time of the latest release in that run or a later one.
+  std::map<Test, std::map<std::uint64_t, WallTime>> times_;
 };
 
 LotStatus status_by(const Fact& result, const LotReleases& released) {
@@ -394,7 +408,7 @@ LotStatus status_by(const Fact& result, const LotReleases& released) {
 }  // namespace
 
 std::string order_of_line(const Value& document, const Value& line) {
-  // The schema of receipts has no such field.
+  // The schema of receipts has no `order` field in a line, so a receipt keeps it in `extension`.
   const Value* extension =
       text_of(document, "receipt").empty() ? nullptr : json::find(line, "/extension");
   std::string own = text_of(line, "order");
@@ -435,7 +449,8 @@ bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts) {
   std::erase_if(facts, [&](const Fact& fact) {
     std::vector<const Fact*> owners{&order};
     for (const Fact& rival : rivals) owners.push_back(&rival);
-    // The header of a shipment says nothing about its lines for other orders.
+    // The header of a shipment applies only to the order that it names, and not to its lines for
+    // other orders.
     const bool is_named = text_of(fact.value, "order") == text_of(order.value, "order");
     for (const char* field : {"customer", "customer_reference"}) {
       const std::string stated = is_named ? text_of(fact.value, field) : "";
@@ -465,7 +480,8 @@ bool fill_lines(Value& order, const Facts& shipments, ItemUnits& units, Uncounte
     const bool is_withdrawn = text_of(line, "status") == "cancelled";
     const auto state = state_of(line, cancelled || is_withdrawn, shipped[index], units);
     if (!state) {
-      // Who reads how much is open would send it once more.
+      // The quantities are removed, because a reader of a wrong `open` value could ship the goods
+      // again.
       if (!is_withdrawn)
         line.set("status", Value::string(std::string{to_string(LineStatus::exception)}));
       line.erase("shipped"), line.erase("open");
@@ -503,7 +519,8 @@ void forget_lines(Value& order) {
 bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted) {
   const ProductionSteps steps{order};
   ReportGroups groups;
-  // All values of a counter must stay in one group, or each group would count them again.
+  // All values of one counter must stay in one group. They are cumulative, so each further group
+  // would count the earlier parts again.
   std::map<std::pair<std::string, std::string>, WallTime> periods;
   RepeatedParts repeated;
   CounterLots lots;
@@ -556,7 +573,8 @@ void forget_made(Value& order) {
 bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
   if (results.empty()) return false;
   const LotReleases released{results};
-  // By the worst; of several, the newest tells why.
+  // The result with the worst status decides. If several have that status, the newest one gives the
+  // reason.
   const Fact* decides = &results.front();
   auto worst = std::tuple{LotStatus::unknown, std::uint64_t{0}, std::string_view{}};
   for (const Fact& result : results) {

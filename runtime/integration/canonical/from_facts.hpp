@@ -1,7 +1,11 @@
-// What follows from facts in one record: the lines of an order, what was made for a production
-// order, the state of a lot (derived.hpp). The functions say whether anything follows; they never
-// write what they read, as `cancelled` of a line, its counterpart's word. What of the facts cannot
-// be counted is named for people, and holds up nothing but itself.
+// Computes the derived fields of one record from related records, which are called facts
+// (derived.hpp). It derives an order's lines from shipments, a production order's output from
+// reports, and a lot's state from quality results.
+//
+// Each fill function returns whether it derived anything, and the matching forget function removes
+// the derived fields. They never overwrite the fields that they read, such as a line's `cancelled`,
+// which belongs to the external system. A fact that cannot be counted is described in `Uncounted`,
+// and does not block the other facts.
 #pragma once
 
 #include <cstddef>
@@ -20,41 +24,45 @@ struct Fact {
   record::Revision created = UINT64_MAX;
 };
 using Facts = std::vector<Fact>;
+// Messages for users about facts that could not be counted, or that may be counted wrongly.
 using Uncounted = std::vector<std::string>;
 
-// The number of the order that a line of a shipment or receipt belongs to.
+// Returns the number of the order to which a line of a shipment or receipt belongs.
 std::string order_of_line(const json::Value& document, const json::Value& line);
 
 // Finds the order lines that the lines of one shipment or receipt fulfill.
 class LineMatcher {
  public:
-  // `units` must be those of the order.
+  // `units` must be the unit conversions of the order.
   LineMatcher(const json::Value& order, const json::Value& document, const ItemUnits& units);
 
-  // Returns the index of the named line if its item agrees, or else that of the only line with the
-  // item. If the order and its system know none of the document's item codes, the number alone
-  // decides. Errors: not_found, with a message that continues after the document's name.
+  // Returns the index of the order line that `line` names, if its item agrees. Otherwise it returns
+  // the only order line with that item. If neither the order nor its system knows any of the
+  // document's item codes, the line number alone decides. Fails with `not_found`, and the message
+  // is meant to follow the document's name.
   Result<std::size_t> match_line(const json::Value& line) const;
 
  private:
-  std::vector<std::string> names_, items_;  // Of the order's lines.
+  std::vector<std::string> names_, items_;  // The line numbers and the items of the order's lines.
   bool shares_codes_ = false;
 };
 
-// `rivals` are the other orders with the same number. Removes the facts that belong to one of them,
-// by their customer or reference, or because only a closed order existed when they arrived. Returns
-// false if the order of some fact cannot be told.
+// Removes the facts that belong to one of the `rivals`, which are the other orders with the same
+// number. A fact is assigned by its customer or its reference, or to a closed order if no other
+// order existed when the fact arrived. Returns false if a remaining fact could also belong to a
+// rival.
 bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts);
 
-// Of each line: shipped, open, status.
+// Sets `shipped`, `open` and `status` of each order line.
 bool fill_lines(json::Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted);
 void forget_lines(json::Value& order);
 
-// good, scrap, rework, finished
+// Sets `good`, `scrap`, `rework` and `finished` of a production order.
 bool fill_made(json::Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted);
 void forget_made(json::Value& order);
 
-// status, and of the result that decides: result, since, reason
+// Sets the lot's `status`. It also sets `result`, `since` and `reason` from the quality result that
+// determines this status.
 bool fill_lot(json::Value& lot, const Facts& results, ItemUnits& units, Uncounted& uncounted);
 void forget_lot(json::Value& lot);
 

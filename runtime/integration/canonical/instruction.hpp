@@ -1,6 +1,7 @@
-// Decides what a record asks of an external system, and adds what a mapping cannot look up: the
-// party, the order and converted quantities. docs/integration/instructions.md defines the format,
-// which is a released interface. Pure.
+// Builds an instruction, which describes what an external system must do with a record. It includes
+// the data that a mapping cannot look up itself: the party, the order and converted quantities.
+// docs/integration/instructions.md defines the format, which is a released interface. The functions
+// do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +16,9 @@ namespace mainstay::integration {
 
 enum class Due : std::uint8_t {
   nothing,
-  start,       // The receiver must have the record.
-  change,      // Only a receiver that has it needs its changes.
-  withdrawal,  // A receiver that has it must take it back.
+  start,       // The receiver must get the record.
+  change,      // Only a receiver that already has the record needs this change.
+  withdrawal,  // A receiver that has the record must cancel it.
 };
 Due due_of(std::string_view collection, const json::Value& value);
 
@@ -26,18 +27,19 @@ inline bool has_left(const json::Value& shipment) {
   return has_left(text_of(shipment, "status"));
 }
 bool is_called_off(const json::Value& value);
-// The field of a line that says how much has moved, or null unless it is a shipment or receipt.
+// Returns the name of the line field that holds the moved quantity. Returns null unless the
+// collection holds shipments or receipts.
 const char* moved_field(std::string_view collection);
 
-// A field whose true value is unknown. It holds a stand-in, so that a mapping still yields the keys
-// of its operations, but the stand-in must never be sent.
+// A field whose true value is unknown. It holds a placeholder, so that a mapping can still compute
+// the keys of its outbound operations. The placeholder must never be sent.
 struct UnknownField {
   enum class Need : std::uint8_t {
-    always,        // Whenever a mapping reads it.
-    by_name,       // A mapping that copies the whole object can do without it.
-    without_unit,  // The value is true, but misleads a receiver that does not get its unit.
+    always,        // The value is needed whenever a mapping reads it.
+    by_name,       // A mapping that only copies the whole object does not need the value.
+    without_unit,  // The value is correct, but would mislead a receiver that does not get its unit.
   };
-  std::string object;  // A JSON pointer.
+  std::string object;  // A JSON pointer to the object that contains the field.
   std::string name;
   std::string reason;
   Need need = Need::always;
@@ -45,16 +47,19 @@ struct UnknownField {
 
 struct Instruction {
   Due due = Due::nothing;
-  json::Value document;  // It lacks `action`. Null if the record is not for this receiver.
+  // The instruction without its `action` field. Null if the record is not for this receiver.
+  json::Value document;
   std::vector<UnknownField> unknown;
-  std::string defect;             // Why no mapping can send it, or "".
-  std::string guessed_line = {};  // A line that may belong to another order line, or "".
+  std::string defect;             // Why no mapping can send the instruction, or "".
+  std::string guessed_line = {};  // A line whose assignment to an order line is uncertain, or "".
 };
 
 struct InstructionReceiver {
-  std::string name;     // Of the adapter.
-  json::Value symbols;  // By unit code. Null if it knows all units.
-  // Gets the record once for each of its orders, with the fields of that order.
+  std::string name;  // The name of the adapter.
+  // The receiver's unit symbols, keyed by unit code. Null if the receiver supports all units.
+  json::Value symbols;
+  // Decides whether the receiver wants the record. It is called once for each of the record's
+  // orders, with the fields of that order.
   std::function<bool(const json::Value&, const std::vector<UnknownField>&)> wants;
 };
 
