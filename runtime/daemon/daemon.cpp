@@ -52,8 +52,9 @@ namespace {
 
 constexpr Millis stop_poll{10};
 constexpr Millis certificate_look{5000};
-// The drain ends after this long without requests. Until then, clients with open connections learn
-// from their next response that they should use another node.
+// The drain ends when the node has been neither the leader nor busy with requests for this long.
+// The delay lets clients with open connections learn from their next response that they should use
+// another node.
 constexpr Millis quiet_before_stop{200};
 // After this time, the drain no longer waits for clients that keep sending requests. Requests in
 // flight then still have drain.timeout to finish.

@@ -30,8 +30,7 @@ const json::Array& list_in(const Value& object, std::string_view name) {
   return found != nullptr && found->is(Type::array) ? found->items() : none;
 }
 
-// Returns the element of `names` that `meant` refers to, or null. Leading zeros of numbers are
-// ignored, because one system writes 10 and another 000010.
+// Finds `meant` in `names`. Leading zeros are ignored, as systems may write 10 or 000010.
 const std::string* same_name(const std::vector<std::string>& names, const std::string& meant) {
   const auto exact = std::find(names.begin(), names.end(), meant);
   if (exact != names.end()) return &*exact;
@@ -90,9 +89,8 @@ Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, I
   return add_amount(shipped.amounts, std::move(amount));
 }
 
-// Returns true if `later` duplicates an earlier shipment from another system. A clerk may enter a
-// shipment in a second system without linking the two. If the number and the quantities are equal,
-// it counts only once. A partial match is only reported.
+// Returns true if a clerk entered `later` again in a second system, without a link. This requires
+// the same number and quantities as an earlier shipment. A partial match is only reported.
 bool is_entered_again(const Value& order, const Fact& later, const Facts& shipments,
                       ItemUnits& units, Uncounted& uncounted) {
   const std::string system = system_prefix(later.key);
@@ -140,9 +138,8 @@ std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipm
   return shipped;
 }
 
-// Returns true if the line is overdelivered while another line of the same item is open. This
-// suggests a wrong match, because a warehouse may number the lines of each shipment from 1. An
-// excess of up to 10% counts as a normal delivery.
+// Detects a line that is overdelivered by more than 10% while another line of its item is open. The
+// match may be wrong, because a warehouse may number the lines of each shipment from 1.
 bool may_have_goods_of_other_line(const Value& line, const json::Array& lines) {
   const auto amount = [](const Value& of, const char* name) {
     return quantity_of(of, name).value_or(Decimal{});
@@ -172,8 +169,7 @@ bool may_be_rest_of_earlier_line(std::size_t index, const json::Array& lines,
 
 // --- The output of a production order, from its reports ---
 
-// The production step that a report belongs to. The good parts of an earlier step are input to the
-// next step, so they do not count as output.
+// The step that a report belongs to. Good parts of earlier steps do not count as output.
 enum class ReportedStep : std::uint8_t {
   earlier,
   last,
@@ -285,8 +281,7 @@ class RepeatedParts {
   }
 
  private:
-  // A counter names its machine by a full Sparkplug path, while an MES uses only the end of that
-  // path.
+  // A counter names its machine by a full Sparkplug path. An MES uses only the path's end.
   bool has_counter(const std::string& machine) const {
     return std::ranges::any_of(counters_, [&machine, end = "/" + machine](const auto& one) {
       return one.first == machine || one.first.ends_with(end);
@@ -300,8 +295,7 @@ class RepeatedParts {
   std::string unplaced_, shared_;
 };
 
-// Production reports, grouped by unit and by the period in which the item's conversion factors were
-// valid.
+// Reports grouped by unit, and by the validity period of the item's conversion factors.
 using ReportGroups = std::map<std::pair<std::string, WallTime>, std::vector<ProductionFact>>;
 
 // Returns the totals in the order's unit, or nullopt if no group can be converted.
@@ -449,8 +443,7 @@ bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts) {
   std::erase_if(facts, [&](const Fact& fact) {
     std::vector<const Fact*> owners{&order};
     for (const Fact& rival : rivals) owners.push_back(&rival);
-    // The header of a shipment applies only to the order that it names, and not to its lines for
-    // other orders.
+    // A shipment's header applies only to the order that it names, not to other orders.
     const bool is_named = text_of(fact.value, "order") == text_of(order.value, "order");
     for (const char* field : {"customer", "customer_reference"}) {
       const std::string stated = is_named ? text_of(fact.value, field) : "";
@@ -519,8 +512,7 @@ void forget_lines(Value& order) {
 bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted) {
   const ProductionSteps steps{order};
   ReportGroups groups;
-  // All values of one counter must stay in one group. They are cumulative, so each further group
-  // would count the earlier parts again.
+  // A counter's values are cumulative, so they must stay in one group to count only once.
   std::map<std::pair<std::string, std::string>, WallTime> periods;
   RepeatedParts repeated;
   CounterLots lots;
@@ -573,8 +565,7 @@ void forget_made(Value& order) {
 bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
   if (results.empty()) return false;
   const LotReleases released{results};
-  // The result with the worst status decides. If several have that status, the newest one gives the
-  // reason.
+  // The result with the worst status decides. Among equal results, the newest one is used.
   const Fact* decides = &results.front();
   auto worst = std::tuple{LotStatus::unknown, std::uint64_t{0}, std::string_view{}};
   for (const Fact& result : results) {
