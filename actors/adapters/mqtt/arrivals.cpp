@@ -72,7 +72,8 @@ std::string rollback_node_of(const SeriesStates& states) {
   std::size_t bytes = 0;
   for (const auto& [name, state] : states) {
     const auto series = CounterSeries::parse(state);
-    // Release 0.5 counts under the connection's name. Other sessions are not in its way.
+    // Release 0.5 counts under the connection's session, so only a series with that same session is
+    // affected.
     if (!series || !series->exceeds_readings() || series->session() != series->connection) continue;
     bytes += name.size() + json::to_text(state).size();
     if (bytes > rollback_node_bytes_max) break;

@@ -65,7 +65,7 @@ class Counters {
   std::map<std::string, CounterDoubts> doubts_;
   // The last reason that was reported for each machine.
   std::map<std::string, std::string> uncounted_;
-  // A cache of the last context of each series, with its order.
+  // A cache of each series' last context and the order that it maps to.
   std::map<std::string, std::pair<std::string, std::string>> orders_;
 };
 

@@ -27,8 +27,7 @@ enum class Kind : std::uint8_t {
 
 struct Column {
   std::string name;
-  // The type in PostgreSQL's spelling, such as "numeric(10,2)", which the checks in
-  // actors/adapters/sql expect.
+  // The type in the spelling that sql::exact_text() expects, such as "numeric(10,2)".
   std::string type;
   Kind kind = Kind::text;
   bool narrow = false;  // The column's character set may lack some Unicode characters.

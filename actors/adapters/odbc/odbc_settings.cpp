@@ -13,7 +13,8 @@ namespace {
 constexpr std::uint64_t version_overlap_max = 1'000'000'000'000'000;
 constexpr Millis time_overlap_max{366LL * 24 * 3'600'000};
 
-// Names as they are written in SQL: orders, dbo.Orders, [Order Lines], "Wms"."Orders".
+// Returns true for a name as it is written in SQL, such as orders, dbo.Orders, [Order Lines] or
+// "Wms"."Orders".
 bool is_object_name(std::string_view name) {
   for (std::size_t at = 0; at < name.size(); ++at) {
     const char c = name[at];
@@ -44,7 +45,7 @@ std::string scalar_text(Settings& from, std::string_view setting, const json::Va
   return json::to_text(value);
 }
 
-// One value, or an array of values.
+// Reads a setting that holds one value or an array of values.
 std::vector<std::string> take_list(Settings& from, std::string_view setting) {
   std::vector<std::string> list;
   const json::Value* value = from.value(setting);
@@ -54,7 +55,7 @@ std::vector<std::string> take_list(Settings& from, std::string_view setting) {
   return list;
 }
 
-// People copy statements from their SQL tool together with the semicolon.
+// Users often copy a statement from their SQL tool together with its semicolon.
 std::string without_semicolon(std::string_view query) {
   return std::string{trimmed(query, " \t\r\n;")};
 }
@@ -184,6 +185,8 @@ void read_proof(Settings& from, Write& write) {
     from.wrong("lookup", "must have a ? for each value of 'lookup_parameters'");
 }
 
+// Returns the columns whose sources also occur in `header`. Returns an empty list unless they cover
+// all sources of `header`.
 Sources columns_from(Sources columns, const Sources& header) {
   std::erase_if(columns, [&header](const auto& column) {
     return std::ranges::count(header, column.second, &Sources::value_type::second) == 0;

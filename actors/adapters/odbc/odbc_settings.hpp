@@ -1,4 +1,5 @@
-// The [settings] of an odbc adapter: docs/integration/adapters/odbc.md. Plain values.
+// The parsed [settings] table of an `odbc` adapter. docs/integration/adapters/odbc.md describes the
+// settings.
 #pragma once
 
 #include <cstdint>
@@ -12,73 +13,88 @@
 
 namespace mainstay::adapters::odbc {
 
+// The kind of column through which a poll detects changed rows.
 enum class PollMode : std::uint8_t { version, timestamp, status };
 
-// A table whose rows become an array in the document of their header.
+// A table of line items. Its rows become an array in the document of their header row.
 struct PollLines {
   std::string field;
   std::string table;
-  std::vector<std::pair<std::string, std::string>> join;  // its column, and that of the header
-  std::vector<std::string> key;                           // sorts the lines of one header
-  std::vector<std::string> columns;                       // none: all
-  std::string where;                                      // SQL
+  // Pairs of a column in this table and the matching column of the header.
+  std::vector<std::pair<std::string, std::string>> join;
+  std::vector<std::string> key;      // The columns that sort the lines of one header.
+  std::vector<std::string> columns;  // The columns to read. If this is empty, all are read.
+  std::string where;                 // An optional SQL condition.
 };
 
+// One [[settings.poll]] table, which describes a database table whose rows become messages.
 struct Poll {
-  std::string type;  // of its messages
+  std::string type;  // The message type.
   std::string table;
   std::vector<std::string> key;
-  std::vector<std::string> columns;  // of the document; none: all
-  std::string where;                 // SQL
-  std::string subject;               // "": each row is its own ordering key
+  // The columns of the document. If this is empty, all are included.
+  std::vector<std::string> columns;
+  std::string where;  // An optional SQL condition.
+  // The column with the ordering key. If it is "", each row has its own ordering key.
+  std::string subject;
   PollMode mode = PollMode::version;
-  std::string column;                // that shows a change
-  std::int64_t overlap = 0;          // in versions, or in milliseconds
-  std::vector<std::string> pending;  // values of a status column; "" is NULL
-  std::string done;                  // "": the adapter does not change the rows
+  std::string column;        // The polling column, which holds the version, timestamp or status.
+  std::int64_t overlap = 0;  // How far each pass reads back, in versions or milliseconds.
+  // The status values of rows that must be read. "" stands for NULL.
+  std::vector<std::string> pending;
+  // The status to set after a row was read. If it is "", the adapter does not change the rows.
+  std::string done;
   std::vector<PollLines> lines;
 };
 
-// Pairs of a column and a source. A source is "$key", "$subject", "$document" or a JSON pointer.
+// Pairs of a column and the source of its value. A source is "$key", "$subject" (the ordering key),
+// "$document" or a JSON pointer into the document.
 using Sources = std::vector<std::pair<std::string, std::string>>;
 
-// A table with one row for each item of an array. A source without "/" or "$" in front is a field
-// of the item, and "$id" is the value of the header's `id_column`.
+// A table that gets one row for each item of the array at the JSON pointer `each`. A source that
+// does not start with "/" or "$" names a field of the item. "$id" is the value of the header's
+// `id_column`.
 struct LineTable {
   std::string table;
   std::string each;
   Sources columns;
   json::Object constants;
-  Sources header = {};  // With `replace`: the columns that refer to the header.
+  // The columns that refer to the header. They are set only if Write::replace is used.
+  Sources header = {};
 };
 
+// One [[settings.write]] table, which describes how outbound operations of one type are written.
 struct Write {
-  std::string type;  // of the outbound operations
-  // Exactly one of the three.
+  std::string type;  // The type of the outbound operations.
+  // Exactly one of these three is set.
   std::string table, procedure, statement;
   Sources columns;
-  json::Object constants;  // column and value; the external system may change them later
+  // Fixed values by column name. The external system may change them later.
+  json::Object constants;
   std::vector<LineTable> lines;
-  std::string id_column;                // of `table`; the database generates its value
-  std::vector<std::string> parameters;  // sources
+  std::string id_column;  // A column of `table` whose value the database generates.
+  // The sources of the parameters for `procedure` or `statement`.
+  std::vector<std::string> parameters;
   std::optional<bool> allow_no_rows;
-  // Exactly one of the three proves that an operation has happened.
+  // Exactly one of these three is set. It supplies the proof that an operation was applied.
   std::string key_column, lookup, marker_table;
-  std::vector<std::string> lookup_parameters;  // sources
-  std::string receipt;                         // a column of the row that proves it
-  Sources replace;            // those of `columns` that identify the row of an earlier revision
-  std::string replace_where;  // SQL
+  std::vector<std::string> lookup_parameters;  // The sources of the parameters for `lookup`.
+  std::string receipt;  // The column of the proving row whose value goes into the receipt.
+  // The entries of `columns` that identify the row of the document's earlier revision.
+  Sources replace;
+  std::string replace_where;  // An SQL condition that a row must meet to be replaced.
 };
 
 struct OdbcSettings {
   ConnectionOptions connection;
-  std::string marker_name;  // from which the IDs of markers and locks are derived
+  std::string marker_name;  // The name from which the IDs of markers and locks are derived.
   std::vector<Poll> polls;
   std::vector<Write> writes;
-  std::vector<std::pair<std::string, std::string>> observe;  // kind, query
+  // Pairs of a kind of object and the query that lists it for reconciliation.
+  std::vector<std::pair<std::string, std::string>> observe;
 };
 
-// Errors: invalid_argument, naming the setting and what is expected.
+// Errors: invalid_argument, with a message that names the setting and the expected value.
 Result<OdbcSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::odbc

@@ -69,7 +69,7 @@ TablePosition table_in(const Value& value) {
   return table;
 }
 
-// A type that the definition no longer has keeps its position, in case it comes back.
+// A type that was removed from the definition keeps its position, in case it is added again.
 Result<PollPosition> saved_position_in(const std::string& extension) {
   TRY_ASSIGN(const Value value, json::parse(extension));
   PollPosition position;

@@ -24,7 +24,7 @@ Result<PolledLines> PolledLines::open(const Relation& header, const std::vector<
   }
   lines.selected_ = expressions_of(dialect, lines.columns_);
 
-  // The header's columns get other names, so that no name in the setting 'where' is ambiguous.
+  // The header's columns get aliases, so that no name in the setting 'where' is ambiguous.
   std::vector<std::string> renamed;
   const auto of_header = [&](const Column& column) {
     const std::string alias = fmt::format("mainstay_{}", renamed.size());

@@ -14,12 +14,14 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-constexpr std::size_t page_key_values_max = 1000;  // Oracle's limit for an IN list
+constexpr std::size_t page_key_values_max = 1000;  // Oracle's limit for an IN list.
 constexpr std::size_t page_lines_max = 20'000;
 constexpr std::size_t header_lines_max = 100'000;
-constexpr std::size_t single_rows_max = 100;  // of a page that is read row by row
+// The most rows in a page that has to be read row by row.
+constexpr std::size_t single_rows_max = 100;
 
-// PostgreSQL fails a whole query if it cannot convert one text to Unicode.
+// Detects an encoding error. PostgreSQL fails the entire query if it cannot convert one value to
+// Unicode.
 bool is_about_encoding(const Result<RowPage>& page) {
   return !page && (page.error().message.ends_with("(SQLSTATE 22021)") ||
                    page.error().message.ends_with("(SQLSTATE 22P05)"));
@@ -42,7 +44,8 @@ std::vector<std::string> key_in(std::string_view parts) {
 
 }  // namespace
 
-// A message ID is the type and the parts of the key, joined by "/". It can be taken apart again.
+// A message ID is the type and the key's parts, joined by "/". The characters "/" and "%" are
+// escaped, so that key_in() can split the ID again.
 std::string message_id(const std::string& type, const std::vector<std::string>& key) {
   std::string id = type;
   for (const std::string& part : key) {
@@ -71,7 +74,7 @@ Result<PolledTable> PolledTable::open(Connection& connection, const Poll& poll) 
 Result<void> PolledTable::check_polling_column() {
   TRY_ASSIGN(column_, relation_.column(poll_->column));
   const bool by_version = poll_->mode == PollMode::version;
-  // Not every driver tells SQL Server's rowversion from other binary columns.
+  // Some drivers do not distinguish SQL Server's rowversion from other binary columns.
   if (by_version && column_.kind == Kind::binary && relation_.dialect().name == "sqlserver")
     column_.kind = Kind::rowversion;
   const Kind kind = column_.kind;
@@ -95,7 +98,8 @@ std::size_t PolledTable::place_of(const Column& column) {
 }
 
 Result<void> PolledTable::choose_columns() {
-  // A row then has the same document before and after it is marked, and a resync recognizes it.
+  // The status column is omitted, so a row has the same document before and after it is marked. A
+  // full resync then recognizes it as unchanged.
   const bool hides_status = !poll_->done.empty() && poll_->pending.size() == 1;
   if (poll_->columns.empty())
     for (const Column& column : relation_.columns())
@@ -184,7 +188,8 @@ Result<PolledRow> PolledTable::row_of(const Row& row, json::Object lines) const 
   return polled;
 }
 
-// Returns the first rows with their lines: as many as the limits allow, and at least one.
+// Reads the lines for as many leading rows as the limits allow, and returns these rows. It returns
+// at least one.
 Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> rows) const {
   std::vector<json::Object> fields(rows.size());
   for (std::size_t table = 0; table < lines_.size() && !rows.empty(); ++table) {
@@ -230,6 +235,7 @@ Result<RowPage> PolledTable::page(const Filter& filter, RowOrder order,
                                   std::size_t rows_max) const {
   if (auto whole = read_snapshot(filter, order, after, rows_max); !is_about_encoding(whole))
     return whole;
+  // After an encoding error, the page is read row by row, so only the bad rows become dead letters.
   PolledTable keys = *this;
   keys.reads_only_keys_ = true;
   keys.lines_.clear();
@@ -323,7 +329,7 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
                                                      : Expression{"''", column_of("", "text")});
     }
   filter.after(sorted, after);
-  // One more row shows whether there is a next page, and whether the page ends within one key.
+  // One extra row shows whether there is a next page, and whether the last key is duplicated.
   TRY_ASSIGN(const std::vector<Row> rows,
              relation_.first_rows(
                  expressions, "",
@@ -368,7 +374,8 @@ Result<Behind> PolledTable::behind(const std::string& start) const {
   if (start.empty()) return Behind{};
   const std::string name = qualified(relation_.dialect(), column_);
   Behind behind;
-  // Some databases use an index only for one aggregate at a time.
+  // Separate queries are used, because some databases can use an index for only one aggregate per
+  // query.
   for (const auto& [function, value] :
        {std::pair{"min(", &behind.lowest}, std::pair{"max(", &behind.highest}}) {
     TRY_ASSIGN(const Row row, relation_.aggregate({{function + name + ")", column_}},
@@ -421,7 +428,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
 }
 
 Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
-  // Triggers may expect one row for each statement. Only headers with lines are marked together.
+  // Rows are updated one by one, because triggers may expect one row per statement. Only headers
+  // with lines are marked together.
   if (lines_.empty() && read.size() > 1) {
     for (const ReadRow& row : read) TRY(mark({&row, 1}));
     return {};

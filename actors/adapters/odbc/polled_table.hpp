@@ -1,5 +1,6 @@
-// The rows of one table or view as messages, a page at a time. A page continues after the sort
-// values of the last row, so no cursor stays open and memory does not grow with the table.
+// Reads the rows of one table or view as messages, a page at a time. Each page continues after the
+// sort values of the last row (keyset pagination), so no cursor stays open and memory use does not
+// grow with the table.
 #pragma once
 
 #include <optional>
@@ -16,32 +17,38 @@
 
 namespace mainstay::adapters::odbc {
 
-// The ID of the message that a row with this key becomes.
+// Returns the ID of the message for the row with this key.
 std::string message_id(const std::string& type, const std::vector<std::string>& key);
 
 struct PolledRow {
   std::vector<std::string> key;
   integration::RawMessage message;
+  // The number of the row's line items.
   std::size_t lines = 0;
-  bool is_readable = true;  // If not, the message only says why, and becomes a dead letter.
+  // If this is false, the message holds only the reason and becomes a dead letter.
+  bool is_readable = true;
 };
 
 struct RowPage {
   std::vector<PolledRow> rows;
-  std::vector<std::string> after;  // where the next page continues; none: this was the last
+  // The sort values after which the next page starts. It is empty for the last page.
+  std::vector<std::string> after;
 };
 
 enum class RowOrder : std::uint8_t { by_key, by_column };
 
-// Errors: those of Connection; invalid_argument if the table does not fit the settings.
+// The functions fail with the errors of Connection, or with invalid_argument if the table does not
+// match the settings.
 class PolledTable {
  public:
-  // `connection` and `poll` must outlive the result. A poll without a column can be read by key.
+  // `connection` and `poll` must outlive the result. A poll without a polling column can be read
+  // only in key order.
   static Result<PolledTable> open(Connection& connection, const Poll& poll);
 
   const Column& column() const { return column_; }
   Filter filter() const { return relation_.filter().with(poll_->where); }
-  // Selects the row that a message ID names. Nothing if `id` is no message ID of this table.
+  // Returns a filter for the row with this message ID, or nullopt if `id` is not a message ID of
+  // this table.
   std::optional<Filter> filter_by_id(const std::string& id) const;
   Filter done_rows(const std::vector<std::vector<std::string>>& keys) const {
     return filter().one_of(column_, {poll_->done}).among(keys_, keys);
@@ -50,21 +57,24 @@ class PolledTable {
 
   Result<RowPage> page(const Filter& filter, RowOrder order, const std::vector<std::string>& after,
                        std::size_t rows_max) const;
-  // Returns those message IDs that no row has, in whatever status.
+  // Returns the message IDs for which the table has no row, regardless of status.
   Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
-  // These ignore the setting 'where', because a row may enter it without a new version.
-  Result<Survey> survey() const;  // without `behind`
+  // The next six functions examine the polling column. They ignore the setting 'where', because a
+  // row may start to match it without getting another version.
+  Result<Survey> survey() const;  // The result's `behind` is not filled in.
   Result<Behind> behind(const std::string& start) const;
   Result<std::uint64_t> count(std::string_view sign, const std::string& value) const;
-  Result<std::string> lowest_positive() const;  // "" if there is none
-  // The version followed by the key of its row. Empty unless exactly one row has this version.
+  Result<std::string> lowest_positive() const;  // Returns "" if no value is positive.
+  // Returns the version, followed by the key of the row that has it. The result is empty unless
+  // exactly one row has this version.
   Result<std::vector<std::string>> witness(const std::string& version) const;
-  // Whether that row now has a lower version, or its version was given to another row.
+  // Takes an earlier result of witness(). Returns true if that row has a lower version than before,
+  // or if another row has its version. Both indicate that the table was restored.
   Result<bool> contradicts(const std::vector<std::string>& earlier) const;
 
-  // Sets the status to `done` in the rows that are still pending and still have these versions.
-  // REQUIRES: a transaction is open.
+  // Sets the status to `done` in the rows that are still pending and unchanged. REQUIRES: a
+  // transaction is open.
   Result<void> mark(std::span<const ReadRow> read) const;
 
  private:
@@ -88,14 +98,16 @@ class PolledTable {
   const Poll* poll_;
   Column column_;
   std::vector<Column> keys_;
-  // The columns of the document come first. The places are in `selected_`.
+  // All selected columns, starting with the `document_columns_` columns of the document. The next
+  // members hold indexes into this list.
   std::vector<Column> selected_;
   std::size_t document_columns_ = 0;
   std::vector<std::size_t> key_places_;
   std::size_t column_place_ = 0;
   std::optional<std::size_t> subject_place_;
-  std::vector<PolledLines> lines_;  // in the order of the poll's settings
-  bool reads_only_keys_ = false;    // and the polling column
+  // The readers of the line tables, in the order of the poll's settings.
+  std::vector<PolledLines> lines_;
+  bool reads_only_keys_ = false;  // Reads only the key columns and the polling column.
 };
 
 }  // namespace mainstay::adapters::odbc

@@ -15,10 +15,13 @@ namespace mainstay::adapters::odbc {
 namespace {
 
 constexpr std::size_t delivered_rows_max = 100'000;
-constexpr std::size_t pages_per_fetch_max = 20;  // then the worker can do something else
-constexpr std::size_t marked_rows_max = 500;     // of one page, whose position lists them
+// A fetch returns after this many pages, so that the worker can do other work.
+constexpr std::size_t pages_per_fetch_max = 20;
+// The most rows to mark per page, because the position lists them all.
+constexpr std::size_t marked_rows_max = 500;
 constexpr std::size_t marks_per_transaction = 50;
-constexpr std::uint64_t unset_rows_max = 10'000;  // that each pass reads again
+// The most rows with placeholder values that every pass reads again.
+constexpr std::uint64_t unset_rows_max = 10'000;
 constexpr std::size_t watched_rows_max = 10'000;
 constexpr std::size_t watched_per_pass_max = 100;
 constexpr Millis watch_pause_max{1'024'000};
@@ -29,14 +32,16 @@ std::string source_of(const Poll& poll) {
       fmt::format("{} by {} with the key {}", poll.table, poll.column, fmt::join(poll.key, ", ")));
 }
 
-// Rows with a placeholder are read like those with NULL. If there are many, as after a migration,
-// they are read only when their number has changed.
+// Returns true if the pass must read the rows whose polling column has a placeholder, such as 0.
+// They are treated like NULL. If there are many, as after a migration, they are read only when
+// their number has changed.
 bool reads_unset(const Window& window, const Window& next) {
   return next.unset != 0 && (next.unset <= unset_rows_max || next.unset != window.unset);
 }
 
-// Version 0 is either a placeholder or the first value of a counter that has wrapped. Only in the
-// second case do other low versions follow, so the table is judged by those.
+// Calls examine(), with special handling of version 0. That version is either a placeholder or the
+// first value of a counter that has wrapped. Only a wrapped counter produces further low versions,
+// so the lowest positive version decides.
 Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, Window window,
                                    Survey survey, Window& next) {
   if (poll.mode != PollMode::version || survey.behind.lowest != "0" || !window.behind ||
@@ -143,8 +148,8 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
   return {};
 }
 
-// The next page of the table's pass. The rows without a version or timestamp come first, because
-// many applications fill such a column only when they update a row.
+// Reads the next page of the table's pass. The rows without a version or timestamp come first,
+// because many applications fill such a column only when they update a row.
 Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& position,
                                             std::size_t rows_max) {
   TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, poll));
@@ -177,7 +182,8 @@ Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& pos
   return std::move(page.rows);
 }
 
-// Fails unless the error is that of one table, and another table may still be readable.
+// Records an error that affects only this table, so that the other tables can still be read.
+// Returns the error if it is more general, or if there is no other table.
 Result<void> Poller::skip(const Poll& poll, const Error& error) {
   if (polls_.size() == 1 ||
       (error.code != Errc::invalid_argument && error.code != Errc::unauthorized))
@@ -207,7 +213,8 @@ void Poller::watch(const Poll& poll, const PolledRow& row) {
   watched.emplace(sys::monotonic_now(), Watched{row.key, row.lines});
 }
 
-// Only additional lines count, because the owner may be clearing the done rows.
+// Delivers recently read headers again if they have gained lines. Fewer lines are ignored, because
+// the external system may be deleting the rows that are done.
 Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
                                     integration::Page& page) {
   auto& watched = watched_[poll.type];
@@ -225,7 +232,7 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
     Watched header = std::move(watched.extract(watched.begin()).mapped());
     const auto row = std::ranges::find(found.rows, key, &PolledRow::key);
     const std::size_t lines = row != found.rows.end() ? row->lines : 0;
-    // The count stays until a later fetch shows that the hub has stored this page.
+    // The old line count is kept until a later fetch shows that the hub has stored this page.
     if (lines > header.lines && is_news(row->message)) {
       page.messages.push_back(row->message);
       watched.emplace(now, Watched{key, header.lines});
@@ -240,7 +247,8 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
 }
 
 Result<integration::Page> Poller::fetch(const std::string& position, std::size_t messages_max) {
-  // Rows that cannot be marked would otherwise be read again and again, and nobody would see why.
+  // Reports a failure to mark rows. Otherwise, these rows would be read repeatedly without any
+  // visible error.
   if (auto failure = std::exchange(mark_failure_, std::nullopt)) return Failure{*failure};
   TRY_ASSIGN(PollPosition next, parse_poll_position(position, polls_));
   if (position != returned_) delivered_.clear();
@@ -261,7 +269,8 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
     } else {
       TRY(skip(*poll, result.error()));
     }
-    // The stop is saved in the position first, so that it lasts when the counter catches up.
+    // The stop is saved in the position before it is reported, so that it persists even if the
+    // version counter catches up.
     if (!table.stopped.empty()) break;
     if (result && !table.pass)
       if (const auto added = add_late_lines(*poll, messages_max - rows.size(), page); !added)

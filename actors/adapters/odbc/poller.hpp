@@ -1,5 +1,6 @@
-// Reads the polled tables one after the other, each in a pass over its window or its pending rows.
-// One thread.
+// The inbound side of the `odbc` adapter. It reads the polled tables in turn. Each pass over a
+// table reads either its pending rows or its window of recent versions or times (window.hpp). The
+// class is not thread-safe.
 #pragma once
 
 #include <map>
@@ -14,14 +15,14 @@
 
 namespace mainstay::adapters::odbc {
 
-// The public functions are those of integration::Adapter.
+// The public functions implement the adapter's functions of the same names.
 class Poller {
  public:
-  // `polls` and `connection` must outlive it.
+  // `polls` and `connection` must outlive this object.
   Poller(std::string name, const std::vector<Poll>& polls, Connection& connection)
       : name_{std::move(name)}, polls_{polls}, connection_{connection} {}
 
-  // REQUIRES: there is a poll.
+  // REQUIRES: at least one poll is configured.
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
   Result<void> acknowledge(const std::string& position);
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
@@ -30,7 +31,8 @@ class Poller {
   std::string unreadable() const;
 
  private:
-  // A header that was read lately, and whose writer may still be committing its lines.
+  // A header row that was read recently. It is checked again, because the external system may still
+  // be committing its lines.
   struct Watched {
     std::vector<std::string> key;
     std::size_t lines = 0;
@@ -50,16 +52,19 @@ class Poller {
   const std::string name_;
   const std::vector<Poll>& polls_;
   Connection& connection_;
-  // The state in which each row was last delivered, so that the overlap does not load the hub. It
-  // holds only while each fetch continues at `returned_`. The hub drops what it lets through.
+  // A hash of the state in which each row was last delivered. It keeps the unchanged rows in the
+  // overlap away from the hub, which drops any remaining duplicates. The cache is valid only while
+  // each fetch continues at `returned_`.
   std::map<Hash128, Hash128> delivered_;
   std::string returned_;
-  // By message type, and by the time of the next look.
+  // The watched headers by message type, sorted by the time of their next check.
   std::map<std::string, std::multimap<MonotonicTime, Watched>> watched_;
-  integration::TruncatedMessages truncated_;  // their rows stay pending
+  integration::TruncatedMessages truncated_;  // The rows of these messages are not marked as done.
   std::optional<Error> mark_failure_;
-  std::map<std::string, std::string> unreadable_;      // the reason, by message type
-  std::map<std::string, MonotonicTime> next_warning_;  // by message type
+  // The reason why a table cannot be read, by message type.
+  std::map<std::string, std::string> unreadable_;
+  // The earliest time for the next warning, by message type.
+  std::map<std::string, MonotonicTime> next_warning_;
 };
 
 }  // namespace mainstay::adapters::odbc

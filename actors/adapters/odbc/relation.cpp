@@ -13,10 +13,12 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-constexpr std::size_t padded_length_max = 1000;  // Oracle's limit for NCHAR
-constexpr std::size_t checked_bytes_max = 1000;  // in one query of can_store()
+constexpr std::size_t padded_length_max = 1000;  // Oracle's limit for NCHAR.
+// The most bytes that can_store() checks in one query.
+constexpr std::size_t checked_bytes_max = 1000;
 
-// MySQL compares a FLOAT column as a double, and the FLOAT 0.1 is not equal to the double 0.1.
+// Returns the exact double value of a float. MySQL compares a FLOAT column as a double, and the
+// FLOAT 0.1 is not equal to the double 0.1.
 std::string widened_float(const std::string& text) {
   float value = 0;
   const char* const end = text.data() + text.size();
@@ -63,14 +65,14 @@ std::string order_by(const Dialect& dialect, const std::vector<Column>& columns)
   return sorted;
 }
 
-// --- filters ---
+// --- Filters ---
 
 std::string Filter::bound(const Column& column, const std::string& value) {
   const bool widens = column.type == "real" && !dialect_->float_as_double.empty();
   parameters_.push_back(parameter_of(column, widens ? widened_float(value) : value));
   if (dialect_->pads_parameters || !is_padded(column) || 2 * value.size() >= padded_length_max)
     return placeholder(*dialect_, column);
-  // Oracle ignores padding only if both sides have a fixed length, and takes "" for NULL.
+  // Oracle ignores padding only if both sides have a fixed length, and it treats "" as NULL.
   if (value.empty()) parameters_.back().value = " ";
   return fmt::format("cast(? as {}char({}))", column.narrow ? "" : "n", 2 * value.size() + 1);
 }
@@ -142,7 +144,8 @@ Filter& Filter::after(const std::vector<Column>& columns, const std::vector<std:
     return "unix_timestamp(" + name + ")" + sign +
            bound(column_of("", "numeric"), values[columns.size() + i]);
   };
-  // a >= ? and (a > ? or (a = ? and (b > ?))). The first test lets the database seek in an index.
+  // Builds the condition a >= ? and (a > ? or (a = ? and (b > ?))). The first test lets the
+  // database seek in an index.
   if (has_instant(0))
     with(fmt::format("{} >= cast({} as datetime) - interval 2 hour",
                      qualified(*dialect_, columns[0]), bound(columns[0], values[0])));
@@ -156,7 +159,7 @@ Filter& Filter::after(const std::vector<Column>& columns, const std::vector<std:
   return with(test + std::string(2 * (columns.size() - 1), ')'));
 }
 
-// --- relations ---
+// --- Relations ---
 
 Result<Relation> Relation::open(Connection& connection, const std::string& source,
                                 const std::vector<std::string>& needed) {
@@ -310,7 +313,8 @@ Result<Inserted> Relation::insert(const std::vector<Column>& columns, const Row&
       fmt::arg("into", fmt::format("{} ({})", source_, fmt::join(names, ", "))),
       fmt::arg("values", fmt::format("{}", fmt::join(places, ", "))),
       fmt::arg("id", quoted_name(*dialect_, id.name)));
-  // If a trigger sets the ID, the function would otherwise return that of an earlier row.
+  // Resets last_insert_id(). If a trigger sets the ID, it would otherwise return the ID of an
+  // earlier row.
   if (id.auto_increments) TRY(connection_->run({"do last_insert_id(0)"}));
   TRY_ASSIGN(Rows result, connection_->run(statement));
   Inserted inserted{result.affected, std::nullopt};
@@ -329,7 +333,7 @@ Result<bool> Relation::can_store(const Column& column, std::string_view text) co
     const std::string part = beginning_of(text, checked_bytes_max);
     TRY_ASSIGN(const std::vector<Row> rows, select("select {columns} from {source} t{rest}",
                                                    {stored}, {" where 1 = 0", {{part}}}));
-    // The empty value of a CHAR column puts its padding before the text.
+    // Only the end is compared, because a CHAR column's padding precedes the text in the result.
     if (part.empty() || !rows.at(0).at(0).value_or("").ends_with(part)) return false;
     text.remove_prefix(part.size());
   }

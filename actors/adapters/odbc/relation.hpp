@@ -1,4 +1,5 @@
-// A table, a view or the result of a query, with the columns that it has now. One thread.
+// Builds and runs SQL statements on a relation, which is a table, a view or the result of a query.
+// A Relation holds the columns that existed when it was opened. Use it from one thread.
 #pragma once
 
 #include <string>
@@ -9,21 +10,23 @@
 
 namespace mainstay::adapters::odbc {
 
-// Conditions that must all hold. In them, the relation is called t.
+// Builds a WHERE clause from conditions that are combined with AND. The relation has the alias t.
 class Filter {
  public:
   explicit Filter(const Dialect& dialect) : dialect_{&dialect} {}
 
-  Filter& with(const std::string& condition);  // "" adds nothing
+  Filter& with(const std::string& condition);  // Adds an SQL condition, unless it is "".
   Filter& compare(const Column& column, std::string_view sign, const std::string& value);
   Filter& is_null(const Column& column, bool null);
   Filter& is_null_or_below(const Column& column, const std::string& value);
-  // The rows that have one of these keys. REQUIRES: there is a key.
+  // Selects the rows that have one of these keys. REQUIRES: `keys` is not empty.
   Filter& among(const std::vector<Column>& columns,
                 const std::vector<std::vector<std::string>>& keys);
-  Filter& one_of(const Column& column, const std::vector<std::string>& values);  // "" is NULL
-  // The rows that come after these values when sorted by these columns. No values: all rows.
-  // The values may be followed by the result of repeated_instant() for each column, or "".
+  // The value "" also matches NULL.
+  Filter& one_of(const Column& column, const std::vector<std::string>& values);
+  // Selects the rows that sort after `values` by these columns, or all rows if `values` is empty.
+  // `values` may have a second entry for each column at its end, which is the result of
+  // repeated_instant() or "".
   Filter& after(const std::vector<Column>& columns, const std::vector<std::string>& values);
 
   std::string clause() const { return sql_.empty() ? "" : " where " + sql_; }
@@ -37,31 +40,35 @@ class Filter {
   std::vector<Parameter> parameters_;
 };
 
-// An SQL expression, and the column whose type it has.
+// An SQL expression, with a column that gives its type.
 struct Expression {
   std::string sql;
   Column like;
 };
 
-// The column by its exact name, or else ignoring case. Null if there is none.
+// Finds a column by its exact name, or else ignoring case. Returns nullptr if there is none.
 const Column* find_column(const std::vector<Column>& columns, std::string_view name);
-std::string qualified(const Dialect& dialect, const Column& column);  // t."name"
+// Returns a text such as t."name".
+std::string qualified(const Dialect& dialect, const Column& column);
 
-// The Unix time of a local instant within two hours of when the clock goes back, and else NULL.
+// Returns a MySQL expression that disambiguates the hour that repeats when daylight saving time
+// ends. It gives the Unix time of a TIMESTAMP within two hours of that change, and NULL otherwise.
 Expression repeated_instant(const Dialect& dialect, const Column& column);
 std::vector<Expression> expressions_of(const Dialect& dialect, const std::vector<Column>& columns);
 std::string order_by(const Dialect& dialect, const std::vector<Column>& columns);
 
 struct Inserted {
-  std::int64_t rows = -1;  // -1: the driver does not say
+  std::int64_t rows = -1;  // This is -1 if the driver does not report a count.
   Cell id;
 };
 
-// All cells that it returns are canonical. Errors: those of Connection.
+// All returned cells are canonical (see column.hpp). The functions fail with the errors of
+// Connection.
 class Relation {
  public:
-  // `source` is a table name, or a query in parentheses. `connection` must outlive the result.
-  // If `needed` names columns, the user needs no right to read the others. "" in it is ignored.
+  // `source` is a table name, or a query in parentheses. `connection` must outlive the result. If
+  // `needed` is not empty, only these columns are accessed, so the database user needs no
+  // privileges on the others. Empty names in it are ignored.
   static Result<Relation> open(Connection& connection, const std::string& source,
                                const std::vector<std::string>& needed = {});
 
@@ -69,7 +76,7 @@ class Relation {
   Connection& connection() const { return *connection_; }
   const std::string& source() const { return source_; }
   const std::vector<Column>& columns() const { return columns_; }
-  // Errors: invalid_argument, listing the columns that exist.
+  // Errors: invalid_argument, with a message that lists the existing columns.
   Result<Column> column(std::string_view name) const;
   Filter filter() const { return Filter{*dialect_}; }
 
@@ -83,14 +90,16 @@ class Relation {
   Result<std::vector<Row>> locked_rows(const std::vector<Column>& columns,
                                        const Filter& filter) const;
   Result<Row> aggregate(const std::vector<Expression>& expressions, const Filter& filter) const;
-  // How many rows were changed; -1 if the driver does not say.
+  // Returns the number of changed rows, or -1 if the driver does not report it.
   Result<std::int64_t> update(const std::vector<Column>& columns, const Row& values,
                               const Filter& filter) const;
   Result<void> remove(const Filter& filter) const;
-  // Also returns the value that the database gave to `id_column`, unless that is "".
+  // Inserts a row. If `id_column` is not "", the result has the value that the database generated
+  // for it.
   Result<Inserted> insert(const std::vector<Column>& columns, const Row& values,
                           const std::string& id_column) const;
-  // Whether the column's character set has all characters of the text. Reads no row.
+  // Returns true if the column's character set has all characters of the text. The check reads no
+  // rows.
   Result<bool> can_store(const Column& column, std::string_view text) const;
 
  private:

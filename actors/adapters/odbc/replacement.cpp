@@ -1,4 +1,5 @@
-// The part of Writer that replaces an earlier revision of a header and its lines.
+// The part of Writer (writer.hpp) that implements the setting `replace`. It updates the header row
+// of a document's earlier revision and deletes its old lines.
 #include <fmt/format.h>
 
 #include "actors/adapters/odbc/exact_cell.hpp"
@@ -22,13 +23,15 @@ Result<Filter> Writer::filter_for(const Relation& table, const Values& key) {
   return filter;
 }
 
-// A further marker remembers whose header this is, because the external system may archive a
-// finished order, and two documents may have the same number.
+// Records in the marker table which document owns the header row, and fails if the row is gone or
+// belongs to another document. The external system may archive a finished order, and two documents
+// may have the same number.
 Result<void> Writer::claim_header(const Values& key, bool exists) {
   std::string name = "(row) " + write_.table;
   for (const Cell& cell : key.cells) json::append_string(name, cell.value_or(""));
   const std::string marker = hex_of(xxh3_128(name));
-  // Without an ordering key, each revision is its own subject.
+  // Without an ordering key, `subject` equals the operation's key and differs for each revision, so
+  // it cannot identify the owner.
   const std::string owner = hex_of(xxh3_128(effect_.subject == effect_.key ? "" : effect_.subject));
   TRY_ASSIGN(const Relation markers, Relation::open(connection_, write_.marker_table));
   TRY_ASSIGN(const Column id, markers.column("operation_id"));
@@ -50,7 +53,9 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
                           write_.table, write_.marker_table, marker));
 }
 
-// Writing the constants again could otherwise turn a finished order into a new one.
+// Restricts the filter to rows that may be replaced. By default, these are rows that still have the
+// constant values. Otherwise, writing the constants again could reset a finished order to its
+// initial status.
 Result<Filter> Writer::replaceable(const Relation& table, Filter filter) const {
   if (!write_.replace_where.empty()) return filter.with(write_.replace_where);
   for (const auto& [name, value] : write_.constants) {
@@ -70,7 +75,8 @@ Result<bool> Writer::replace_header() {
   if (!write_.id_column.empty()) {
     TRY_ASSIGN(selected.emplace_back(), table.column(write_.id_column));
   }
-  // On MySQL, locking a row that does not exist would deadlock two new documents.
+  // This query takes no lock. On MySQL, locking a row that does not exist could deadlock two
+  // concurrent inserts.
   TRY_ASSIGN(const std::vector<Row> rows, table.first_rows(selected, filter, {}, 2));
   TRY(claim_header(key, !rows.empty()));
   if (rows.empty()) return false;

@@ -1,4 +1,4 @@
-// What the text of a user's SQL statement says about its row count. Pure.
+// Classifies a user's SQL statement by its text, to decide what a row count of zero means.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace mainstay::adapters::odbc {
 
-// In lower case, from its first keyword on.
+// Returns the statement in lower case, without leading comments and whitespace.
 inline std::string from_keyword(std::string_view statement) {
   while (true) {
     statement = trimmed(statement, " \t\r\n;");
@@ -22,7 +22,8 @@ inline std::string from_keyword(std::string_view statement) {
   }
 }
 
-// The row count of a call or a block says nothing about its work.
+// Returns true if the statement's row count is meaningful. The count of a procedure call or a block
+// is not.
 inline bool counts_rows(std::string_view statement) {
   constexpr std::array keywords{"insert", "update", "delete", "merge", "replace", "with"};
   const std::string text = from_keyword(statement);
@@ -30,15 +31,16 @@ inline bool counts_rows(std::string_view statement) {
                              [&text](const char* word) { return text.starts_with(word); });
 }
 
-// MySQL counts no row if this kind of statement finds that its row already has the values.
+// Returns true for a MySQL upsert, after which the row always exists. MySQL reports zero rows if
+// the row already had the values.
 inline bool always_leaves_row(std::string_view statement) {
   const std::string text = from_keyword(statement);
   const auto has = [&text](const char* words) { return text.find(words) != std::string::npos; };
   return has("on duplicate key") && !has("select") && !has("ignore");
 }
 
-// Whether a count of zero means that the table was already as the statement wants it. That is not
-// so if the statement takes its values from a table, where it may have found nothing.
+// Returns true if a count of zero means that the table already had the desired state. That does not
+// hold if the statement takes its values from a table, where it may have found nothing.
 inline bool is_idempotent(std::string_view statement) {
   std::string text;
   for (const char c : from_keyword(statement)) {

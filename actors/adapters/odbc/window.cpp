@@ -12,10 +12,11 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-constexpr std::size_t seconds_length = 19;  // "2026-01-02T03:04:05"
+constexpr std::size_t seconds_length = 19;  // The length of "2026-01-02T03:04:05".
 constexpr Millis one_second{1000};
 
-// Timestamps are compared as written, whatever their time zone is.
+// Normalizes a timestamp and removes its "Z". Timestamps are compared as written, regardless of
+// their time zone.
 std::string bare_time(const std::string& text) {
   std::string time = canonical(column_of("", "timestamp"), text);
   if (time.ends_with('Z')) time.pop_back();
@@ -26,13 +27,13 @@ std::optional<WallTime> wall_time(const std::string& text) {
   return time_of(bare_time(text) + "Z");
 }
 
-// Rounded down to seconds; "" if `text` is not a time.
+// Adds `by` to a time and rounds down to seconds. Returns "" if `text` is not a time.
 std::string shifted(const std::string& text, Millis by) {
   const auto time = wall_time(text);
   return time && *time + by > WallTime{} ? time_text(*time + by).substr(0, seconds_length) : "";
 }
 
-// "" if nothing is left.
+// Subtracts the overlap. Returns "" if the result is before all values.
 std::string minus_overlap(const Poll& poll, const std::string& value) {
   if (poll.mode == PollMode::timestamp) return shifted(value, -Millis{poll.overlap});
   std::uint64_t version = 0;
@@ -41,9 +42,10 @@ std::string minus_overlap(const Poll& poll, const std::string& value) {
   return version > overlap ? std::to_string(version - overlap) : "";
 }
 
-// Once the newest timestamp has stood for longer than the overlap, every transaction that could
-// write it has ended. Without this rule, a bulk update would be read again until the next change.
-// A column that holds only dates gets the same value all day.
+// Returns true if the latest timestamp has been unchanged for longer than the overlap. Every
+// transaction that could write this timestamp has then ended, so the window can move past it.
+// Otherwise, a bulk update would be read repeatedly until the next change. Midnight is excluded,
+// because a date-only column gets that value all day.
 bool has_settled(const Poll& poll, const Window& window, const std::string& now) {
   const auto since = wall_time(window.newest_since);
   const auto time = wall_time(now);
@@ -117,7 +119,8 @@ Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   if (below_all && !is_before(poll, is.lowest, lowest_real_value(poll)))
     return {Action::rewind, "", why};
   if (has_grown) return {Action::rewind, minus_overlap(poll, was.highest), why};
-  // Either the newest rows were deleted, or the table was restored. The next new row will tell.
+  // Either the latest rows were deleted, or the table was restored. The version of the next row
+  // will show which.
   if (by_version && window_is_empty && is_before(poll, survey.newest, was.highest))
     return {
         Action::rewind, "",

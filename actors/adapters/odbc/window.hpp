@@ -1,6 +1,6 @@
-// The window of a table that is polled by version or timestamp. Each pass reads all rows from the
-// window's start upwards. The start trails the newest value by the overlap, so that a transaction
-// that commits late is still read. Pure.
+// The read window of a table that is polled by version or timestamp. Each pass reads all rows from
+// the window's start upwards. The start trails the latest value by the overlap, so that rows from a
+// transaction that commits late are still read. The functions have no side effects.
 #pragma once
 
 #include <cstdint>
@@ -12,60 +12,71 @@
 
 namespace mainstay::adapters::odbc {
 
-// A summary of the rows before the window. Updates and deletions can only shrink it. If it grows, a
-// row has appeared where no pass looks. The values are "" if there are no such rows.
+// A summary of the rows before the window's start. Updates and deletions can only shrink it. If it
+// grows, a row has appeared that no pass would read. The values are "" if there are no such rows.
 struct Behind {
   std::string lowest;
   std::string highest;
-  std::uint64_t at_highest = 0;  // the number of rows with the highest value
+  std::uint64_t at_highest = 0;  // The number of rows with the highest value.
 };
 
 struct Window {
-  std::string start;             // "": the beginning
-  std::optional<Behind> behind;  // nothing: not measured, as after an operator has set the start
-  std::string newest;            // of timestamps: the newest value that was seen
-  std::string newest_since;      // and the database's time when it was first seen
-  std::uint64_t unset = 0;       // the number of rows below lowest_real_value()
-  std::vector<std::string> witness = {};  // of the newest version: see PolledTable::witness()
-  // If the lowest version is 0: the next lowest, and the number of its rows.
+  std::string start;  // The first value to read, or "" to read all rows.
+  // This is nullopt if it was not measured, for example after an operator has set the start.
+  std::optional<Behind> behind;
+  std::string newest;        // For timestamps, the latest value that was seen.
+  std::string newest_since;  // The database's time when `newest` was first seen.
+  // The number of rows with a placeholder, which is a value below lowest_real_value().
+  std::uint64_t unset = 0;
+  // The latest version and the key of its row, used to detect a restore (see
+  // PolledTable::witness()).
+  std::vector<std::string> witness = {};
+  // If the lowest version is 0, these hold the next lowest version and its number of rows.
   std::string lowest_set = {};
   std::uint64_t at_lowest_set = 0;
 };
 
-// What the database says at the beginning of a pass.
+// The values that are queried from the database at the start of a pass.
 struct Survey {
-  std::string newest;              // ignoring timestamps in the future; "" if there is none
-  std::string now;                 // the database's clock
-  Behind behind;                   // of the current window
-  std::string oldest_active = {};  // the lowest version that may still be committed, if known
+  // The highest value, ignoring timestamps in the future. It is "" if there is none.
+  std::string newest;
+  std::string now;  // The database's current time.
+  Behind behind;    // The summary of the rows before the current window.
+  // The lowest version that may still be committed, if it is known.
+  std::string oldest_active = {};
 };
 
+// The result of examine(), which is to continue, to read again from an earlier value, or to stop.
 struct Finding {
   enum class Action : std::uint8_t { none, rewind, stop };
   Action action = Action::none;
-  std::string start = {};  // of the pass, after a rewind
+  std::string start = {};  // For a rewind, the value from which to read again.
   std::string why = {};
 };
 
 // Compares two values of the polling column. "" is before everything.
 bool is_before(const Poll& poll, const std::string& a, const std::string& b);
 
-// Schemas use lower values in place of NULL, such as 0, 0000-00-00, 1900-01-01 and 1970-01-01.
+// Returns the lowest value that is not a placeholder for NULL. Common placeholders are 0,
+// 0000-00-00, 1900-01-01 and 1970-01-01.
 inline std::string lowest_real_value(const Poll& poll) {
   return poll.mode == PollMode::timestamp ? "1970-01-03T00:00:00" : "1";
 }
 
-// A value of the polling column, as an operator wrote it. Errors: invalid_argument.
+// Validates and normalizes a value of the polling column that an operator entered. Errors:
+// invalid_argument.
 Result<std::string> checked_value(const Poll& poll, const std::string& text);
 
-// The window for the pass after the one that begins now, without `behind`. It depends only on what
-// was visible before this pass, so a long pass does not use up the overlap.
+// Returns the window for the pass after the current one, without `behind`. It depends only on data
+// that was visible before the current pass, so a long pass does not use up the overlap.
 Window next_window(const Poll& poll, const Window& window, const Survey& survey);
 
-// The local time to read from, so that daylight saving time hides no row written after `start`.
+// Returns the local time to read from, so that a daylight saving change hides no row that was
+// written after `start`.
 std::string before_clock_change(const Poll& poll, const std::string& start);
 
-// Whether rows have appeared before the window, or the column's values have gone back.
+// Checks whether rows have appeared before the window, or whether the column's values have
+// decreased.
 Finding examine(const Poll& poll, const Window& window, const Survey& survey);
 
 }  // namespace mainstay::adapters::odbc

@@ -23,8 +23,10 @@ using integration::EffectResult;
 using integration::Verdict;
 
 constexpr std::size_t marker_key_bytes_max = 400;
-constexpr std::size_t similar_rows_max = 100;  // whose keys a collation treats as equal
-// The marker's key starts with this, so that the warning survives a crash after the commit.
+// The most rows to examine whose keys the collation treats as equal.
+constexpr std::size_t similar_rows_max = 100;
+// The prefix of a marker's key if the operation changed no row. It preserves the warning across a
+// crash after the commit.
 constexpr std::string_view no_row_prefix = "(no row) ";
 constexpr std::string_view start_prefix = "(started) ";
 
@@ -49,7 +51,7 @@ Writer::Writer(const std::string& adapter, const Write& write, const integration
       operation_id_{hex_of(xxh3_128(adapter + "/" + effect.key))},
       finished_id_{hex_of(xxh3_128(operation_id_))} {}
 
-// --- values ---
+// --- Values ---
 
 json::Value Writer::value_of(const std::string& source, const json::Value* item) const {
   if (source == "$key") return json::Value::string(effect_.key);
@@ -77,7 +79,7 @@ Result<Writer::Values> Writer::values_of(const Relation& table, const Sources& s
   return values;
 }
 
-// The columns of the operation's own row, with the key column first.
+// Returns the columns of the operation's main row, with the key column first.
 Sources Writer::own_columns() const {
   Sources sources = write_.columns;
   if (write_.key_column.empty()) return sources;
@@ -118,8 +120,9 @@ Result<void> Writer::check_tables() {
   return check(write_.marker_table, {"operation_id", "operation_key", "content_hash"});
 }
 
-// The database converts parameters of unknown type by the session's date format. Other operations
-// keep the login's format, on which their statements and procedures may rely.
+// Opens the session, and switches it to ISO dates if a parameter needs that. The database converts
+// parameters of unknown type by the session's date format. Other operations keep the login's
+// format, on which their statements and procedures may rely.
 Result<void> Writer::open_session() {
   TRY_ASSIGN(dialect_, connection_.open());
   std::vector<std::string> sources = write_.lookup_parameters;
@@ -159,7 +162,7 @@ std::string Writer::unrelated_text() const {
       fmt::join(write_.lookup_parameters, ", "));
 }
 
-// --- proof that the operation has happened ---
+// --- Proof that the operation was applied ---
 
 Result<Writer::Proof> Writer::find_proof() {
   if (!write_.key_column.empty())
@@ -245,7 +248,8 @@ Result<std::optional<json::Value>> Writer::lookup() {
   TRY(open_session());
   TRY_ASSIGN(const Proof proof, find_proof());
   if (proof.state == Proof::State::unrelated) return fail(Errc::invalid_argument, unrelated_text());
-  // If the key is there with other content, repeating the operation reports the conflict.
+  // If the key exists with different content, nothing is returned. The hub then retries, and
+  // apply() reports the conflict.
   if (proof.state != Proof::State::same) return std::optional<json::Value>{};
   return std::optional{receipt_of(proof, true)};
 }
@@ -256,7 +260,7 @@ Result<bool> Writer::has_key() {
   return proof.state == Proof::State::same || proof.state == Proof::State::other_content;
 }
 
-// --- writing ---
+// --- Writing ---
 
 Result<void> Writer::check_rollback(const std::string& table) {
   // A single row that is its own proof needs no transaction.
@@ -277,7 +281,8 @@ Result<std::vector<Row>> Writer::read_counter(std::string_view query) {
   return std::move(result.rows);
 }
 
-// Adds the constants, and checks the character sets.
+// Appends the constants to `values`, and checks that each column's character set can store its
+// text.
 Result<void> Writer::complete(const Relation& table, Values& values,
                               const json::Object& constants) const {
   for (const auto& [name, value] : constants) {
@@ -289,7 +294,8 @@ Result<void> Writer::complete(const Relation& table, Values& values,
     Column& column = values.columns[i];
     const std::string value = values.cells[i].value_or("");
     if (!column.narrow || is_ascii(value)) continue;
-    column.narrow = false;  // A narrow parameter would pass through another character set.
+    // A narrow parameter would be converted to another character set on the way.
+    column.narrow = false;
     TRY_ASSIGN(const bool fits, table.can_store(column, value));
     if (!fits)
       return fail(
@@ -348,7 +354,7 @@ Result<void> Writer::insert_rows() {
   for (const LineTable& lines : write_.lines) TRY(check_rollback(lines.table));
   TRY_ASSIGN(const bool is_replaced, replace_header());
   if (!is_replaced) TRY(insert_header());
-  // A later table may refer to an earlier one.
+  // Lines are deleted in reverse table order, because a later table may refer to an earlier one.
   for (auto lines = write_.lines.rbegin(); lines != write_.lines.rend(); ++lines)
     if (!lines->header.empty()) TRY(delete_lines(*lines, is_replaced));
   for (const LineTable& lines : write_.lines) {
@@ -421,7 +427,8 @@ Result<void> Writer::check_row_count(const Rows& result) {
       always_leaves_row(write_.statement))
     return {};
   if (!write_.allow_no_rows.has_value() && is_idempotent(write_.statement)) return {};
-  // Definitions without the setting may rely on the success of anything but a plain UPDATE.
+  // For compatibility with definitions that lack 'allow_no_rows', only a plain UPDATE fails here.
+  // Other statements succeed with a warning.
   const bool is_plain_update =
       result.affected == 0 && lower(trimmed(write_.statement, " \t\r\n")).starts_with("update");
   changed_no_row_ = !is_plain_update && !write_.allow_no_rows.has_value();
@@ -437,9 +444,10 @@ Result<void> Writer::check_row_count(const Rows& result) {
               : ""));
 }
 
-// A procedure with a transaction of its own commits what was written before it, and may then fail.
-// Only a second marker, written after the call, proves that it has finished. The first marker has
-// the operation's own ID, so that release 0.6 does not repeat the call either.
+// Returns true if the call needs one marker before it and one after it. A procedure with its own
+// transaction commits the earlier writes, and may then fail. Only a marker written after the call
+// proves that it finished. The first marker has the operation's own ID, so that release 0.6 does
+// not repeat the call either.
 bool Writer::needs_two_markers() const {
   return dialect_->procedures_may_commit && write_.table.empty() && !write_.marker_table.empty() &&
          (!counts_rows(write_.statement) ||
@@ -467,7 +475,7 @@ Result<void> Writer::call_with_start_marker() {
                           write_.marker_table, operation_id_));
 }
 
-// The lock waits for an earlier call whose COMMIT the server has not yet carried out.
+// Taking the lock waits for any earlier attempt whose COMMIT the server has not executed yet.
 Result<Writer::Proof> Writer::lock_and_find() {
   TRY(open_session());
   TRY(connection_.begin());
@@ -538,8 +546,8 @@ EffectResult Writer::apply(MonotonicTime deadline) {
   const auto written = write();
   if (!written) {
     EffectResult result = failed(written.error());
-    // PostgreSQL counts no row whether a trigger drops it or stores it elsewhere. Telling the two
-    // apart takes two more queries for each row, so only a second attempt does it.
+    // PostgreSQL reports zero rows whether a trigger drops the row or stores it elsewhere.
+    // Distinguishing the two takes two more queries per row, so only a second attempt does it.
     if (std::exchange(changed_no_row_, false) && write_counter_ != dialect_->write_count) {
       write_counter_ = dialect_->write_count;
       return apply(deadline);
@@ -550,8 +558,9 @@ EffectResult Writer::apply(MonotonicTime deadline) {
       result.verdict = Verdict::transient;
     return result;
   }
-  // A late COMMIT is safe, because another attempt waits for the lock or the marker, and then finds
-  // the proof. On Oracle, the user may lack the right to take the lock.
+  // A late COMMIT is normally safe, because another attempt waits for the lock or the marker and
+  // then finds the proof. On Oracle, the user may lack the privilege to take the lock, so the
+  // deadline is enforced.
   if (sys::monotonic_now() > deadline && dialect_->name == "oracle" && write_.marker_table.empty())
     return failed({Errc::deadline_exceeded,
                    "the adapter rolled the operation back, because it took longer than the setting "

@@ -1,6 +1,9 @@
-// Carries out one outbound operation exactly once. In one transaction, it takes a lock on the
-// operation's key, looks for proof of an earlier call, writes, and checks that the proof now
-// exists. One thread.
+// Writes one outbound operation to the database exactly once. In one transaction, the Writer locks
+// the operation's key, checks for proof of an earlier attempt, writes, and verifies that the proof
+// exists.
+//
+// The proof is a row with the operation's key, a result of the lookup query, or a marker. A marker
+// is a row in a separate table that records the operation. Use a Writer from one thread.
 #pragma once
 
 #include <optional>
@@ -13,17 +16,18 @@
 
 namespace mainstay::adapters::odbc {
 
-// All arguments must outlive it. The public functions are those of integration::Adapter.
+// The constructor's arguments must outlive the Writer. apply(), lookup() and has_key() implement
+// the adapter's functions of the same names.
 class Writer {
  public:
   Writer(const std::string& adapter, const Write& write, const integration::Effect& effect,
          Connection& connection);
 
-  // A COMMIT is sent after `deadline` only if the database keeps other attempts waiting.
+  // After `deadline`, a COMMIT is sent only if the database makes other attempts wait for it.
   integration::EffectResult apply(MonotonicTime deadline);
   Result<std::optional<json::Value>> lookup();
   Result<bool> has_key();
-  // Checks the tables and columns that every such operation needs. Ignores the operation.
+  // Checks that the tables and columns for this type of operation exist. It ignores `effect`.
   Result<void> check_tables();
 
  private:
@@ -31,8 +35,11 @@ class Writer {
     enum class State : std::uint8_t { none, same, other_content, unrelated };
     State state = State::none;
     std::string reference = {};
-    std::string rounded = {};  // a column whose number is only close to the written one
-    bool is_start = false;     // This marker precedes a call, and needs a second one.
+    // The name of a column in which the database rounded the written number, or "".
+    std::string rounded = {};
+    // The marker was written before a procedure call. Only a second marker proves that the call
+    // finished.
+    bool is_start = false;
   };
   struct Values {
     std::vector<Column> columns;
@@ -74,7 +81,7 @@ class Writer {
 
   static Result<Filter> filter_for(const Relation& table, const Values& key);
   static Failure not_replaced(const Relation& table);
-  Result<bool> replace_header();  // false: there is none
+  Result<bool> replace_header();  // Returns false if there is no row to replace.
   Result<void> delete_lines(const LineTable& lines, bool has_header);
   Result<void> claim_header(const Values& key, bool exists);
   Result<Filter> replaceable(const Relation& table, Filter filter) const;
@@ -82,13 +89,15 @@ class Writer {
   const Write& write_;
   const integration::Effect& effect_;
   Connection& connection_;
-  // A hash of the adapter's name and the operation's key. No collation confuses two of them.
+  // A hash of the adapter's name and the operation's key. Unlike raw keys, two hashes never compare
+  // as equal under any collation.
   const std::string operation_id_;
-  const std::string finished_id_;  // of the second marker of a call
+  const std::string finished_id_;  // The ID of the marker that is written after a procedure call.
   const Dialect* dialect_ = nullptr;
   json::Value header_id_;
   bool changed_no_row_ = false;
-  std::string_view write_counter_;  // the query that runs before and after each insert, or ""
+  // The query that counts written rows before and after each insert, or "".
+  std::string_view write_counter_;
 };
 
 }  // namespace mainstay::adapters::odbc

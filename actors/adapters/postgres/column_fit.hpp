@@ -1,4 +1,5 @@
-// Released name of actors/adapters/sql/column_fit.hpp, which the SQL adapters share.
+// Keeps the released include path of exact_text() working. The function is declared in
+// actors/adapters/sql/column_fit.hpp, which the SQL adapters share.
 #pragma once
 
 #include "actors/adapters/sql/column_fit.hpp"

@@ -16,9 +16,10 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
-// The server answers a statement that takes too long itself; silence for longer is a dead link.
+// The extra wait beyond the statement timeout. The server cancels a slow statement itself, so a
+// longer silence means that the connection is dead.
 constexpr Millis grace{1000};
-// A transaction of ours that rests so long is ended by the server, so that its locks go.
+// The minimum idle time after which the server ends our transaction and releases its locks.
 constexpr Millis idle_transaction_min{10'000};
 
 struct EndConnection {
@@ -35,7 +36,7 @@ using ResultHandle = std::unique_ptr<PGresult, ClearResult>;
 
 enum class Attempt { connected, refused, silent };
 
-// Whether the socket became ready before the deadline.
+// Returns true if the socket became ready before the deadline.
 bool wait_for(PGconn* connection, short events, MonotonicTime deadline) {
   pollfd watched{PQsocket(connection), events, 0};
   while (true) {
@@ -61,12 +62,12 @@ SqlFailure failure_of(const PGresult* result) {
   return failure;
 }
 
-// Where libpq is trying to connect to.
+// Returns the host, address and port that libpq is currently trying.
 std::string place_of(const PGconn* connection) {
   return fmt::format("{} {} {}", PQhost(connection), PQhostaddr(connection), PQport(connection));
 }
 
-// The hosts of the connection string, its service file and the environment.
+// Returns the hosts from the connection string, its service file and the environment.
 Hosts hosts_of(PGconn* connection) {
   const std::unique_ptr<PQconninfoOption, FreeOptions> options{PQconninfo(connection)};
   const auto value_of = [&options](std::string_view name) {
@@ -121,7 +122,7 @@ struct Connection::Impl {
   SqlFailure broken(bool timed_out = false);
 };
 
-// The connection is of no use any more: says why, and ends it.
+// Closes a connection that has become unusable, and returns the reason.
 SqlFailure Connection::Impl::broken(bool timed_out) {
   SqlFailure failure{"", PQerrorMessage(handle.get()), timed_out};
   if (timed_out) failure = silence("the database");
@@ -131,7 +132,8 @@ SqlFailure Connection::Impl::broken(bool timed_out) {
 }
 
 std::optional<SqlFailure> Connection::Impl::connect() {
-  Hosts hosts;  // without those that were silent; empty: as the connection string has them
+  // The hosts that have not timed out. While this is empty, the connection string's hosts are used.
+  Hosts hosts;
   while (true) {
     start(hosts);
     if (!handle || PQstatus(handle.get()) == CONNECTION_BAD) return broken();
@@ -150,8 +152,8 @@ void Connection::Impl::start(const Hosts& hosts) {
   const std::string names_left = hosts.names();
   const std::string addresses_left = hosts.addresses();
   const std::string ports_left = hosts.ports();
-  // What stands in the user's connection string comes after the first ones, and wins. Empty values
-  // count for nothing.
+  // The user's connection string (passed as "dbname") overrides the parameters before it. libpq
+  // ignores empty values.
   const std::array names{"keepalives",
                          "keepalives_idle",
                          "keepalives_interval",
@@ -182,7 +184,7 @@ void Connection::Impl::start(const Hosts& hosts) {
         handle.get(), [](void*, const char*) {}, nullptr);
 }
 
-// Each address has the whole time-out, as libpq's own connect_timeout gives it.
+// Each address gets the full timeout, as with libpq's own connect_timeout.
 Attempt Connection::Impl::finish_connecting() {
   short events = POLLOUT;
   std::string place;
@@ -237,13 +239,13 @@ std::optional<SqlFailure> Connection::Impl::flush(MonotonicTime deadline) {
   }
 }
 
-// The last result of what was sent, or the first failure.
+// Reads all results. Returns the first failure, or else the last result.
 Answer Connection::Impl::collect(MonotonicTime deadline) {
   Answer answer{Table{}};
   while (true) {
     while (PQisBusy(handle.get()) != 0) {
       if (!wait_for(handle.get(), POLLIN, deadline)) return tl::unexpected(broken(true));
-      // What the server said before it went is still to be read.
+      // A result that the server sent before it disconnected must still be read.
       if (PQconsumeInput(handle.get()) == 0 && PQisBusy(handle.get()) != 0)
         return tl::unexpected(broken());
     }

@@ -1,6 +1,8 @@
-// One connection to a PostgreSQL server, made when it is needed and again when it broke; the only
-// class that sees libpq. No call takes longer than its time-out, and that of connecting for each
-// host before it. Used by one thread.
+// One connection to a PostgreSQL server. It connects on demand and reconnects after a failure. Only
+// this class uses libpq. Use it from one thread.
+//
+// A call takes at most the statement timeout plus a grace period. If it must connect first, it may
+// also take the connect timeout for each host.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +20,12 @@
 
 namespace mainstay::adapters::postgres {
 
+// The result of a statement.
 struct Table {
-  using Row = std::vector<std::optional<std::string>>;  // nothing: NULL
+  using Row = std::vector<std::optional<std::string>>;  // A NULL value is nullopt.
   std::vector<Row> rows;
   std::uint64_t affected = 0;
-  std::string command;  // what the server says it did: "COMMIT"
+  std::string command;  // The server's command tag, such as "COMMIT".
 };
 
 using Answer = tl::expected<Table, SqlFailure>;
@@ -30,9 +33,10 @@ using Answer = tl::expected<Table, SqlFailure>;
 struct ConnectionOptions {
   std::string conninfo;
   std::string application;
-  std::string listen;          // a channel; "": none
-  Millis connect_timeout{};    // of each host
-  Millis statement_timeout{};  // the server's; ours is a second longer
+  std::string listen;        // The channel to LISTEN on, or "" for none.
+  Millis connect_timeout{};  // The timeout for each host.
+  // The server enforces this timeout. The client waits one second longer.
+  Millis statement_timeout{};
 };
 
 class Connection {
@@ -45,12 +49,13 @@ class Connection {
   Answer run(const Statement& statement);
   Answer run(std::string sql) { return run(Statement{std::move(sql), {}}); }
 
-  // Waits until a NOTIFY came since the last call, at most so long; whether one did. Errors:
-  // unavailable (there is no connection, or it broke: the next statement says why).
+  // Waits at most `longest` for a NOTIFY. Returns true if one has arrived since the last call.
+  // Errors: unavailable if there is no connection or it broke. The next statement then reports the
+  // cause.
   Result<bool> wait_for_notification(Millis longest);
 
   bool in_transaction() const;
-  // Gives the connection up; what was not committed is rolled back by the server.
+  // Closes the connection. The server rolls back any open transaction.
   void close();
 
  private:

@@ -15,7 +15,7 @@ std::vector<std::string> items_of(std::string_view list) {
     items.emplace_back(list.substr(0, comma));
     if (comma == std::string_view::npos) break;
     list.remove_prefix(comma + 1);
-    if (list.empty()) items.emplace_back();  // "a,"
+    if (list.empty()) items.emplace_back();  // A trailing comma, as in "a,", adds an empty item.
   }
   return items;
 }

@@ -1,5 +1,6 @@
-// The hosts of a connection string, of which each can be left out. libpq goes on to the next one by
-// itself when a host refuses, but not when it is silent: that the caller has to notice. Pure.
+// The list of hosts in a connection string, from which single hosts can be removed. libpq tries the
+// next host by itself if a connection is rejected, but not if a host does not respond. The caller
+// must detect that and connect again without the host.
 #pragma once
 
 #include <string>
@@ -11,10 +12,12 @@ namespace mainstay::adapters::postgres {
 class Hosts {
  public:
   Hosts() = default;
-  // As libpq has them: lists with commas, "a,b". One port may stand for all hosts.
+  // The arguments are comma-separated lists, as in libpq ("a,b"). A single port applies to all
+  // hosts.
   Hosts(std::string_view names, std::string_view addresses, std::string_view ports);
 
-  // The host of this name (or address, where it has none) and port. False: no other is left.
+  // Removes the host with this name and port. A host without a name is matched by its address.
+  // Returns false if no other host remains, or if there is no such host.
   bool leave_out(std::string_view name, std::string_view port);
 
   bool empty() const { return names_.empty() && addresses_.empty(); }

@@ -1,5 +1,6 @@
-// The read position together with the history of the database to which it belongs. Transaction IDs
-// mean nothing on another server, or after a restore. Pure.
+// The `postgres` adapter's read position, together with the identity of the database's history. The
+// identity is needed because transaction IDs are meaningless on another server or after a restore.
+// The text form is:
 //
 //   transaction:id:table [extension: system timeline tables unacknowledged-after [row=…]
 //                         [read=…] [started=…] [stopped]]
@@ -12,25 +13,28 @@
 
 namespace mainstay::adapters::postgres {
 
-// Each field is "-" if the server does not reveal it.
+// Identifies a database and its history. A field is "-" if the server does not reveal it.
 struct History {
-  std::string system;    // differs for each initdb
-  std::string timeline;  // rises with each promotion and each point-in-time recovery
-  // When the server started. A restore of its files changes nothing else.
+  std::string system;  // The system identifier, which differs for each initdb.
+  // The timeline increases with each promotion and each point-in-time recovery.
+  std::string timeline;
+  // The server's start time. It is the only field that changes when the server's files are
+  // restored.
   std::string started = "-";
 };
 
 struct ReadPosition {
   OutboxPosition at;
-  // Only the rows after this position and up to `at` are known to have been read and not yet
-  // consumed. No other row may be marked or deleted.
+  // Only the rows after this position and up to `at` are known to have been read but not yet marked
+  // or deleted. No other row may be marked or deleted.
   OutboxPosition unacknowledged_after;
-  History history;       // empty if an operator or release 0.5 wrote the position
-  std::string tables;    // a checksum of the outbox tables that were read
-  bool stopped = false;  // the server's transaction IDs were seen to go back
-  // A hash of the row that was read at `at`, or empty. It finds that row again after a failover.
+  History history;       // This is empty if an operator or release 0.5 wrote the position.
+  std::string tables;    // A checksum of the outbox tables that were read.
+  bool stopped = false;  // Reading has stopped because the server's transaction IDs went backwards.
+  // A hash of the row at `at`, or "". It is used to find that row again after a database failover.
   std::string last_row = {};
-  // If rows are kept: short hashes of the last rows that were read, each followed by a comma.
+  // If the adapter keeps the outbox rows, this holds short hashes of the last rows that were read,
+  // each followed by a comma.
   std::string recent_rows = {};
 
   bool has_history() const { return !history.system.empty(); }
@@ -40,7 +44,7 @@ struct ReadPosition {
 Result<ReadPosition> parse_read_position(std::string_view text);
 std::string to_string(const ReadPosition& position);
 
-// Whether both values are known and differ.
+// Returns true if both values are known and differ.
 bool has_changed(const std::string& saved, const std::string& current);
 
 }  // namespace mainstay::adapters::postgres
