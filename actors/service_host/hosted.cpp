@@ -369,7 +369,8 @@ void Hosted::follow(std::vector<std::string> collections) {
 void Hosted::look_after_pause() {
   if (follower_->pause() != Millis{0}) return delayed_send(this, follower_->pause(), FollowTick{});
   if (follower_->seen() == 0) return send(this, FollowTick{});
-  // This revision exists, so the wait ends at once unless a busy node is pacing its feeds.
+  // The revision seen() already exists, so this wait ends at once. It exists only to delay the next
+  // check while a busy node is rate-limiting its change feeds.
   parts_.cluster->wait_revision(
       follower_->seen() - 1, parts_.clock->monotonic() + again_after,
       [self = caf::actor_cast<caf::actor_addr>(this)](const Result<record::Revision>&) {

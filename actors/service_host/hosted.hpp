@@ -107,13 +107,13 @@ class Hosted final : public service::Self, public Supervision {
   // The state of the batch of changes that was last delivered to the service.
   struct Batch {
     cluster::FeedPosition up_to;
-    bool is_received = false;  // The service has taken it from its mailbox.
-    bool is_open = true;       // The service has not called finish() for it.
+    bool is_received = false;  // The service has received the batch from its mailbox.
+    bool is_open = true;       // The service has not called finish() for the batch.
     // finish() has failed, and the Follower will deliver the changes again.
     bool will_return = false;
     bool met_outage = false;               // A call to the cluster failed during this batch.
     std::string rejection = {};            // The last write rejection during this batch.
-    Obstacle obstacle = Obstacle::change;  // The cause of that rejection or of the failure.
+    Obstacle obstacle = Obstacle::change;  // The cause of `rejection` or of the service's failure.
     // The collections that each pending submit() writes to, by ticket.
     std::map<std::uint64_t, std::vector<std::string>> submitted = {};
   };

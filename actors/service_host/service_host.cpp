@@ -37,8 +37,7 @@ constexpr Millis tick_distance_min{5};
 // Even a host without definitions reads the placement rows this often.
 constexpr Millis look_at_least_every{5'000};
 constexpr Millis show_every{1'000};
-// Every change in the reported progress costs a write. Progress is therefore sampled rarely, and a
-// short lag is reported as 0.
+// Each change of the reported progress costs a write, so a short lag is reported as 0.
 constexpr Millis progress_every{2'000};
 constexpr std::uint64_t reported_lag_seconds_min = 5;
 constexpr Millis trim_every{60'000};
@@ -52,8 +51,7 @@ constexpr Millis move_wait{2'000};
 // default says nothing about how long the service's handlers take. The first replacement happens
 // after twice this time.
 constexpr Millis assumed_answers_within{5 * 60'000};
-// Each hung instance keeps its thread. Once a service has this many hung instances, the node stops
-// replacing it.
+// Each hung instance keeps its thread, so a node replaces a service only this many times.
 constexpr std::ptrdiff_t hung_instances_max = 2;
 
 std::string text_of_boot(BootId boot) {
@@ -65,8 +63,7 @@ bool is_silent(const kit::ChildStatus& status) {
          status.state == kit::ChildState::not_started;
 }
 
-// Returns the status of the least healthy child. That status represents an adapter, which has
-// several workers.
+// Returns the status of the least healthy child, which represents an adapter's workers.
 kit::ChildStatus worst_of(const std::vector<kit::ChildStatus>& children) {
   if (children.empty()) return {"", kit::ChildState::running, false, 0, 0, ""};
   return *std::ranges::max_element(children, {}, [](const kit::ChildStatus& child) {
@@ -165,8 +162,7 @@ void ServiceHost::manage() {
   for (const auto& [supervisor, ending] : ending_)
     if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
-  // Load the definitions even without a leader, because this validates their programs, and a
-  // deployment waits for that validation.
+  // This runs even without a leader, because a deployment waits for it to validate programs.
   ServicesPtr current = parts_.services();
   if (!standing.started) return;
   const ServicesPtr before = std::exchange(services_, std::move(current));
@@ -175,8 +171,7 @@ void ServiceHost::manage() {
   if (services_->empty()) parts_.on_announced();
   if (!must_look(standing)) return;
   show();
-  // Publish the states on every pass, so that this node's API agrees with the node's row in the
-  // cluster.
+  // Publish on every pass, so that this node's API agrees with its row in the cluster.
   if (parts_.statuses) show_states();
   const auto looked = look(standing);
   show_quarantines();
@@ -201,8 +196,7 @@ bool ServiceHost::must_look(const cluster::Standing& standing) {
          now >= next_look_;
 }
 
-// Makes one pass over the placement rows. It reports this node's state, stops and starts services,
-// and on the leader assigns them.
+// Reads the placement rows once, and reports, stops, starts and assigns services accordingly.
 Result<void> ServiceHost::look(const cluster::Standing& standing) {
   is_settled_ = false;
   const bool postpones_moves = is_new_leader();
@@ -218,8 +212,7 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     next_look_ = parts_.clock->monotonic() + look_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
-    // The declarations above were committed, so this view includes everything from before this
-    // process started, as Quarantines::update() requires.
+    // The commits above ensure that the view has every write from before this process started.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
     show_node(*view, standing, writes);
@@ -233,8 +226,7 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     }
   }
   for (Start& one : starts) {
-    // The preparing write may change the service's own placement, for example to pause it. The
-    // start is then left to the next tick.
+    // If the preparing write changes the service's own placement, the next tick starts it.
     const bool keeps_place =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;
@@ -255,8 +247,7 @@ void ServiceHost::share_pauses(const record::StateReader& view,
     writes.push_back(std::move(command));
 }
 
-// A failed precondition is not an error. It means that another writer came first, and the next pass
-// handles the resulting state.
+// A failed precondition only means that another writer came first. The next pass handles that.
 Result<void> ServiceHost::write(record::Command command) {
   TRY_ASSIGN(const auto outcome, port_.commit(std::move(command)));
   if (outcome.refused && outcome.refused != Errc::precondition_failed)
@@ -334,8 +325,7 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
   status.name = service;
   const MonotonicTime now = parts_.clock->monotonic();
   const std::uint64_t commits = running.instances->commits;
-  // Time spent waiting for the cluster does not count as a hang, because the service would wait on
-  // any node.
+  // Waiting for the cluster is not a hang, because the service would wait on any node.
   const bool may_wait =
       running.instances->commits_in_flight > 0 || !parts_.cluster->standing().leader;
   if (std::exchange(running.commits, commits) != commits || may_wait || !is_silent(status))
@@ -553,8 +543,7 @@ void ServiceHost::on_down(const caf::down_msg& down) {
     failed.status = at->second.status;
     failed.status.state = kit::ChildState::failed;
     failed.status.last_end = why;
-    // A failure without a leader is not held against this node, because it would have happened on
-    // any node.
+    // A failure without a leader does not count, because it would have happened on any node.
     if (parts_.cluster->standing().leader)
       past_[at->first].setbacks.on_failed(parts_.clock->monotonic(),
                                           "it failed on this node: " + well_formed(why));
@@ -571,8 +560,7 @@ void ServiceHost::quit_if_idle() {
   delayed_send(this, tick, HostTick{});
 }
 
-// The host exits only after its services have exited, because they use objects that the host's
-// owner destroys next.
+// The host waits for its services to exit, because they use objects that are destroyed next.
 void ServiceHost::on_exit_request(const caf::exit_msg& request) {
   if (!kit::is_normal(request.reason)) return quit(request.reason);
   quitting_ = true;

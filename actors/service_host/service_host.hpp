@@ -222,7 +222,7 @@ class ServiceHost final : public caf::event_based_actor {
   placement::Steadiness steadiness_;
   placement::LinkHistory links_;
   std::shared_ptr<cluster::Watches::Watch> watch_;
-  MonotonicTime last_tick_{}, next_tick_{};  // By the actor's clock.
+  MonotonicTime last_tick_{}, next_tick_{};  // These use the actor's clock.
   bool is_settled_ = false;                  // True if the last pass found nothing to do.
   MonotonicTime next_look_{};
   MonotonicTime next_show_{};
@@ -230,7 +230,8 @@ class ServiceHost final : public caf::event_based_actor {
   MonotonicTime next_upkeep_{};
   std::map<std::string, Running> running_;
   std::map<std::string, Failed> failed_;
-  std::map<caf::actor_addr, Ending> ending_;  // The key is the supervisor's address.
+  // The services that are stopping, by the address of their supervisor.
+  std::map<caf::actor_addr, Ending> ending_;
   std::map<std::string, Past> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);

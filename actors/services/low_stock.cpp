@@ -36,8 +36,8 @@ std::string end_of(const Value& entry, const char* end, const char* dimension) {
   return own.empty() ? json::text_of(entry, dimension) : own;
 }
 
-// Adds `location` and, recursively, its child locations to `area`. Locations outside the company
-// are skipped.
+// Adds `location` and, recursively, its child locations to `area`. Children that hold no stock of
+// the warehouse, such as supplier or transit locations, are skipped.
 void add_area(const record::StateReader& view, const std::string& location,
               std::set<std::string>& area) {
   std::vector<std::string> codes{location};

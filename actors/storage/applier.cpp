@@ -18,11 +18,11 @@ namespace mainstay::storage {
 
 namespace {
 
-// Longer than anybody may hold a view.
+// How long a snapshot installation waits for readers. No view may be held for this long.
 constexpr Millis install_patience{60'000};
-// After a copy that failed.
+// The pause after a failed snapshot copy.
 constexpr Millis next_copy_after{30'000};
-// A snapshot file stays for so long after a member last needed it.
+// A snapshot file is kept for this long after a member last needed it.
 constexpr Millis snapshot_kept_for{30'000};
 
 double seconds_since(MonotonicTime start) {
@@ -65,7 +65,7 @@ caf::behavior Applier::make_behavior() {
   };
 }
 
-// A clean stop leaves nothing to replay.
+// Syncs the records, so that no log entries have to be replayed after a clean stop.
 void Applier::on_exit() {
   if (const auto synced = records_.sync(); !synced)
     log_warn("applier", "cannot flush the records to disk during shutdown: {}",
@@ -84,7 +84,7 @@ void Applier::on_apply_entries(ApplyEntries& request) {
 }
 
 void Applier::on_apply_queued() {
-  if (queued_.empty()) return;  // a snapshot was installed in between
+  if (queued_.empty()) return;  // A snapshot installation has cleared the queue.
   const std::vector<consensus::Entry> entries = std::exchange(queued_, {});
   const auto start = sys::system_clock().monotonic();
   auto result = records_.apply(entries, store::Flush::later);
@@ -98,7 +98,8 @@ void Applier::on_apply_queued() {
 }
 
 void Applier::tell(store::ApplyResult result, bool jumped) {
-  shared_->version = records_.version();  // First: a reader that sees the index needs its version.
+  // The version is stored first, because a reader that sees the index needs the matching version.
+  shared_->version = records_.version();
   shared_->applied = result.applied;
   OwnOutcomes own{result.applied, term_, {}, jumped};
   for (record::BatchOutcome& outcome : result.outcomes) {
@@ -107,7 +108,7 @@ void Applier::tell(store::ApplyResult result, bool jumped) {
     if (outcome.origin == options_.node && outcome.origin_boot == options_.boot)
       own.outcomes.push_back(std::move(outcome));
   }
-  // Clients wait for the gateway, only the leader's bookkeeping for the replica.
+  // The gateway is notified before the replica, because clients are waiting for it.
   listeners_->outcomes(std::move(own));
   listeners_->applied(AppliedUpTo{result.applied, std::move(result.checks), result.work_left});
   shared_->watches.notify([&result, jumped](const std::string& collection) {
@@ -118,10 +119,11 @@ void Applier::tell(store::ApplyResult result, bool jumped) {
 void Applier::on_install_snapshot(const InstallSnapshot& request) {
   log_info("applier", "installing snapshot {} at index {}", request.snapshot.id,
            request.snapshot.index);
-  // Entries that it covers may still be queued; those after it are sent only after it.
+  // The snapshot covers all queued entries. The replica sends later entries only after this
+  // request.
   queued_.clear();
   if (const auto installed = install(request.snapshot); !installed) {
-    // The log has switched already: the next start goes on here.
+    // The log has already switched to the snapshot, so the next start completes the installation.
     if (shared_->stopping && installed.error().code == Errc::busy) return;
     return fatal_(installed.error());
   }
@@ -131,8 +133,9 @@ void Applier::on_install_snapshot(const InstallSnapshot& request) {
   shared_->durable_applied = records_.durable_applied();
   show_revision();
   metrics_.snapshots_installed.add();
-  // The maker of a file may not know yet that its disk is damaged. Streamed rows were verified on
-  // arrival, but only a scrub clears the note of earlier damage.
+  // Scrub a snapshot that came as a file, because its sender may have undetected corruption.
+  // Streamed rows were verified on arrival, so they need a scrub only to clear this node's earlier
+  // corruption marker.
   if (!consensus::is_row_stream(request.snapshot.id) || shared_->suspect)
     listeners_->check(CheckSnapshot{});
   store::ApplyResult result;
@@ -140,7 +143,7 @@ void Applier::on_install_snapshot(const InstallSnapshot& request) {
   tell(std::move(result), true);
 }
 
-// Readers who hold on to what they see delay it.
+// Installs the snapshot, and retries while open read views block the installation.
 Result<void> Applier::install(const consensus::SnapshotMeta& snapshot) {
   const MonotonicTime until = sys::system_clock().monotonic() + install_patience;
   for (;;) {
@@ -152,7 +155,8 @@ Result<void> Applier::install(const consensus::SnapshotMeta& snapshot) {
   }
 }
 
-// As the records say: for a start and for a jump, where no outcome tells it.
+// Publishes the revision and the stored time from the record store. This is needed at startup and
+// after a snapshot installation, when there are no command outcomes to take the revision from.
 void Applier::show_revision() {
   const auto view = records_.read();
   if (!view) return;
@@ -164,7 +168,8 @@ void Applier::show_revision() {
   shared_->time_reset = time.reset;
 }
 
-// Nodes that were started together would else commit and flush their records together, for good.
+// Each node syncs at its own offset within the period. Otherwise nodes that started together would
+// always flush at the same time.
 void Applier::await_sync_tick() {
   delayed_send(this, until_next_turn(options_.node, options_.sync_every, options_.wall_millis()),
                SyncTick{});
@@ -181,7 +186,8 @@ void Applier::on_sync_tick() {
 }
 
 void Applier::maintain_log() {
-  // Release 0.5.0 cannot even read that there was a change.
+  // Rows of version 1 always count as older, because release 0.5.0 cannot read a log entry that
+  // changes the version.
   const record::ClusterVersion rows = records_.newest_row_version();
   const bool is_older = rows == 1 || rows < record::newest_version();
   const bool is_converted = rows <= records_.version();
@@ -189,8 +195,9 @@ void Applier::maintain_log() {
   release_snapshot();
   compact();
   prune();
-  // The release before computes the records anew from the snapshot (runtime/store/recompute.hpp),
-  // and cannot read one of rows that are half converted for it.
+  // An upgrade needs a snapshot, from which the previous release rebuilds the records after a
+  // rollback (runtime/store/recompute.hpp). That release cannot read a snapshot whose rows are only
+  // partly converted to its format.
   const bool for_upgrade = shared_->upgrade_ahead && !shared_->on_trial && !shared_->disk_low &&
                            is_converted && log_.replayable_from() == 0;
   if ((shared_->snapshot_wanted || for_upgrade) && log_.lacks_snapshot()) begin_copy();
@@ -211,7 +218,7 @@ void Applier::release_snapshot() {
 }
 
 void Applier::begin_copy() {
-  if (shared_->suspect) return;  // others would take over the damage
+  if (shared_->suspect) return;  // A snapshot could spread this node's corruption to other nodes.
   if (records_.applied() == 0 || kit::now_of(*this) < next_copy_) return;
   copy_began_ = sys::system_clock().monotonic();
   log_.copy_begins(records_.applied());
@@ -224,7 +231,8 @@ void Applier::withdraw() {
   prune_due_ = true;
 }
 
-// The copier does this, because removing a large file can take a second.
+// Removes unused snapshot files. The copier does the work, because removing a large file can take a
+// second.
 void Applier::prune() {
   if (!prune_due_ || log_.copy_under_way()) return;
   std::vector<consensus::Index> kept = shared_->served.with({log_.snapshot().index});
@@ -232,7 +240,7 @@ void Applier::prune() {
   send(options_.copier, PruneSnapshots{std::move(kept)});
 }
 
-// The core says so when a member wants another one.
+// No replacement is made here, because the Raft core requests one when a member needs it.
 void Applier::on_snapshot_lost(const SnapshotLost& event) {
   if (log_.snapshot().index == 0 || event.id != log_.snapshot().id) return;
   log_warn("applier",
@@ -244,7 +252,7 @@ void Applier::on_snapshot_lost(const SnapshotLost& event) {
 
 void Applier::on_snapshot_copied(SnapshotCopied& event) {
   prune_due_ = true;
-  if (!log_.copy_under_way()) return;  // another snapshot was installed meanwhile
+  if (!log_.copy_under_way()) return;  // Another snapshot was installed in the meantime.
   if (event.snapshot)
     offer(std::move(*event.snapshot));
   else
@@ -260,8 +268,9 @@ void Applier::offer(consensus::SnapshotMeta snapshot) {
   snapshot_used_until_ = kit::now_of(*this) + snapshot_kept_for;
 }
 
-// A copy that does not fit on the disk only delays whoever needs it. The store itself has its
-// own watch on the free space. Anything else says that the disk cannot be trusted.
+// Handles a failed snapshot copy. A full disk or a busy store only delays the snapshot, and the
+// store monitors free space separately. Any other error means that the disk cannot be trusted, so
+// the process stops.
 void Applier::try_copy_later(const Error& why) {
   log_.copy_failed();
   if (why.code != Errc::storage_full && why.code != Errc::busy) return fatal_(why);
@@ -273,7 +282,8 @@ void Applier::try_copy_later(const Error& why) {
 
 void Applier::compact() {
   const MonotonicTime now = kit::now_of(*this);
-  // A downgrade waits for this, so it skips the grace period once all holds are known.
+  // A downgrade waits for the log to be compacted, so it skips the grace period after startup once
+  // all holds are known.
   const bool is_lowered = records_.version() < record::newest_version();
   const bool all_held = now < holds_from_ && !(is_lowered && shared_->holds.is_complete());
   replica::LogNeeds needs;
@@ -286,7 +296,8 @@ void Applier::compact() {
     needs.replayable = needs.replayable || keeps_rollback_point();
   }
   const consensus::Index to = log_.forget(needs);
-  show_rollback_point();  // first, because a downgrade continues as soon as the log is cut
+  // This comes first, because a downgrade continues as soon as the log is compacted.
+  show_rollback_point();
   if (to != 0) send(options_.log_writer, CompactLog{log_.snapshot(), to});
 }
 

@@ -1,7 +1,9 @@
-// The applier actor: the only thread that writes the record store. Applies what is queued, tells
-// the replica and the gateway, syncs now and then, and has the log forgotten behind what is synced.
-// It applies to memory, and the store's own thread writes the rows to the disk. Detached; a failure
-// stops the process.
+// The applier actor applies committed log entries. It is the only writer of the record store, and
+// reports the results to the replica and the gateway. It applies entries to memory, and the store's
+// background thread writes the rows to disk. The applier periodically syncs the store, and then
+// asks the log writer to discard entries that are no longer needed.
+//
+// The actor has its own thread. If it fails, the process stops.
 #pragma once
 
 #include <functional>
@@ -22,19 +24,20 @@ namespace mainstay::storage {
 struct ApplierOptions {
   NodeId node;
   BootId boot;
-  consensus::Membership membership;  // as of the applied index
-  consensus::SnapshotMeta snapshot;  // the last one that was made here
+  consensus::Membership membership;  // The membership at the applied index.
+  consensus::SnapshotMeta snapshot;  // The last snapshot that this node made.
   consensus::Index log_first = 1;
-  std::uint64_t log_entries = 0;         // applied and still in the log, when the node starts
-  std::uint64_t log_bytes = 0;           // what they take
-  consensus::Index version_changed = 0;  // the last entry that changed the cluster's version
+  std::uint64_t log_entries = 0;         // The number of applied entries in the log at startup.
+  std::uint64_t log_bytes = 0;           // The size of those entries.
+  consensus::Index version_changed = 0;  // The index of the last change of the cluster version.
   replica::RetentionPolicy retention;
   Millis sync_every{1000};
-  // Only tells when in that period it is this node's turn.
+  // Used only to give each node a different offset within the `sync_every` period.
   std::function<std::uint64_t()> wall_millis = [] {
     return sys::millis_of(sys::system_clock().wall());
   };
-  // Whoever held the log in the last life says so again within this time: until then all is held.
+  // The entire log is kept for this long after startup, so that services have time to register
+  // their log holds again.
   Millis holds_return{0};
   std::function<void(consensus::Index, consensus::Term)> note_commit;  // May be empty.
   caf::actor log_writer;
@@ -82,14 +85,15 @@ class Applier final : public caf::event_based_actor {
   const std::shared_ptr<const Listeners> listeners_;
   const store::FatalHandler fatal_;
   std::vector<consensus::Entry> queued_;
-  consensus::Term term_ = 0;  // of the last applied entry
+  consensus::Term term_ = 0;  // The term of the last applied entry.
   replica::LogKeeper log_;
   MonotonicTime copy_began_;
-  MonotonicTime next_copy_;            // not before
-  MonotonicTime holds_from_;           // from then on only those count that were said
+  MonotonicTime next_copy_;  // The earliest time for the next snapshot copy.
+  // The entire log is kept until this time. After it, only registered holds count.
+  MonotonicTime holds_from_;
   MonotonicTime snapshot_used_until_;  // A member may fetch the snapshot file until then.
   bool lacks_space_ = false;           // The last copy did not fit on the disk.
-  bool prune_due_ = false;             // There may be snapshot files that nobody needs.
+  bool prune_due_ = false;             // There may be unused snapshot files.
 };
 
 }  // namespace mainstay::storage

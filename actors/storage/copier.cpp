@@ -25,7 +25,7 @@ void Copier::on_copy_snapshot() {
   listeners_->copied(SnapshotCopied{records_.copy_snapshot()});
 }
 
-// The next start of the node removes a file that is left over.
+// A failure is only logged, because the next start of the node removes leftover files.
 void Copier::on_prune_snapshots(const PruneSnapshots& request) {
   if (const auto pruned = records_.prune_snapshots(request.kept); !pruned)
     log_warn("copier", "cannot remove an unused snapshot file: {}", to_string(pruned.error()));

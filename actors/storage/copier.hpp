@@ -1,6 +1,7 @@
-// The copier actor: makes and removes snapshot files for the applier, so that applying goes on
-// meanwhile. Detached: it reads all records and writes them again. A failure of the disk stops the
-// process; so does one of this actor (it is a critical child): the applier waits for its answer.
+// The copier actor creates and removes snapshot files for the applier, which can thus keep applying
+// entries. It has its own thread, because a snapshot copies all records. A disk failure stops the
+// process. So does a failure of this actor, because the applier would wait forever for its
+// response.
 #pragma once
 
 #include <memory>

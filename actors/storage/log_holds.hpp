@@ -1,5 +1,5 @@
-// Who needs the log of this node, and from which entry on: it is not forgotten before them, up to a
-// bound (RetentionPolicy::held_bytes_min). Thread-safe.
+// Named holds on this node's log. A hold keeps the entries from a given index on from being
+// discarded, up to a size limit (RetentionPolicy::held_bytes_min). Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,7 @@ namespace mainstay::storage {
 
 class LogHolds {
  public:
-  // From `from` on; 0: no more.
+  // Holds the entries from the index `from` on. 0 releases the hold.
   void hold(const std::string& name, consensus::Index from) {
     const std::lock_guard lock{mutex_};
     if (from == 0)
@@ -26,17 +26,18 @@ class LogHolds {
       holds_[name] = from;
   }
 
-  // The same for a hold that is derived from stored reports, and therefore also covers holders that
-  // have not started yet.
+  // Works like hold(), for a hold that is computed from stored reports and therefore also covers
+  // holders that have not started yet.
   void hold_for_all(const std::string& name, consensus::Index from) {
     hold(name, from);
     complete_ = from != 0;
   }
-  // Whether there is such a hold. Without one, a node that has just started has to wait for
-  // holders.
+  // Returns whether hold_for_all() has set a hold. Without such a hold, a node that has just
+  // started must wait for the holders to register.
   bool is_complete() const { return complete_; }
 
-  // The first entry that anybody needs, `other` among them; 0: none.
+  // Returns the lowest index among all holds and `other`. The value 0 means that no entry is
+  // needed.
   consensus::Index first(consensus::Index other) const {
     if (MUTANT(log_hold_ignored)) return other;
     const std::lock_guard lock{mutex_};

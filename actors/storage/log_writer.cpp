@@ -33,7 +33,7 @@ caf::behavior LogWriter::make_behavior() {
   };
 }
 
-// The transaction that entries gather in belongs to this thread.
+// The log's open write transaction belongs to this thread, so it must be committed here.
 void LogWriter::on_exit() {
   if (const auto settled = log_.settle(); !settled)
     log_warn("log_writer",
@@ -42,8 +42,8 @@ void LogWriter::on_exit() {
              to_string(settled.error()));
 }
 
-// The message to itself goes to the end of the mailbox: when it comes back, everything that was
-// queued before it is in `queued_`.
+// WriteQueued goes to the end of the mailbox. When it arrives, all earlier requests are in
+// `queued_`.
 void LogWriter::on_write_persist(WritePersist& request) {
   queued_.push_back(std::move(request.persist));
   if (queued_.size() > 1) return;
@@ -67,7 +67,7 @@ void LogWriter::on_write_queued() {
   const std::chrono::duration<double> took = time;
   const std::uint64_t sequence = queued_.back().mark.sequence;
   queued_.clear();
-  shared_->log_used = log_.usage().used_bytes;  // The replica holds writes back by this figure.
+  shared_->log_used = log_.usage().used_bytes;  // The replica throttles writes based on this value.
   listeners_->persisted(PersistDone{sequence});
   metrics_.log_write.observe(took.count());
   metrics_.log_writes.add();
@@ -90,7 +90,7 @@ void LogWriter::on_withdraw_snapshot(const WithdrawSnapshot& request) {
   if (const auto withdrawn = log_.set_snapshot({}); !withdrawn) fatal_(withdrawn.error());
 }
 
-// One bounded piece at a time, so that writes that came meanwhile wait for one piece at most.
+// Compacts the log in small steps, so that a write waits for at most one step.
 void LogWriter::on_compact_step() {
   const consensus::Index before = log_.first_index();
   const consensus::Index to = std::min(compact_to_, log_.last_index());

@@ -1,6 +1,6 @@
-// The log_writer actor: the only thread that writes the log. Group commit: while one commit runs,
-// requests gather in the mailbox; all of them go into the next one. Detached; started by the node;
-// a failure stops the process.
+// The log writer actor is the only writer of the log. It uses group commit, which means that all
+// requests that arrive during one commit are written together in the next. It has its own thread.
+// If it fails, the process stops.
 #pragma once
 
 #include <memory>

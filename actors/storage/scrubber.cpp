@@ -14,9 +14,10 @@ namespace mainstay::storage {
 
 namespace {
 
-// Soon after a start: the process may have ended because it met damage.
+// The first scrub runs soon after startup, because the previous process may have stopped due to
+// corruption.
 constexpr Millis first_after{60'000};
-// While the processor is short.
+// While the CPU is overloaded, a scrub is postponed in these steps and up to this limit.
 constexpr Millis put_off_by{10'000}, put_off_max{3'600'000};
 
 }  // namespace
@@ -40,7 +41,7 @@ caf::behavior Scrubber::make_behavior() {
   };
 }
 
-// Also what the last process took for damaged.
+// Removes the stored corruption marker after a clean scrub, even if an earlier process set it.
 void Scrubber::clear() {
   if (!store_.met_damage()) return;
   log_info("scrubber", "verified the stored data and found no corruption");
@@ -48,7 +49,8 @@ void Scrubber::clear() {
     log_warn("scrubber", "{}", to_string(forgotten.error()));
 }
 
-// A scrub leaves a processor that is short to the clients, unless this node met damage.
+// If the CPU is overloaded, the scrub is postponed in favor of clients, unless this node has
+// encountered corruption.
 void Scrubber::on_scrub_tick() {
   const Millis may_wait = std::min(every_, put_off_max) - put_off_;
   if (shared_->processor_short && may_wait > Millis{0} && !store_.met_damage()) {
@@ -61,7 +63,8 @@ void Scrubber::on_scrub_tick() {
   delayed_send(this, ended ? every_ : std::min(every_, first_after), ScrubTick{});
 }
 
-// A file that is whole leaves the records that it was made of.
+// If the snapshot file is intact, the corruption may be in the records that it was copied from, so
+// these are scrubbed next.
 void Scrubber::on_check_snapshot(const CheckSnapshot& request) {
   sys::let_others_to_the_disk_first();
   const auto whole =
@@ -74,8 +77,8 @@ void Scrubber::on_check_snapshot(const CheckSnapshot& request) {
   }
 }
 
-// False: it ended early, because the node stops or something else is wanted of this actor, its end
-// perhaps.
+// Verifies the log and the records. Returns false if it was interrupted, because the node is
+// stopping or because a message (possibly an exit request) is waiting.
 bool Scrubber::scrub() {
   sys::let_others_to_the_disk_first();
   ScrubPace pace{sys::monotonic_now(), shared_->applied};

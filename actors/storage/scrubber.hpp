@@ -1,7 +1,10 @@
-// The scrubber actor: reads everything that is stored again, once in a while, and compares it with
-// its checksums and the state hash: the running hash cannot see a bit that flipped on the disk.
-// Damage is not acted on alone: from then on this node reports a state hash that differs, and the
-// majority decides (promise P6). Detached: it reads the whole disk.
+// The scrubber actor periodically rereads all stored data and verifies it against its checksums and
+// the state hash. This is needed because the incrementally updated hash cannot detect a bit that
+// flips on disk.
+//
+// The node does not act on corruption by itself. It reports a different state hash from then on,
+// and the majority decides which node is right (guarantee P6 in docs/guarantees.md). The actor has
+// its own thread, because it reads all data from disk.
 #pragma once
 
 #include <memory>
@@ -36,7 +39,7 @@ class Scrubber final : public caf::event_based_actor {
   metrics::NodeMetrics& metrics_;
   const std::shared_ptr<SharedState> shared_;
   const std::shared_ptr<const Listeners> listeners_;
-  Millis put_off_{0};  // how long the scrub that is due has waited
+  Millis put_off_{0};  // How long the due scrub has been postponed so far.
 };
 
 }  // namespace mainstay::storage

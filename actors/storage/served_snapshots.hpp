@@ -1,5 +1,5 @@
-// Which snapshots peers fetch from this node at the moment: their files have to stay. Written by
-// the snapshots actor, read by the applier as well.
+// Tracks the snapshots that peers are currently fetching from this node, so that their files are
+// kept. The snapshots actor writes to it, and the applier reads it. Thread-safe.
 #pragma once
 
 #include <iterator>
@@ -14,12 +14,12 @@ namespace mainstay::storage {
 
 class ServedSnapshots {
  public:
-  // A piece of the snapshot of this entry was sent.
+  // Records that a chunk of the snapshot at `index` was sent.
   void note(consensus::Index index, MonotonicTime now) {
     const std::lock_guard lock{mutex_};
     last_piece_[index] = now;
   }
-  // Those of which nothing was sent since then are fetched by nobody any more.
+  // Forgets the snapshots of which no chunk has been sent since `time`.
   void forget_before(MonotonicTime time) {
     const std::lock_guard lock{mutex_};
     for (auto at = last_piece_.begin(); at != last_piece_.end();)
@@ -29,7 +29,7 @@ class ServedSnapshots {
     const std::lock_guard lock{mutex_};
     return last_piece_.count(index) != 0;
   }
-  // Their entries, and these.
+  // Returns `others` plus the indexes of the snapshots being fetched.
   std::vector<consensus::Index> with(std::vector<consensus::Index> others) const {
     const std::lock_guard lock{mutex_};
     for (const auto& [index, time] : last_piece_) others.push_back(index);

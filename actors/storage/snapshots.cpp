@@ -17,16 +17,19 @@ namespace mainstay::storage {
 namespace {
 
 constexpr Millis tick{200};
-// While a snapshot is fetched. The rate limit applies to each tick, so short ticks avoid bursts.
+// The tick interval while a snapshot is being fetched. The rate limit applies per tick, so short
+// ticks avoid bursts.
 constexpr Millis fetch_tick{20};
-constexpr Millis served_for{30'000};  // twice what a fetching node waits before it gives up
+constexpr Millis served_for{30'000};  // Twice the time after which a fetching node gives up.
 constexpr Millis space_check_every{1000};
-// The leader chooses the source without knowing which nodes this one can reach. A node that has
-// just started needs this long to connect, because a peer pauses for up to 2 s between attempts.
+// How long a fetch waits for a connection to its source. The leader chooses the source without
+// knowing which nodes this node can reach. A node that has just started needs this long, because a
+// peer pauses for up to 2 s between connection attempts.
 constexpr Millis source_connects_within{2500};
-// The first failed transfer is retried at once, because the leader names another source.
+// The backoff after failed transfers. The first retry has no delay, because the leader chooses
+// another source.
 constexpr Millis retry_delay_min{250}, retry_delay_max{10'000};
-// A transfer that is requested this much later is not a retry.
+// A transfer that is requested this much later does not count as a retry.
 constexpr Millis failures_count_for{60'000};
 
 }  // namespace
@@ -68,7 +71,8 @@ void Snapshots::on_exit() {
   row_server_->close_all();
 }
 
-// The leader repeats its offer one heartbeat after a failure, so the receiver sets the pace.
+// The receiver applies the backoff, because the leader repeats its offer one heartbeat after each
+// failure.
 void Snapshots::on_pull_snapshot(const PullSnapshot& request) {
   const MonotonicTime now = kit::now_of(*this);
   if (now > next_pull_ + failures_count_for) {
@@ -117,8 +121,8 @@ void Snapshots::begin_pull(const PullSnapshot& request) {
   ask();
 }
 
-// On a small disk those that were made here give way, since they are older: first all but the one
-// that is offered, then that one.
+// Frees disk space for an incoming snapshot by removing this node's own, older snapshot files. The
+// snapshot that this node offers to peers is removed last, and only if necessary.
 Result<void> Snapshots::make_room(const consensus::SnapshotMeta& wanted) {
   store::RecordStore& records = store_.records();
   for (const auto& kept :
@@ -137,7 +141,8 @@ void Snapshots::on_frame(const peer_link::FrameReceived& received) {
     take(received.frame.from, *chunk);
 }
 
-// A file transfer resumes after the peer is back, but the peer's stream may be gone.
+// A file transfer resumes when the peer reconnects. A row stream is abandoned, because the peer may
+// have discarded its state.
 void Snapshots::on_peer_down(NodeId peer) {
   connected_.erase(peer);
   row_server_->close(peer);
@@ -151,7 +156,7 @@ void Snapshots::serve_rows(NodeId to, const wire::SnapshotRequest& request) {
     if (request.bytes_max != 0) listeners_->send(to, replica::refusal_of(request));
     return;
   }
-  // Transfers that overlap share this thread, and therefore one pace.
+  // Overlapping transfers share this thread, and therefore one rate limit.
   if (row_server_->is_idle()) serving_pace_ = store::CopyPace::for_replica();
   auto chunk = row_server_->answer(to, request, kit::now_of(*this));
   if (row_server_->take_doubt()) listeners_->check(CheckSnapshot{});
@@ -210,9 +215,11 @@ void Snapshots::serve(NodeId to, const wire::SnapshotRequest& request) {
   listeners_->send(to, std::move(chunk));
 }
 
-// What cannot be read is offered to nobody any more. Nor is what is damaged: each piece arrives as
-// it was read, only the whole tells, and then the same member begins again. That has other reasons,
-// too, so the file is looked at first.
+// Reads a chunk of a snapshot file. A file that cannot be read is no longer offered.
+//
+// Corruption in the file shows only when the receiver verifies the complete snapshot, and the
+// receiver then starts again at offset 0. A restart can have other causes too, so the scrubber
+// checks the file before it is withdrawn.
 Result<std::string> Snapshots::read_piece(NodeId to, const wire::SnapshotRequest& request,
                                           std::size_t bytes) {
   const consensus::SnapshotMeta offered = store_.log().snapshot();
@@ -231,7 +238,8 @@ Result<std::string> Snapshots::read_piece(NodeId to, const wire::SnapshotRequest
   return data;
 }
 
-// The file must stay as long as somebody fetches it. Ids begin with the index in hexadecimal.
+// Keeps the file while a peer is fetching it. A snapshot ID begins with its log index in
+// hexadecimal.
 void Snapshots::note_served(const std::string& id) {
   std::uint64_t index = 0;
   std::from_chars(id.data(), id.data() + id.size(), index, 16);
@@ -269,14 +277,15 @@ void Snapshots::ask() {
     listeners_->send(source, std::move(request));
 }
 
-// `ok`: all bytes are staged; they still have to be what was promised.
+// Ends a file transfer. `ok` means that all bytes have been written, and the file is then verified.
 void Snapshots::finish(bool ok) {
   const consensus::SnapshotMeta snapshot = window_->snapshot();
   window_.reset();
   if (ok) {
     show_outcome({});
     const auto finished = store_.records().finish_staging(snapshot);
-    // Never tried again: a sync that failed once says nothing when it succeeds later.
+    // An I/O error is fatal and never retried, because a successful sync after a failed one does
+    // not prove that the data is on disk.
     const Errc why = finished ? Errc::internal : finished.error().code;
     if (why == Errc::io_error || why == Errc::wrong_version) return fatal_(finished.error());
     if (!finished)
@@ -312,7 +321,7 @@ void Snapshots::tick_within(Millis delay) {
 
 void Snapshots::on_snapshot_tick() {
   const MonotonicTime now = kit::now_of(*this);
-  if (now < next_tick_) return;  // An earlier tick has replaced this one.
+  if (now < next_tick_) return;  // tick_within() has superseded this timer with an earlier one.
   next_tick_ = MonotonicTime::max();
   tick_within(window_ || rows_ ? fetch_tick : delayed_ ? tick : space_check_every);
   shared_->served.forget_before(now - served_for);
@@ -320,7 +329,7 @@ void Snapshots::on_snapshot_tick() {
   if (now >= next_space_check_) {
     next_space_check_ = now + space_check_every;
     watch_space();
-    // The log has led past what was fetched, or was to be fetched.
+    // Remove partly fetched snapshots that the applied index has overtaken.
     if (const auto dropped = store_.records().drop_staged(shared_->applied); !dropped)
       return fatal_(dropped.error());
   }

@@ -1,7 +1,9 @@
-// The snapshots actor: gives peers pieces of this node's rows or snapshot files, fetches a peer's
-// snapshot when the core asks for it, and watches the free disk space. Detached: reading and
-// staging block. A failure of the disk stops the process; so does one of this actor (it is a
-// critical child): the core asks for a pull once, and a restarted actor would not know of it.
+// The snapshots actor transfers snapshots between nodes. It sends peers chunks of this node's rows
+// or snapshot files, and fetches a peer's snapshot when the Raft core requests it. It also monitors
+// the free disk space. It has its own thread, because it blocks on the disk.
+//
+// A disk failure stops the process. So does a failure of this actor, because the core requests a
+// fetch only once, and a restarted actor would have lost that request.
 #pragma once
 
 #include <functional>
@@ -29,10 +31,10 @@ namespace mainstay::storage {
 
 class Snapshots final : public caf::event_based_actor {
  public:
-  // Is told why a snapshot does not fit on the disk, and "" when that no longer holds.
+  // Receives the reason why a snapshot does not fit on the disk, or "" once the problem is gone.
   using ShowProblem = std::function<void(const std::string&)>;
 
-  // `store`, `metrics` must outlive the actor. `rate_bytes`: fetched in a second at most.
+  // `store` and `metrics` must outlive the actor. `rate_bytes` limits the bytes fetched per second.
   Snapshots(caf::actor_config& config, store::NodeStore& store, metrics::NodeMetrics& metrics,
             std::shared_ptr<SharedState> shared, std::shared_ptr<const Listeners> listeners,
             store::FatalHandler fatal, std::uint64_t rate_bytes,
@@ -83,12 +85,13 @@ class Snapshots final : public caf::event_based_actor {
   std::set<NodeId> connected_;
   std::unique_ptr<replica::RowServer> row_server_;
   store::CopyPace serving_pace_;
-  std::optional<PullSnapshot> delayed_;  // It begins at `next_pull_`.
+  std::optional<PullSnapshot> delayed_;  // A fetch that is postponed until `next_pull_`.
   MonotonicTime next_pull_;
-  Millis retry_delay_{0};  // After the next failure.
+  Millis retry_delay_{0};  // The delay that will follow the next failure.
   MonotonicTime next_tick_ = MonotonicTime::max();
   MonotonicTime next_space_check_;
-  std::map<NodeId, std::string> sent_whole_;  // the last snapshot whose end a member was sent
+  // For each member, the last snapshot whose final chunk was sent to it.
+  std::map<NodeId, std::string> sent_whole_;
 };
 
 }  // namespace mainstay::storage

@@ -1,11 +1,14 @@
-// What the storage actors say and understand. All of them are detached: they are the threads that
-// may block on the disk.
-//   log_writer   the only writer of the log; one durable commit for everything that is queued
-//   applier      the only writer of the record store; syncs it, installs snapshots
-//   copier       makes and removes snapshot files while the applier goes on
-//   snapshots    sends and receives snapshots in chunks, watches the free space
-//   scrubber     reads everything that is stored again, once in a while
-// Any storage error goes to the FatalHandler, which ends the process (promise P7).
+// The messages and the shared state of the storage actors. Each of these actors has its own thread,
+// because it may block on the disk.
+//
+//   log_writer   The only writer of the log. It writes all queued requests in one commit.
+//   applier      The only writer of the record store. It also syncs it and installs snapshots.
+//   copier       Creates and removes snapshot files while the applier continues.
+//   snapshots    Sends and receives snapshots in chunks, and monitors the free disk space.
+//   scrubber     Periodically verifies all stored data.
+//
+// Any storage error goes to the FatalHandler, which ends the process (guarantee P7 in
+// docs/guarantees.md).
 #pragma once
 
 #include <atomic>
@@ -27,44 +30,46 @@
 
 namespace mainstay::storage {
 
-// To the log_writer: make this durable. Answered to the replica by PersistDone, in order, several
-// at once.
+// Asks the log writer to store Raft state durably. The replica then receives a PersistDone, which
+// may cover several requests. Requests complete in order.
 struct WritePersist {
   consensus::Persist persist;
 };
-// To the replica: every WritePersist up to this mark sequence is durable.
+// Notifies the replica that every WritePersist up to this sequence number is durable.
 struct PersistDone {
   std::uint64_t sequence = 0;
 };
-// To the log_writer: publish this snapshot for peers, then forget the log up to `to`, a piece at a
-// time.
+// Asks the log writer to offer this snapshot to peers, and then to discard the log up to `to` in
+// small steps.
 struct CompactLog {
   consensus::SnapshotMeta snapshot;
   consensus::Index to = 0;
 };
 
-// To the log_writer: offer this snapshot to nobody any more.
+// Asks the log writer to stop offering this snapshot to peers.
 struct WithdrawSnapshot {
   std::string id;
 };
 
-// To the applier: apply these, they follow what it was given before.
+// Asks the applier to apply these entries, which directly follow the entries that it received
+// before.
 struct ApplyEntries {
   std::vector<consensus::Entry> entries;
 };
-// To the applier: the log store has switched to this snapshot; switch the record store too.
+// Asks the applier to switch the record store to this snapshot. The log store has already switched.
 struct InstallSnapshot {
   consensus::SnapshotMeta snapshot;
 };
-// To the replica: applied up to here, with the state hashes taken on the way. `work_left`: more
-// entries are of use, also without anything in them.
+// Notifies the replica of the applied index, and of the state hashes computed on the way.
+// `work_left` means that the state machine has background work, which even an empty log entry would
+// advance.
 struct AppliedUpTo {
   consensus::Index index = 0;
   std::vector<store::ApplyResult::Check> checks;
   bool work_left = false;
 };
-// To the gateway: applied up to here, with the outcomes of this node's own batches. `jumped`: a
-// snapshot skipped entries.
+// Notifies the gateway of the applied index, and of the outcomes of this node's own batches.
+// `jumped` means that a snapshot installation has skipped entries.
 struct OwnOutcomes {
   consensus::Index index = 0;
   consensus::Term term = 0;
@@ -72,8 +77,9 @@ struct OwnOutcomes {
   bool jumped = false;
 };
 
-// To the snapshots actor: fetch this from `source` and stage it. Answered to the replica by
-// SnapshotPulled. Chunks and requests for chunks come as peer_link::FrameReceived.
+// Asks the snapshots actor to fetch this snapshot from `source` and store it for installation. The
+// replica then receives a SnapshotPulled. Chunks and chunk requests arrive as
+// peer_link::FrameReceived.
 struct PullSnapshot {
   consensus::SnapshotMeta snapshot;
   NodeId source;
@@ -83,85 +89,98 @@ struct SnapshotPulled {
   bool ok = false;
   bool lacks_writes = false;  // Installing it would undo writes that this node has applied.
 };
-// To the scrubber: a member fetched this snapshot in vain. If its file is not what it was, that is
-// SnapshotLost; else what it was made of may be damaged, and is read. No id: one was installed
-// here, and what it brought is read.
+// Asks the scrubber to verify a snapshot file after a member's transfer of it has failed. A
+// corrupted file results in SnapshotLost. If the file is intact, the scrubber verifies the stored
+// data instead. With an empty `id`, it verifies only the stored data, for example after a snapshot
+// installation.
 struct CheckSnapshot {
   std::string id;
 };
-// To the replica: everything was read, and it is what was written, or it is not.
+// Notifies the replica that a scrub has finished. `whole` is true if the data is intact.
 struct Scrubbed {
   bool whole = false;
 };
-// To the copier: make a snapshot of what is applied. Answered to the applier by SnapshotCopied,
-// whose snapshot has no membership yet.
+// Asks the copier to make a snapshot of the applied state. The applier then receives a
+// SnapshotCopied, whose snapshot has no membership yet.
 struct CopySnapshot {};
 struct SnapshotCopied {
   Result<consensus::SnapshotMeta> snapshot;
 };
-// To the copier: remove all snapshot files except those of these entries.
+// Asks the copier to remove all snapshot files except the snapshots at these log indexes.
 struct PruneSnapshots {
   std::vector<consensus::Index> kept;
 };
-// To the applier: the file of this snapshot is gone or not what it was.
+// Notifies the applier that this snapshot's file is missing or corrupted.
 struct SnapshotLost {
   std::string id;
 };
-// Timers and self-messages.
-struct WriteQueued {};   // log_writer: everything that was in the mailbox has been taken in
-struct ApplyQueued {};   // applier: the same
-struct ReaderWaits {};   // unused; earlier releases declared it
-struct CompactStep {};   // log_writer: go on forgetting
-struct SyncTick {};      // applier: make applied durable, forget old log entries
-struct SnapshotTick {};  // snapshots: time-outs of chunks, free space
-struct ScrubTick {};     // scrubber: read everything again
+// Timers and other messages that the actors send to themselves.
+struct WriteQueued {};   // Makes the log writer commit its queued requests.
+struct ApplyQueued {};   // Makes the applier apply its queued entries.
+struct ReaderWaits {};   // Unused. It is kept because earlier releases declared it.
+struct CompactStep {};   // Makes the log writer discard the next part of the log.
+struct SyncTick {};      // Makes the applier sync the records and compact the log.
+struct SnapshotTick {};  // Makes the snapshots actor check timeouts and free space.
+struct ScrubTick {};     // Makes the scrubber verify the stored data.
 
-// Whether a node could compute its records anew after the rollback of a release. That needs the
-// whole log, or a snapshot file and the log after it.
+// Whether a node could rebuild its records after a rollback to the previous release. That needs
+// either the entire log, or a snapshot file and the log after it.
 enum class RollbackPoint : std::uint8_t { ready, missing, no_space };
 
-// What the storage actors show to everyone, without messages. Whoever writes a member stands before
-// it.
+// The state that the storage actors share with all threads, without messages. The fields are
+// grouped by the actor that writes them.
 struct SharedState {
-  std::atomic<std::uint64_t> applied{0};            // applier
-  std::atomic<std::uint64_t> durable_applied{0};    // applier
-  std::atomic<std::uint64_t> revision{0};           // applier
-  std::atomic<std::uint64_t> replicated_millis{0};  // applier, every now and then
-  // applier, every now and then: see replica::StoredTime
+  // Written by the applier.
+  std::atomic<std::uint64_t> applied{0};
+  std::atomic<std::uint64_t> durable_applied{0};  // The applied index that has been synced to disk.
+  std::atomic<std::uint64_t> revision{0};
+  // The stored cluster time, updated periodically.
+  std::atomic<std::uint64_t> replicated_millis{0};
+  // These three values are updated periodically too (see replica::StoredTime).
   std::atomic<std::uint64_t> time_gap_from{0}, time_gap_until{0}, time_reset{0};
-  std::atomic<record::ClusterVersion> version{1};  // applier: of the cluster
-  std::atomic<std::uint64_t> disk_free{0};         // snapshots
-  std::atomic<std::uint64_t> disk_total{0};        // snapshots: size of the file system
-  std::atomic<std::uint64_t> log_bytes{0};         // snapshots: on disk
-  std::atomic<std::uint64_t> log_used{0};          // snapshots: of these, what holds something
-  std::atomic<std::uint64_t> record_bytes{0};      // snapshots: on disk
-  std::atomic<bool> disk_low{false};               // snapshots
-  std::atomic<std::uint64_t> needed_from{0};       // replica: a member is being fed from here
-  std::atomic<bool> snapshot_wanted{false};        // replica: a member cannot be fed without one
-  std::atomic<bool> processor_short{false};        // replica: for some seconds
-  // replica, and the node before that starts: this node met damage and neither serves nor applies
-  // (replica::DriverOptions::suspect)
+  std::atomic<record::ClusterVersion> version{1};  // The cluster version.
+  // Written by the snapshots actor.
+  std::atomic<std::uint64_t> disk_free{0};
+  std::atomic<std::uint64_t> disk_total{0};  // The size of the file system.
+  std::atomic<std::uint64_t> log_bytes{0};   // The size of the log's file.
+  // The bytes in use in that file. The log writer updates this too.
+  std::atomic<std::uint64_t> log_used{0};
+  std::atomic<std::uint64_t> record_bytes{0};  // The size of the record store's file.
+  std::atomic<bool> disk_low{false};
+  // Written by the replica.
+  std::atomic<std::uint64_t> needed_from{0};  // The first entry that a lagging member needs.
+  std::atomic<bool> snapshot_wanted{false};   // A member cannot catch up without a snapshot.
+  std::atomic<bool> processor_short{false};   // The CPU has been overloaded for some seconds.
+  // True while this node has encountered corruption and neither serves nor applies
+  // (replica::DriverOptions::suspect). The node sets the initial value before the replica starts.
   std::atomic<bool> suspect{false};
-  // upgrader, and the node before that starts: the nodes go to another release; this one has it on
-  // trial, and keeps the snapshot and the log with which the last one can compute the records anew
+  // Written by the upgrader, with initial values from the node. `upgrading` is true while the
+  // cluster moves to another release. `on_trial` is true while this node runs that release on
+  // trial. The node then keeps the snapshot and the log from which the previous release can rebuild
+  // the records.
   std::atomic<bool> upgrading{false}, on_trial{false};
-  // upgrader: an open plan is going to put another release on trial here
+  // The upgrader sets this while an open upgrade plan is going to switch this node to another
+  // release.
   std::atomic<bool> upgrade_ahead{false};
-  std::atomic<RollbackPoint> rollback_point{RollbackPoint::ready};  // applier
-  // replica: this node's records may differ from the leader's, so it sends its rows to nobody
+  std::atomic<RollbackPoint> rollback_point{RollbackPoint::ready};  // Written by the applier.
+  // The replica sets this if this node's records may differ from the leader's. The node then sends
+  // its rows to no peer.
   std::atomic<bool> records_doubted{false};
-  // log_writer: the durable write under way, as nanoseconds of the monotonic clock; 0: none
+  // The log writer stores here when the current durable write began, in nanoseconds of the
+  // monotonic clock. It is 0 if no write is in progress.
   std::atomic<std::int64_t> log_write_began{0};
-  // log_writer: the longest of them; whoever looks takes it away
+  // The duration of the slowest durable write. The log writer raises it, and its reader resets it
+  // to 0.
   std::atomic<std::int64_t> log_write_slowest_ns{0};
-  // node: it ends; work of minutes is given up
+  // The node sets this when it stops, so that long-running work is abandoned.
   std::atomic<bool> stopping{false};
-  ServedSnapshots served;    // snapshots
-  LogHolds holds;            // whoever needs the log: services
-  cluster::Watches watches;  // whoever waits for writes to a collection; the applier notifies
+  ServedSnapshots served;    // Written by the snapshots actor.
+  LogHolds holds;            // Written by the services and other users that need old log entries.
+  cluster::Watches watches;  // The applier notifies these watchers of writes to their collections.
 };
 
-// Who hears of the storage actors' work: set by the node, callable from any thread, never blocks.
+// The callbacks through which the storage actors report their results. The node sets them. They may
+// be called from any thread and never block.
 struct Listeners {
   std::function<void(PersistDone)> persisted;
   std::function<void(AppliedUpTo)> applied;
@@ -171,7 +190,7 @@ struct Listeners {
   std::function<void(SnapshotLost)> lost;
   std::function<void(CheckSnapshot)> check;
   std::function<void(Scrubbed)> scrubbed;
-  std::function<void(NodeId to, wire::Body body)> send;  // to a peer
+  std::function<void(NodeId to, wire::Body body)> send;  // Sends a frame to a peer.
 };
 
 }  // namespace mainstay::storage

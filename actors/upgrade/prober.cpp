@@ -35,7 +35,8 @@ std::function<void(bool)> Prober::stopwatch(const sys::Clock& clock,
   };
 }
 
-// One after the other: those that are under way together are answered together.
+// Runs `times` reads in sequence. Concurrent reads would be batched and so would measure the same
+// round trip.
 void Prober::read(cluster::Cluster& cluster, const sys::Clock& clock,
                   std::shared_ptr<Answers> answers, int times) {
   const auto done = stopwatch(clock, answers, &Answers::reads_us);

@@ -1,5 +1,5 @@
-// Measures how long this node takes for reads and writes of its own, so that a release can be
-// compared with another one where nobody works, too, and how much memory. Never waits.
+// Measures this node's read latency, write latency and memory use with its own probe requests. Two
+// releases can thus be compared even on a cluster without clients. The Prober never blocks.
 #pragma once
 
 #include <memory>
@@ -16,22 +16,25 @@ namespace mainstay::upgrader {
 
 class Prober {
  public:
-  // Both outlive it and every answer.
+  // `cluster` and `clock` must outlive the Prober and all of its pending requests.
   Prober(cluster::Cluster& cluster, const sys::Clock& clock, NodeId node)
       : cluster_{cluster}, clock_{clock}, node_{node} {}
 
-  // Called a few times a second: asks for some reads and a write. Gives the window that has ended
-  // since the last call. Windows are `length` long, on all nodes the same ones.
+  // Starts a few reads and one write. Call it a few times a second. Returns the measurements of a
+  // time window if that window has ended since the last call. Each window lasts `length`, and the
+  // windows are aligned across all nodes.
   std::optional<upgrade::Window> probe(Millis length, const std::string& release);
 
  private:
-  // Of those that are not answered yet, or never, a second.
+  // The latencies of one window. A request that is still pending or has failed counts as one
+  // second.
   struct Answers {
     std::mutex mutex;
     std::vector<std::uint64_t> reads_us, writes_us;
   };
   using Times = std::vector<std::uint64_t> Answers::*;
-  // Notes the time from now until it is told whether there was an answer.
+  // Starts timing a request. The returned callback takes whether the request succeeded, and records
+  // the latency if it did.
   static std::function<void(bool)> stopwatch(const sys::Clock& clock,
                                              std::shared_ptr<Answers> answers, Times times);
   static void read(cluster::Cluster& cluster, const sys::Clock& clock,
@@ -40,8 +43,9 @@ class Prober {
   cluster::Cluster& cluster_;
   const sys::Clock& clock_;
   const NodeId node_;
-  std::shared_ptr<Answers> answers_ = std::make_shared<Answers>();  // of this window
-  bool whole_ = false;  // it has been measured since it began
+  // The latencies of the current window.
+  std::shared_ptr<Answers> answers_ = std::make_shared<Answers>();
+  bool whole_ = false;  // True if the current window was measured from its start.
   std::uint64_t window_ = 0, probes_ = 0;
 };
 

@@ -18,9 +18,10 @@ namespace {
 
 constexpr const char* hold_name = "rehearsal";
 constexpr Millis stage_again{1'000};
-// Only a release that hangs takes so long, also on a host that has little time for it.
+// The timeout of a rehearsal is a base time plus an allowance for each MiB of data. Even on a busy
+// host, only a hanging release takes this long.
 constexpr Millis rehearsal_max{600'000}, for_each_mib{1'000};
-// Fewer entries after a snapshot say little about a release.
+// A rehearsal with fewer entries after the snapshot is a weak test of a release.
 constexpr std::uint64_t entries_wanted = 10'000;
 constexpr Millis writes_wait_max{600'000}, idle_after{10'000}, look_for_writes{100};
 
@@ -29,7 +30,8 @@ Failure no_rehearsal(const Error& why) {
                             ". To upgrade without a rehearsal, use --skip-rehearsal");
 }
 
-// A whole log holds every write that the cluster has ever seen.
+// Returns whether there are too few entries to replay. A log that starts at index 1 always
+// suffices, because it holds every write that the cluster has ever had.
 bool lacks_writes(store::NodeStore& store) {
   const consensus::Index first = store.log().first_index();
   const consensus::Index snapshot = store.log().snapshot().index;
@@ -37,7 +39,8 @@ bool lacks_writes(store::NodeStore& store) {
          (snapshot + 1 < first || store.log().last_index() < snapshot + entries_wanted);
 }
 
-// The snapshot that an upgrade orders has no log after it at first.
+// Waits until there are enough entries to replay, the cluster is idle or `patience` has passed. The
+// wait is needed because the snapshot made for an upgrade has no log entries after it at first.
 void await_writes(store::NodeStore& store, const storage::SharedState& storage, Millis patience,
                   const std::stop_token& ended) {
   const sys::Clock& clock = sys::system_clock();
@@ -55,7 +58,8 @@ void await_writes(store::NodeStore& store, const storage::SharedState& storage, 
   }
 }
 
-// A node without a snapshot that its log reaches back to makes one when an upgrade begins.
+// Prepares the copy for the rehearsal, and retries while the store is busy. A node may first have
+// to make a snapshot from which its log continues, which it does when the upgrade begins.
 Result<store::Staged> stage_when_possible(store::NodeStore& store, const std::stop_token& ended) {
   std::mutex mutex;
   std::unique_lock lock{mutex};

@@ -1,5 +1,6 @@
-// Has another release apply a copy of what this node has applied (runtime/store/rehearsal.hpp), in
-// a thread and a process of their own, and compares the outcome. Gives up when it is destroyed.
+// Runs the rehearsal of an upgrade (runtime/store/rehearsal.hpp). The target release replays a copy
+// of this node's log in a separate process, and a background thread compares the resulting state
+// with this node's. Destroying the Rehearser cancels the rehearsal.
 #pragma once
 
 #include <atomic>
@@ -16,14 +17,16 @@ namespace mainstay::upgrader {
 
 class Rehearser {
  public:
-  // All three outlive it. If it would replay only a few entries, it first waits for more writes,
-  // for at most `patience`.
+  // `store`, `storage` and `installation` must outlive the Rehearser. If there are only a few
+  // entries to replay, it first waits up to `patience` for more writes.
   Rehearser(store::NodeStore& store, storage::SharedState& storage,
             const upgrade::Installation& installation, std::string release, Millis patience = {});
 
-  // How many entries the release applied as this node did, or what is wrong. Nothing: not yet.
+  // Returns the number of entries that the release replayed with the same result as this node, or
+  // the error. Returns nothing while the rehearsal is running.
   std::optional<Result<std::uint64_t>> outcome() const;
-  // For the upgrade's status: it is waiting for writes, or has passed with only a few. Else empty.
+  // Returns a note for the upgrade's status if the rehearsal is waiting for writes, or has passed
+  // with only a few entries. Otherwise it returns "".
   std::string note() const;
 
  private:

@@ -24,7 +24,8 @@ std::string answer_key(std::uint64_t node) {
   return fmt::format("{}/{}", question_key, node);
 }
 
-// A request without a connection: whoever waits for the response does the work of an HTTP thread.
+// An HTTP exchange without a connection. The thread that waits for the response also runs the work
+// that an HTTP thread would run.
 class OwnExchange final : public http::Exchange {
  public:
   void answer(http::Response response) override {
@@ -41,7 +42,7 @@ class OwnExchange final : public http::Exchange {
     changed_.notify_one();
   }
 
-  // Nothing: it takes too long.
+  // Returns the response, or nothing after a timeout.
   std::optional<http::Response> await() {
     while (const auto work = next_work()) work();
     const std::lock_guard lock{mutex_};
@@ -59,7 +60,7 @@ class OwnExchange final : public http::Exchange {
     return work;
   }
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   std::deque<std::function<void()>> work_;
   std::optional<http::Response> response_;
@@ -80,7 +81,8 @@ std::string_view etag_in(const http::Response& response) {
   return {};
 }
 
-// The node cannot answer now, which says nothing of its release.
+// Returns whether the response is a temporary error, which does not indicate a problem with the
+// release.
 bool is_for_now(const http::Response& response) {
   return response.status == 429 || response.status > 501;
 }
@@ -112,7 +114,8 @@ Result<std::string> ShadowReader::ask(const upgrade::Plan& plan) {
   return "";
 }
 
-// The other node has read after this one did, and before it reads again.
+// Compares the other nodes' results with this node's. This node reads once before and once after
+// the other nodes, so that data that changed in between is not reported as a difference.
 std::string ShadowReader::difference(const upgrade::Plan& plan) {
   for (const std::uint64_t node : plan.order) {
     const auto told = row(answer_key(node));
@@ -142,7 +145,8 @@ Result<void> ShadowReader::answer(const upgrade::Plan& plan) {
                                     {"answers", upgrade::to_value(*answers)}}));
 }
 
-// Nothing: not now. What is refused has no parts.
+// Performs the shadow reads for a revision. Returns nothing after a temporary failure. A rejected
+// read is left out of the result.
 std::optional<upgrade::Answers> ShadowReader::read(record::Revision revision) {
   std::vector<upgrade::ShadowRead> reads;
   if (const auto view = port_.view())
@@ -159,7 +163,7 @@ std::optional<upgrade::Answers> ShadowReader::read(record::Revision revision) {
   return answers;
 }
 
-// An empty one where there is none.
+// Returns the row, or an empty object if it does not exist.
 Result<json::Value> ShadowReader::row(const std::string& key) {
   TRY_ASSIGN(const auto view, port_.view());
   return record::find_value(*view, upgrade::rows, key).value_or(json::Value::object());

@@ -1,7 +1,10 @@
-// Shadow reads: equal records say nothing of how a release answers with them. Once a second the
-// node that moves last reads around some commit through its own API, and names the commit in the
-// row `shadow`; the nodes that have moved read the same, and say what they got in `shadow/<id>`.
-// A difference counts if the first node still gets what it got. One thread, which may wait.
+// Shadow reads check during an upgrade that both releases return the same API responses, which
+// equal records do not guarantee.
+//
+// Once a second, the node that is upgraded last picks a commit, reads the data around it through
+// its own API, and writes the commit's revision to the row `shadow`. Each upgraded node performs
+// the same reads and writes its results to `shadow/<id>`. A difference counts only if the first
+// node still gets its original result. Only one thread may use the class, and its calls may block.
 #pragma once
 
 #include <optional>
@@ -18,12 +21,13 @@ namespace mainstay::upgrader {
 
 class ShadowReader {
  public:
-  // All three outlive it.
+  // `backend`, `port` and `clock` must outlive the ShadowReader.
   ShadowReader(api::Backend& backend, cluster::Port& port, const sys::Clock& clock, NodeId node);
 
-  // On the node that moves last. How a node has answered differently; "": none has.
+  // Call this on the node that is upgraded last. It compares the results of the previous round and
+  // starts the next. Returns a description of a difference, or "" if there is none.
   Result<std::string> ask(const upgrade::Plan& plan);
-  // On a node that has moved.
+  // Call this on an upgraded node. It performs the current round's reads and stores the results.
   Result<void> answer(const upgrade::Plan& plan);
 
  private:
@@ -36,8 +40,8 @@ class ShadowReader {
   const NodeId node_;
   http::Router router_;
   MonotonicTime next_question_{};
-  std::uint64_t question_ = 0;  // that was asked or answered last; 0: none
-  std::uint64_t plan_ = 0;      // that it was asked for
+  std::uint64_t question_ = 0;  // The ID of the last round, or 0 if there was none.
+  std::uint64_t plan_ = 0;      // The number of the upgrade plan that the last round belongs to.
   record::Revision revision_ = 0;
   upgrade::Answers expected_;
 };

@@ -16,19 +16,24 @@ namespace mainstay::upgrader {
 namespace {
 
 constexpr Millis tick{250};
-// Elections and installed snapshots end sooner.
+// A shorter period of unreadiness is not reported, because elections and snapshot installations
+// cause such periods.
 constexpr Millis unready_max{10'000};
-// Several times the longest pause between two attempts to connect to a node.
+// How long a restarted node waits for its links. This is several times the longest pause between
+// two connection attempts.
 constexpr Millis links_wait_max{10'000};
 constexpr Millis silent_after{5'000};
-// Longer than a release on trial may take to be ready: its host says more then.
+// A node counts as lost after this much silence. It is longer than a release on trial may take to
+// become ready, so that the node's own, more specific report arrives first.
 constexpr Millis lost_after{60'000};
 constexpr Millis leader_grace{700};
 constexpr Millis watch_workloads_every{1'000};
 constexpr Millis read_max{1'000};
-// Counting what is lost reads all records.
+// The timeout and retry interval for changing the cluster version. The change is slow, because
+// counting the records that would lose data reads all records.
 constexpr Millis set_version_max{10'000}, set_version_again{5'000};
-// A release that finds no leader may be the reason.
+// A node on trial rolls back after this long without a leader, because the release may be the
+// cause.
 constexpr Millis no_leader_max{60'000};
 constexpr const char* no_space_for_snapshot =
     "there is not enough free disk space for the snapshot that a rollback would need. Free as "
@@ -38,7 +43,8 @@ Millis between(MonotonicTime from, MonotonicTime to) {
   return std::chrono::duration_cast<Millis>(to - from);
 }
 
-// Probes in a steady rhythm would meet the same other work each time, and after a restart another.
+// Returns a randomized tick interval. Probes at a fixed interval would always coincide with the
+// same periodic work, and with different work after a restart, which would bias the comparison.
 Millis irregular_tick() {
   const auto mean = static_cast<std::uint64_t>(tick.count());
   return Millis{sys::system_random().between(mean / 2, mean * 3 / 2)};
@@ -83,7 +89,8 @@ void Upgrader::on_upgrade_tick() {
   trouble_ = trouble;
 }
 
-// A node that replays its log sees the plans of the past.
+// Returns true once a read barrier has succeeded. Before that, the node may still be replaying its
+// log and would see outdated plans.
 bool Upgrader::is_up_to_date() {
   if (!*up_to_date_)
     parts_.backend->read_barrier({}, parts_.clock->monotonic() + read_max,
@@ -110,8 +117,9 @@ void Upgrader::look_at_readiness() {
     serves_since_ = now;
     is_kept(parts_.installation->tell_ready());
   }
-  // The leader cannot see links between followers, but the next step of an upgrade needs them. So
-  // the node reports itself ready once it has all its links, or has waited for them long enough.
+  // The leader cannot see links between followers, but the next step of an upgrade needs them. The
+  // node therefore reports itself ready only once it has all its links, or has waited long enough
+  // for them.
   const bool linked =
       std::ranges::all_of(parts_.backend->cluster().members, &cluster::MemberView::connected);
   if (linked || between(serves_since_, now) > links_wait_max)
@@ -152,12 +160,13 @@ Result<void> Upgrader::look() {
   if (!plan || !plan->is_open()) return {};
   TRY(conduct(*plan));
   auto compared = compare_answers(*plan);
-  measure(*plan);  // last, so that its probes wait for nothing of the above
+  measure(*plan);  // This comes last, so that the work above does not delay the probes.
   return compared;
 }
 
-// What the plan says for this node. After its end, for a node that has missed it. Plans of other
-// times, as a restored cluster may have one, know neither release.
+// Switches this node to the release that the plan assigns to it. A finished plan still applies to a
+// node on trial that missed its end. A plan is ignored if the running release is neither its source
+// nor its target, as can happen after a restore.
 void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   const std::string release = plan.release_for(parts_.node.value);
   const bool on_trial = choice.trial == self_.release;
@@ -165,7 +174,8 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   if (self_.release != plan.from && self_.release != plan.to) return;
   if (!plan.is_open() && !on_trial) return;
   if (release == self_.release) {
-    // The next plan may begin before this node has seen the end of the one that brought it here.
+    // Confirm the running release. The next plan may begin before this node has seen the end of the
+    // plan that installed this release.
     if (!plan.is_open() || (on_trial && release == plan.from))
       is_kept(parts_.installation->choose(release));
     return;
@@ -177,15 +187,17 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
   if (as_trial && !is_kept(tell_leaving(plan))) return;
-  if (as_trial) parts_.storage->on_trial = true;  // no snapshot is made from here on
+  // From here on, no further snapshot is made for the upgrade.
+  if (as_trial) parts_.storage->on_trial = true;
   const std::uint64_t applied = parts_.backend->cluster().applied;
   if (is_kept(as_trial ? parts_.installation->choose_for_trial(release, applied)
                        : parts_.installation->choose(release)))
     leave();
 }
 
-// Only while the plan still says so: an upgrade that is taken back sends no other node away as long
-// as this one is on its way.
+// Marks this node as not ready before it restarts, on condition that the plan is unchanged. A
+// rollback therefore sees that this node is restarting, and does not restart another node at the
+// same time.
 Result<void> Upgrader::tell_leaving(const upgrade::Plan& plan) {
   const Error changed{Errc::conflict,
                       "the upgrade plan changed while this node was preparing to restart"};
@@ -207,7 +219,7 @@ Result<void> Upgrader::tell_leaving(const upgrade::Plan& plan) {
   return {};
 }
 
-// Whether it is so; else the log says why.
+// Returns whether `change` succeeded, and logs the error if it did not.
 bool Upgrader::is_kept(const Result<void>& change) {
   if (!change) log_warn("upgrader", "{}", to_string(change.error()));
   return change.has_value();
@@ -220,7 +232,8 @@ void Upgrader::leave() {
   parts_.start_again();
 }
 
-// Nothing that the last release does not know is written before the upgrade ends.
+// Rolls a node on trial back to the previous release without the cluster. This is safe, because no
+// data that the previous release cannot read is written before the upgrade ends.
 void Upgrader::return_alone() {
   if (parts_.installation->choice().trial != self_.release) return;
   const auto value = row(upgrade::plan_key);
@@ -229,21 +242,24 @@ void Upgrader::return_alone() {
   if (is_kept(parts_.installation->give_up("the node found no leader for one minute"))) leave();
 }
 
-// Old windows stay until the next upgrade, for people who compare.
+// Restores this node's latency measurements from its row after a restart. They are kept until the
+// next upgrade, so that operators can compare the releases.
 void Upgrader::take_windows_over(const upgrade::Plan& plan) {
   if (!plan.is_open() || plan.window() == Millis{} || !self_.windows.empty()) return;
   if (const auto told = row(upgrade::node_key(parts_.node.value)))
     if (const auto host = upgrade::host_of(*told); host && host->answered == plan.number) {
-      self_.answered = host->answered;  // or the next process takes them for another upgrade's
+      // Otherwise the measurements would be discarded as belonging to another upgrade.
+      self_.answered = host->answered;
       self_.windows = host->windows;
     }
 }
 
 void Upgrader::measure(const upgrade::Plan& plan) {
   if (plan.window() == Millis{}) return;
-  // Nobody is compared any more once all have moved.
+  // Once all nodes have been upgraded, there is nothing left to compare.
   if (plan.state != upgrade::State::checking && plan.state != upgrade::State::moving) return;
-  // During a long pause, new windows would displace those that the report compares them with.
+  // During a long pause, further windows would displace the earlier windows that the report uses as
+  // its baseline.
   if (plan.paused && self_.windows.size() >= upgrade::windows_kept) return;
   auto window = prober_.probe(plan.window(), self_.release);
   if (!window) return;
@@ -272,7 +288,8 @@ void Upgrader::rehearse(const upgrade::Plan& plan) {
   if (!self_.rehearsal_note.empty()) log_warn("upgrader", "{}", self_.rehearsal_note);
 }
 
-// A downgrade may be the way out of an emergency, so only upgrades are watched.
+// Checks that services and adapters keep working. Downgrades are not checked, because a downgrade
+// may be the way out of an emergency.
 Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
   if (plan.state > upgrade::State::moving || !upgrade::is_older(plan.from, plan.to)) return {};
   workloads_watched_ = parts_.clock->monotonic();
@@ -284,7 +301,7 @@ Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
   return update ? write(*std::move(update)) : Result<void>{};
 }
 
-// As long as the last node has the earlier release.
+// Runs the shadow reads, which are possible only while the last node still has the old release.
 Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
   if (!plan.shadow_reads || plan.state != upgrade::State::moving || plan.moved == plan.order.size())
     return {};
@@ -296,7 +313,8 @@ Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
 
 Result<void> Upgrader::tell(const std::optional<upgrade::Plan>& plan) {
   if (plan && plan->state == upgrade::State::checking && self_.answered != plan->number) {
-    TRY(parts_.installation->forget_failure());  // it was of an earlier upgrade
+    // The stored failure belongs to an earlier upgrade.
+    TRY(parts_.installation->forget_failure());
     const auto accepted = parts_.installation->check(plan->to);
     self_.answered = plan->number;
     self_.problem = accepted ? "" : accepted.error().message;
@@ -366,7 +384,8 @@ upgrade::Facts Upgrader::facts() {
   return facts;
 }
 
-// Only the leader's node decides; two that both think so are kept apart by the record's version.
+// Only the leader advances the plan. If two nodes both believe that they lead, the version check on
+// the plan's record prevents conflicting writes.
 Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!parts_.backend->standing().leads) {
@@ -397,7 +416,7 @@ Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
       [&seen, wall](const upgrade::Plan& current) { return upgrade::next(current, seen, wall); });
 }
 
-// What is in the way people read in the plan.
+// Tries to change the cluster version. A failure is stored in the plan, where operators can see it.
 Result<void> Upgrader::set_version(const upgrade::Plan& plan, record::ClusterVersion version) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (version_asked_ != MonotonicTime{} && between(version_asked_, now) < set_version_again)
@@ -424,7 +443,7 @@ Result<void> Upgrader::set_version(const upgrade::Plan& plan, record::ClusterVer
   });
 }
 
-// The plan as it is now: somebody may have steered it.
+// Applies `to` to the stored plan. The plan is read again, because an operator may have changed it.
 Result<void> Upgrader::change(
     const std::function<std::optional<upgrade::Plan>(const upgrade::Plan&)>& to) {
   std::optional<upgrade::Plan> further;

@@ -1,7 +1,7 @@
-// Brings this node to the release that the upgrade's record names for it, says what the node runs,
-// and, while the node leads, takes the upgrade from one step to the next
-// (runtime/upgrade/plan.hpp). Does nothing on a node that runs without the starter. Detached: it
-// asks the cluster and waits.
+// The upgrader actor switches this node to the release that the upgrade plan assigns to it, and
+// reports which release the node runs. On the leader, it also advances the plan from step to step
+// (runtime/upgrade/plan.hpp). It is not used on a node that runs without the starter, the launcher
+// that selects the release. It has its own thread, because it blocks on calls to the cluster.
 #pragma once
 
 #include <atomic>
@@ -28,20 +28,21 @@
 
 namespace mainstay::upgrader {
 
-// Timer: looks what there is to do.
+// The actor's periodic timer message.
 struct UpgradeTick {};
 
-// Pointers outlive the actor.
+// The actor's dependencies. The objects pointed to must outlive the actor.
 struct Parts {
   NodeId node;
   api::Backend* backend = nullptr;
   const sys::Clock* clock = nullptr;
   metrics::NodeMetrics* metrics = nullptr;
   upgrade::Installation* installation = nullptr;
-  std::function<void()> start_again;  // drains, ends, and starts what was chosen
+  std::function<void()> start_again;  // Drains the node and restarts it with the selected release.
   std::shared_ptr<storage::SharedState> storage;
   store::NodeStore* store = nullptr;
-  // Ends the actor's waits for the cluster, during which it cannot read a request to stop.
+  // Cancels the actor's blocking calls to the cluster, during which it cannot receive a stop
+  // request.
   std::shared_ptr<const std::atomic<bool>> node_stopping =
       std::make_shared<std::atomic<bool>>(false);
 };
@@ -90,10 +91,12 @@ class Upgrader final : public caf::event_based_actor {
   std::optional<Rehearser> rehearser_;
   WorkloadWatch workloads_;
   MonotonicTime workloads_watched_{};
-  // When it was otherwise last; zero: never.
+  // The time at which each condition began or each event last happened. Zero means that there is no
+  // such time.
   MonotonicTime unready_since_{}, serves_since_{}, leader_seen_{}, leads_since_{}, version_asked_{};
   std::map<NodeId, MonotonicTime> heard_;
-  std::map<std::uint64_t, MonotonicTime> ready_seen_;  // or silent
+  // When each node was last ready or unreachable.
+  std::map<std::uint64_t, MonotonicTime> ready_seen_;
 };
 
 }  // namespace mainstay::upgrader

@@ -19,22 +19,25 @@ namespace {
 
 constexpr const char* workloads_key = "workloads";
 constexpr const char* first_to_record_workloads = "0.7.0";
-// A silent service may be in a long handler. Its host waits just as long by default.
+// An unresponsive service may be in a long handler. By default, its host waits just as long.
 constexpr Millis silence_max{10 * 60'000};
 
 struct Workload {
-  // The cause of a stall may lie outside, so it counts only if the workload was seen working.
+  // A stall may have an external cause, so it counts only if the workload worked under the old
+  // release.
   enum class State : std::uint8_t { working, starting, silent, stalled, failed };
   State state = State::working;
   std::string detail;
 
-  // A failed one has this long to recover on another node.
+  // Returns how long the state is tolerated. A failed workload has this long to recover on another
+  // node.
   Millis patience() const {
     return Millis{state == State::failed ? 15'000 : state == State::stalled ? 60'000 : 180'000};
   }
 };
 
-// Empty if it is not meant to run here. A crash starts a rollback by itself.
+// Returns nothing if the workload is not meant to run. A quarantined workload is ignored too,
+// because its crash triggers a rollback anyway.
 std::optional<Workload> workload_of(const placement::Health& health) {
   using State = placement::Health::State;
   if (health.state == State::working) return Workload{};
@@ -44,7 +47,8 @@ std::optional<Workload> workload_of(const placement::Health& health) {
     if (health.mistakes.empty()) return std::nullopt;
     return Workload{Workload::State::stalled, health.mistakes.begin()->second};
   }
-  // A host declines a service as soon as it takes the silence for a hang.
+  // The workload is merely unresponsive as long as its host has not declared it hung, which the
+  // host does by declining to run it.
   const auto host = health.hosts.find(health.placed.node);
   if ((health.cause == to_string(kit::ChildState::not_answering) ||
        health.cause == to_string(kit::ChildState::not_started)) &&
@@ -54,7 +58,8 @@ std::optional<Workload> workload_of(const placement::Health& health) {
                   health.detail.empty() ? health.cause : health.detail};
 }
 
-// As the nodes with this release report them. The keys read "service 'name'" or "adapter 'name'".
+// Returns the workloads as reported by the nodes that run `release`. The keys have the form
+// "service 'name'" or "adapter 'name'".
 std::map<std::string, Workload> workloads_under(const std::string& release,
                                                 const record::StateReader& view,
                                                 const upgrade::Plan& plan, WallTime wall) {
@@ -72,7 +77,8 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
     for (const auto& [name, health] : placement::health_of(view, *tables, others)) {
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
-      // Release 0.6 reports no state for an adapter, so its heartbeats must tell.
+      // Release 0.6 reports no state for an adapter, so the state is derived from the adapter's
+      // heartbeats.
       const bool is_up = one->state == Workload::State::working ||
                          (one->state == Workload::State::starting && release == plan.from);
       if (const auto flow = flows.find(name);
@@ -90,7 +96,8 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
   return all;
 }
 
-// Empty if the plan is paused already, or has changed since it was read.
+// Returns the command that pauses the upgrade. Returns nothing if the plan is already paused, or
+// has changed since it was read.
 std::optional<record::Command> pause_for(const std::string& failure,
                                          const record::StateReader& view, upgrade::Plan plan) {
   const auto stored = record::find_value(view, upgrade::rows, upgrade::plan_key);
@@ -128,7 +135,8 @@ std::optional<record::Command> WorkloadWatch::look(const record::StateReader& vi
       continue;
     Outage& outage = outages_[name] = before.try_emplace(name, Outage{now, now}).first->second;
     if (one.state == Workload::State::silent) outage.counts_from = now;
-    // The adapter has worked under the new release, so its remote system is the likely cause.
+    // The adapter has already worked under the target release, so its external system is the likely
+    // cause.
     if (one.state == Workload::State::stalled && json::flag_at(worked, upgraded, false)) {
       outage = {now, now};
       continue;
@@ -142,7 +150,8 @@ std::optional<record::Command> WorkloadWatch::look(const record::StateReader& vi
       fault_ = failure + ". To upgrade without it, pause it first";
     } else if (!pausing) {
       pausing = pause_for(failure, view, plan);
-      // An operator who resumes accepts the failure, so the commit that pauses also excuses it.
+      // An operator who resumes the upgrade accepts the failure, so the commit that pauses it also
+      // marks the workload as already failing.
       if (pausing) worked.set(name, json::Value::boolean(false));
     }
   }

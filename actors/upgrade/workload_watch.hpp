@@ -1,9 +1,9 @@
-// Notices when an upgrade stops a service or an adapter.
+// Detects that an upgrade has stopped a service or an adapter from working.
 //
-// The leader may still run a release that lacks this check. Each upgraded node therefore judges for
-// itself, and reports its trial as failed, which the leaders of all releases answer with a
-// rollback. The row "workloads" records how each one did under the old release, so that an upgrade
-// is not blamed for an older failure.
+// The leader may still run a release that lacks this check. Each upgraded node therefore performs
+// the check itself and reports its trial as failed, which makes a leader of any release roll back.
+// The row "workloads" records whether each service or adapter worked under the old release, so that
+// the upgrade is not blamed for an earlier failure.
 #pragma once
 
 #include <cstdint>
@@ -19,21 +19,24 @@ namespace mainstay::upgrader {
 
 class WorkloadWatch {
  public:
-  // Returns the command that updates the row, if it has changed.
+  // Checks all services and adapters. Returns the command that updates the row "workloads", if the
+  // row has changed.
   std::optional<record::Command> look(const record::StateReader& view, const upgrade::Plan& plan,
                                       MonotonicTime now, WallTime wall);
 
-  // False while something does not work yet under the new release. The upgrade must then wait.
+  // Returns false while a service or adapter does not work under the target release. The upgrade
+  // must then wait.
   bool is_settled(const upgrade::Plan& plan) const {
     return plan.number != plan_ || (outages_.empty() && fault_.empty());
   }
-  // Why this upgrade must be rolled back, or "".
+  // Returns the reason why this upgrade must be rolled back, or "".
   std::string fault(const upgrade::Plan& plan) const { return plan.number == plan_ ? fault_ : ""; }
 
  private:
   struct Outage {
     MonotonicTime began;
-    MonotonicTime counts_from;  // The later of `began` and the end of the last silence.
+    // The later of `began` and the last time that the workload was unresponsive.
+    MonotonicTime counts_from;
   };
 
   std::uint64_t plan_ = 0;

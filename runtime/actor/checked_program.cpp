@@ -15,16 +15,18 @@ namespace mainstay::actor {
 
 namespace {
 
-// Listing a large program takes at most a twentieth of the time, within these bounds.
+// The pause between two scans of the program's files is 20 times the duration of a scan, within
+// these bounds.
 constexpr Millis look_pause_min{250}, look_pause_max{5'000};
-// The cause of a failure may lie outside the files, as with a package that the host lacks.
+// A failed check is repeated with backoff, because the cause may lie outside the files, such as a
+// package that the host lacks.
 constexpr Millis check_again_min{5'000}, check_again_max{60'000};
-// A deployment that was killed leaves its mark behind.
+// An older marker file is ignored, because a deployment that was killed leaves its marker.
 constexpr Millis deployment_max{600'000};
 constexpr const char* deployment_mark = ".deploying";
 constexpr const char* frozen_copy = "frozen";
 
-// An idle runner notices within this time that its worker shall end.
+// An idle runner notices within this time that it must stop its worker.
 constexpr Millis worker_ends_within{500};
 
 Settings settings_in(const json::Value& definition) {
@@ -64,7 +66,7 @@ bool CheckedProgram::is_being_deployed() const {
   return !error && std::chrono::abs(std::chrono::file_clock::now() - since) < deployment_max;
 }
 
-// Whether the data has changed, and has then stayed the same since the last call.
+// Returns whether the data files had changed and have stayed the same since the last call.
 bool CheckedProgram::has_data_settled() {
   const bool was_changing = std::exchange(is_data_changing_, false);
   for (auto& [name, known] : data_) {
@@ -136,7 +138,8 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
   return {};
 }
 
-// The worker first finishes its turn. Calls wait until the check has chosen the next version.
+// Checks a program that cannot run twice by stopping the current worker first. The worker finishes
+// the handler that it is running. Calls wait until the check has chosen the next version.
 Result<void> CheckedProgram::try_instead_of_worker(const json::Value& definition,
                                                    const std::stop_token& stop, bool* runs_alone) {
   Current paused = *current();
@@ -159,7 +162,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
   bool runs_alone = !sys::file_stamp(alone).empty();
   const bool must_stop = runs_alone && !current()->content.hash.empty();
   if (must_stop && retry_after_ != Millis{0})
-    return;  // Only changed files justify an interruption.
+    return;  // A periodic recheck does not justify interrupting the worker.
   const ProgramFiles before = list();
   const std::string files_hash = hash_program(seen_);
   const Version version{installed_.table, files_hash,
@@ -186,7 +189,9 @@ void CheckedProgram::check(const std::stop_token& stop) {
         sys::write_file_durably(options_.kept / "checked", current()->content.problem));
 }
 
-// A program that writes code under ever new names must still start, so the third check counts.
+// Returns whether the files stayed the same during the check, apart from the files that the program
+// generates. The third check in a row is accepted anyway, so that a program that keeps writing
+// differently named files can still start.
 bool CheckedProgram::has_stayed_unchanged(const ProgramFiles& before) {
   const std::set<std::string> changed = changed_files(before, list());
   const bool is_expected = changed == generated_;
@@ -257,7 +262,8 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
     next.content.cannot_start = !try_out(next.definition, next.launch.command, stop);
   }
   const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
-  // This comes last, because the files that a worker creates in a copy are lost with it.
+  // The frozen copy is the last resort, because files that a worker creates in it are lost when it
+  // is replaced.
   if (std::error_code ignored; passed_ && next.content.cannot_start &&
                                std::filesystem::exists(options_.kept / frozen_copy, ignored)) {
     auto command = frozen_command(directory_, options_.kept / frozen_copy,
@@ -268,8 +274,9 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   if (stop.stop_requested()) return;
   const bool has_copy = !next.content.cannot_start;
   if (has_copy) next.content.hash = next.launch.hash;
-  // A running worker has loaded the file that fails, but it could still import another new one, or
-  // read new data.
+  // Restart the worker from the copy if more than the failing file has changed. The running worker
+  // has already loaded the old version of that file, but it could still import another changed file
+  // or read changed data.
   if (has_copy && (has_new_data || changed_files(accepted_, seen_).size() > 1) &&
       !std::exchange(has_switched_to_copy_, true))
     ++next.launch.serial;

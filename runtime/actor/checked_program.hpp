@@ -1,14 +1,18 @@
-// Decides which version of a kind's program and definition this node runs.
+// Decides which version of a durable actor kind's program and definition this node runs.
 //
-// Each installed version is started once as a check. If it passes, the node keeps a copy, and
-// workers run the installed files, because a program may rely on their location. While other files
-// are installed that have not passed, workers start from the copy, also after a restart.
+// Each installed version is started once as a check. If it passes, the node keeps a copy of it.
+// Workers still run the installed files, because a program may rely on their location. While the
+// installed files have not passed the check, workers start from the copy instead, also after a
+// restart.
 //
-//   KEPT/passed    the hashes and the definition of the last version that passed
-//   KEPT/HASH/     its files
-//   KEPT/frozen/   its files with the data that it read at its start, in case that data breaks
-//   KEPT/checked   the problem that the last check found, for the deployment script
-//   KEPT/alone     exists if the passed version cannot run twice, as when it takes a lock
+// KEPT is the directory in Options::kept:
+//
+//   KEPT/passed    The hashes and the definition of the last version that passed.
+//   KEPT/HASH/     That version's files.
+//   KEPT/frozen/   Its files plus the data files that it read at startup, in case they break.
+//   KEPT/checked   The problem that the last check found, for the deployment script.
+//   KEPT/alone     Exists if two processes of that version cannot run at once, for example
+//                  because it takes a lock.
 #pragma once
 
 #include <functional>
@@ -26,12 +30,12 @@
 
 namespace mainstay::actor {
 
-// One thread calls look(). Any thread may call current().
+// Only one thread may call `look()`. Any thread may call current().
 class CheckedProgram {
  public:
   struct Definition {
     json::Value table;
-    std::string hash;  // Without secrets and site addresses.
+    std::string hash;  // Does not cover secrets and site-specific addresses.
   };
   struct Options {
     sys::Path file;  // The absolute path of the definition.
@@ -39,15 +43,15 @@ class CheckedProgram {
     std::function<Result<Definition>()> read_definition;
   };
   struct Current {
-    json::Value definition;  // It is null until the first check has ended.
+    json::Value definition;  // JSON null until the first check has ended.
     Launch launch;
     placement::Content content;
   };
 
   explicit CheckedProgram(Options options);
 
-  // Checks the files if they have changed and then stayed the same since the last call. That can
-  // take a minute. Returns how long to wait before the next call.
+  // Checks the installed files if they have changed and have then stayed the same since the last
+  // call. A check can take a minute. Returns how long to wait before the next call.
   Millis look(const std::stop_token& stop = {});
   std::shared_ptr<const Current> current() const;
 
@@ -61,7 +65,8 @@ class CheckedProgram {
   bool is_being_deployed() const;
   bool has_data_settled();
   void check(const std::stop_token& stop);
-  // If `runs_alone` is given, a second process is started beside the first to set it.
+  // Starts the program once as a check. If `runs_alone` is given, a second process is started
+  // alongside the first, and `*runs_alone` is set if that process cannot start.
   Result<void> try_out(const json::Value& definition, std::vector<std::string> command,
                        const std::stop_token& stop, bool* runs_alone = nullptr);
   Result<void> try_instead_of_worker(const json::Value& definition, const std::stop_token& stop,
@@ -78,14 +83,14 @@ class CheckedProgram {
   const std::string kind_;
   const sys::Path directory_;
   std::string definition_stamp_;
-  Definition installed_;  // The last valid one.
+  Definition installed_;  // The last valid definition that was read.
   std::optional<Version> passed_;
   ProgramFiles seen_, accepted_;
-  // The files that changed during the last check, and those that did so twice in a row. The program
-  // itself writes the latter.
+  // `disturbed_` lists the files that changed during the last check. `generated_` lists the files
+  // that changed during two checks in a row, which the program itself is assumed to write.
   std::set<std::string> disturbed_, generated_;
-  // The stamps of the files that the program reads at its start. Workers may write them at any
-  // time, so they are not among seen_, whose changes postpone a check.
+  // The file stamps of the data files that the program reads at startup. Workers may write these
+  // files at any time, so they are not part of `seen_`, where a change would postpone the check.
   std::map<std::string, std::string> data_;
   bool is_data_changing_ = false, has_new_data_ = false;
   int disturbances_ = 0;

@@ -10,14 +10,16 @@ namespace mainstay::actor {
 
 namespace {
 
-// The host adds two conditions, and a turn reads its message and its state.
+// The "- 2" leaves room for the host's two fencing conditions. The "+ 2" allows for a turn's reads
+// of its own message and state.
 constexpr std::size_t batch_rows_max = limits::transaction_checks_max - 2;
 constexpr std::size_t turn_conditions_max = 200 + 2;
 constexpr std::size_t turn_written_bytes_max = 768 * limits::kib;
 constexpr std::size_t batch_written_bytes_max = 900 * limits::kib;
 constexpr std::size_t read_bytes_max = 4 * limits::mib;
 
-// The planted bugs that leave out one kind of condition.
+// Returns true only if a deliberate bug (MUTANT) is enabled that omits this kind of condition.
+// Tests use these bugs to prove that they would detect the omission.
 bool is_unchecked(const std::string& collection, const std::string& key, bool is_state) {
   if (is_state) return MUTANT(actor_state_unchecked);
   if (!collection.starts_with("hub-")) return MUTANT(actor_record_unchecked);
@@ -31,7 +33,7 @@ bool is_unchecked(record::RangeKind kind) {
   return MUTANT(actor_balance_unchecked) || MUTANT(actor_balance_may_rise);
 }
 
-// Only with the planted bug.
+// Used only by a deliberate bug (MUTANT) for the tests.
 void keep_last_values(record::Command& command) {
   std::map<std::pair<std::string, std::string>, Bytes> last;
   for (const auto& action : command.actions)
@@ -110,7 +112,7 @@ void Draft::put(const std::string& collection, const std::string& key, std::stri
   write({collection, key}, Bytes{std::move(value)});
 }
 
-// A command cannot delete a missing record, so the draft must know whether it is stored.
+// A command cannot delete a missing record, so the draft first reads whether the record exists.
 Result<void> Draft::remove(const std::string& collection, const std::string& key) {
   const Name name{collection, key};
   TRY(read(name));
@@ -128,7 +130,7 @@ Result<void> Draft::post(const std::string& ledger, const std::string& id,
     Decimal& moved = movements_[{ledger, position}];
     TRY_ASSIGN(moved, moved.plus(change));
   }
-  // Later reads must get the entry as it will be stored.
+  // Store the normalized entry, so that later reads see it as it will be stored.
   write({ledger, id}, Bytes{MUTANT(actor_entry_read_as_posted) ? entry : to_json(parsed)}, true);
   return {};
 }
@@ -178,7 +180,8 @@ void Draft::add_step(const Draft& turn) {
   const std::size_t start = actions_.size();
   std::vector<const std::pair<const Name, Write>*> ordered(turn.writes_.size());
   for (const auto& one : turn.writes_) ordered[one.second.place] = &one;
-  // Followers get the writes in the handler's order, unless a deletion must make room first.
+  // Writes keep the handler's order, which readers of the change feed see. Deletions from a
+  // collection with a record limit move to the front, so that they make room first.
   std::stable_partition(ordered.begin(), ordered.end(), [this](const auto* one) {
     if (!one->second.value.empty() || one->first.first.starts_with("hub-")) return false;
     const auto declared = records_.declaration(one->first.first);

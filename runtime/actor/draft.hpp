@@ -1,7 +1,9 @@
-// What turns have read and written before their commit. Each read becomes a condition of the
-// command. A stale replica or a second runner can therefore waste time, but cannot commit a wrong
-// result. Each turn becomes one step of the command, and so has a commit of its own. Pure, and for
-// one thread.
+// A Draft collects the reads and writes of durable actor turns until they are committed. A turn is
+// one run of an actor's handler, and several turns form a batch that is committed as one command.
+//
+// This is optimistic concurrency control. Each read becomes a condition of the command, so a stale
+// replica or a second runner can cause a retry but never a wrong commit. Each turn becomes one step
+// of the command and gets its own revision. The class is not thread-safe.
 #pragma once
 
 #include <map>
@@ -17,33 +19,35 @@
 
 namespace mainstay::actor {
 
-// In this layer, the error not_ready always means that a turn must wait.
+// Changes any error to not_ready, which in the actor runtime always means that the turn must wait
+// and be retried.
 template <class T>
 Result<T> or_wait(Result<T> result) {
   if (!result) result.error().code = Errc::not_ready;
   return result;
 }
 
-// The node's replica.
+// The interface through which turns read the node's replica.
 class Records {
  public:
   virtual ~Records() = default;
-  // Never waits, and may be stale.
+  // Never blocks, and may return stale data.
   virtual Result<record::Lookup> look_up(const std::string& collection, const std::string& key) = 0;
-  // Waits until the replica has everything that was acknowledged before.
+  // Blocks until the replica has applied every write that was acknowledged before the call.
   virtual Result<void> catch_up() = 0;
   virtual Result<std::shared_ptr<const record::StateReader>> view() = 0;
   virtual record::ClusterVersion version() = 0;
 
-  // Valid until the next call. Errors: not_ready, also if the collection does not exist.
+  // Returns a collection's parsed declaration, which is valid until the next call. Errors:
+  // not_ready, also if the collection does not exist.
   Result<const record::Declaration*> declaration(const std::string& collection);
 
  private:
   std::map<std::string, std::pair<record::Revision, record::Declaration>> parsed_;
 };
 
-// The draft of a batch, or of one turn on top of its batch. An empty value stands for no record.
-// draft_queries.cpp has the reads of ranges.
+// The draft of a batch, or the draft of one turn layered on top of its batch's draft. An empty
+// value means that the record does not exist. Range reads are implemented in draft_queries.cpp.
 class Draft {
  public:
   struct Page {
@@ -51,11 +55,12 @@ class Draft {
     bool has_more = false;
   };
   using Balances = std::vector<std::pair<record::Dimensions, Decimal>>;
-  // How much of the command the turns up to one of them take.
+  // Locates a turn within its batch's command. `actions` counts the actions up to and including the
+  // turn's, and `later_steps` is the turn's offset from the command's first revision.
   struct Extent {
     std::size_t actions = 0, later_steps = 0;
 
-    // REQUIRES of both: the command was not rejected.
+    // REQUIRES, for both functions: the command was not rejected.
     bool is_committed(const record::Outcome& outcome) const {
       return actions <= outcome.results.size();
     }
@@ -71,46 +76,51 @@ class Draft {
         stamp_{batch ? batch->stamp_ : HlcStamp{}} {}
 
   Records& records() { return records_; }
-  // Whether the cluster version has steps and range conditions. Otherwise, a batch has one turn.
+  // Returns whether the cluster version supports commands with several steps and range conditions.
+  // If it does not, each batch has only one turn.
   bool has_steps() const { return version_ >= record::serial_turns_version; }
 
   Result<Bytes> get(const std::string& collection, const std::string& key);
-  // Whether the record exists. Unlike get(), this adds no condition.
+  // Returns whether the record exists. Unlike get(), this adds no condition.
   Result<bool> peek(const std::string& collection, const std::string& key);
-  // The value before this turn. This adds no condition either.
+  // Returns the record's value from before this turn's writes. This adds no condition either.
   Result<Bytes> peek_before(const std::string& collection, const std::string& key);
   Result<Page> list(const std::string& collection, const std::string& prefix,
                     const std::string& after, std::size_t limit);
-  // All records that have this value in an index.
+  // Returns all records that have `value` in the index.
   Result<Page> find(const std::string& collection, const std::string& index,
                     const json::Value& value);
-  // All balances that have these dimension values and are not zero, and their sum.
+  // balances() returns all nonzero balances that match the dimension values in `at`. balance()
+  // returns their sum.
   Result<Balances> balances(const std::string& ledger, const record::Dimensions& at);
   Result<Decimal> balance(const std::string& ledger, const record::Dimensions& at);
 
   void put(const std::string& collection, const std::string& key, std::string value);
   Result<void> remove(const std::string& collection, const std::string& key);
   Result<void> post(const std::string& ledger, const std::string& id, const std::string& entry);
-  // The conditions stay, because a refusal also depends on what the turn has read.
+  // Drops the turn's writes but keeps its conditions, because the decision to reject a message also
+  // depends on what the turn has read.
   void discard_writes();
 
-  // The newest stamp and revision among the records that were read.
+  // These return the newest stamp and revision among the records that were read.
   HlcStamp stamp() const { return stamp_; }
   record::Revision revision() const { return revision_; }
-  // Errors: too_large, if a turn leaves no room in its command for its receipt or dead letter.
+  // Errors: too_large if the turn exceeds a read or write limit. The limits leave room in the
+  // command for the turn's receipt or dead letter.
   Result<void> check_size() const;
-  // Whether the batch has neither read nor written a record that this turn has read.
+  // Returns whether the batch has neither read nor written any record that this turn has read.
   bool is_current() const;
 
-  // The rest is for the draft of a batch.
+  // The remaining functions are for the draft of a batch. absorb() merges a turn's draft into it.
   bool can_absorb(const Draft& turn) const;
   Extent absorb(Draft&& turn);
   record::Command command() const;
 
  private:
-  using Name = std::pair<std::string, std::string>;  // A collection, and a key or position in it.
-  // A record as it was before the turn. A turn also lists what it has got from its batch, so that
-  // its limits do not depend on the other turns.
+  // A collection name, and a record key or ledger position in that collection.
+  using Name = std::pair<std::string, std::string>;
+  // A record as it was before the turn. A turn's draft also lists the records that it got from its
+  // batch, so that the turn's limits do not depend on the other turns.
   struct Read {
     Bytes value;
     record::Version version = 0;
@@ -119,7 +129,7 @@ class Draft {
   struct Write {
     Bytes value;
     bool is_entry = false;
-    std::size_t place = 0;  // Among the first writes of a turn's records.
+    std::size_t place = 0;  // The position of this record in the order of the turn's writes.
   };
   struct Query {
     record::RowRange range;
@@ -133,11 +143,12 @@ class Draft {
   void add_step(const Draft& turn);
   std::size_t written_bytes() const;
 
-  // The rows of the range as they are stored. They are valid as long as this draft.
+  // Returns the stored rows of the range, without uncommitted writes. They stay valid as long as
+  // this draft.
   Result<const record::RangeRows*> query(const record::RowRange& range);
   const Query* known_query(const record::RowRange& range) const;
   Result<void> take_guard_row(const std::string& collection);
-  // What this draft and its batch have written to the collection, by key.
+  // Returns the writes of this draft and its batch to the collection, by key.
   std::map<std::string, Bytes> written_to(const std::string& collection) const;
   Result<Balances> read_balances(const std::string& ledger, const record::Dimensions& at);
 
@@ -146,16 +157,17 @@ class Draft {
   const record::ClusterVersion version_;
   std::map<Name, Read> reads_;
   std::vector<Query> queries_;
-  // These two stand in for range conditions at earlier cluster versions.
+  // These two fields replace range conditions at cluster versions that lack them.
   std::vector<record::BalanceCheck> minimums_;
   std::map<Name, Read> guard_rows_;
   std::map<Name, Write> writes_;  // The last value of each record.
+  // The net change of each ledger position.
   std::map<Name, Decimal> movements_;
   std::size_t read_bytes_ = 0;
   HlcStamp stamp_;
   record::Revision revision_ = 0;
 
-  std::vector<record::Action> actions_;  // Of the absorbed turns.
+  std::vector<record::Action> actions_;  // The actions of the absorbed turns.
   std::vector<std::uint32_t> steps_;
   std::size_t action_bytes_ = 0;
 };

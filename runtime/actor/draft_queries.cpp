@@ -1,5 +1,5 @@
-// The part of Draft that reads ranges. A result consists of the stored rows, which the command
-// guards, and of the writes that are not committed yet.
+// The part of Draft that reads ranges. A result combines the stored rows, which a condition of the
+// command protects, with the writes that are not committed yet.
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -18,10 +18,11 @@ namespace {
 
 constexpr std::size_t found_records_max = 200;
 constexpr std::size_t found_balances_max = 1'000;
-// The cost of a scan still limits it.
+// No row limit. The limit on the cost of a scan still applies.
 constexpr std::uint32_t all_rows = std::numeric_limits<std::uint32_t>::max();
 
-// Enough stored rows to tell whether more than `wanted` remain if `changed` of them disappear.
+// Returns how many stored rows to read to find out whether more than `wanted` remain after
+// `changed` of them have been removed.
 std::uint32_t rows_for(std::size_t wanted, std::size_t changed) {
   return static_cast<std::uint32_t>(wanted + 1 + (MUTANT(actor_range_too_short) ? 0 : changed));
 }
@@ -31,14 +32,16 @@ Failure needs_range_conditions() {
               "this query needs cluster version 5. Run `mainstay upgrade finalize`");
 }
 
-// Returns an object, which no index holds, if the record has nothing there.
+// Returns the record's value at `pointer`. If there is none, it returns a JSON object, which never
+// matches because an index holds no objects.
 json::Value indexed_value(const Bytes& record, const std::string& pointer) {
   const auto parsed = json::parse(record.view());
   const json::Value* value = parsed ? json::find(*parsed, pointer) : nullptr;
   return value != nullptr ? *value : json::Value::object();
 }
 
-// The text by which a number names an actor. Any other value stays as it is.
+// Converts a number to the canonical text that is used as an actor key, so that 7.0 and 7 are
+// equal. Any other value is returned unchanged.
 json::Value as_key_text(const json::Value& value) {
   if (!value.is(json::Type::number)) return value;
   auto number = Decimal::parse(value.text());
@@ -57,7 +60,8 @@ bool is_found_by(const json::Value& stored, const json::Value& wanted) {
          (as_instant(wanted) && as_instant(stored) == as_instant(wanted));
 }
 
-// The index keys of all forms of a value. A time has too many, so only the stored ones count.
+// Returns the index keys of all spellings of `value`, such as 7 and "7". A timestamp has too many
+// spellings to list, so the index is searched for the stored spellings in each time zone.
 std::set<std::string> forms_in_index(const record::StateReader& view, const std::string& collection,
                                      const std::string& name, const json::Value& value) {
   std::set<std::string> forms;
@@ -108,8 +112,9 @@ Result<const record::RangeRows*> Draft::query(const record::RowRange& range) {
   return queries_.back().rows.get();
 }
 
-// Without range conditions, nothing detects a new record or a higher balance. The replica must then
-// be current. All turns that query a collection also write one row, so they exclude each other.
+// Serializes queries at cluster versions without range conditions, where no condition detects an
+// added record or an increased balance. The replica must first catch up. All turns that query a
+// collection then write the same guard row, so that concurrent turns conflict.
 Result<void> Draft::take_guard_row(const std::string& collection) {
   const Name name{follow_positions, "%queries/" + collection};
   if (guard_rows_.contains(name)) return {};
@@ -154,7 +159,8 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   if (!record::index_key(value))
     return fail(Errc::invalid_argument, "an index has no arrays or objects to find");
   const auto written = written_to(collection);
-  // No condition guards against a new form of a time, so the replica must be current.
+  // No condition detects a record that is added with another spelling of the time, so the replica
+  // must be up to date.
   if (as_instant(value)) TRY(or_wait(records_.catch_up()));
   TRY_ASSIGN(auto view, or_wait(records_.view()));
   const auto forms = forms_in_index(*view, collection, index, value);
@@ -164,7 +170,8 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   for (const std::string& form : forms) {
     const auto stored = query({record::RangeKind::index, collection,
                                rows_for(found_records_max, written.size()), form, "", index});
-    // A missing index is no verdict on the message, and neither is a missing collection.
+    // A missing index or collection is not the message's fault, so the turn waits instead of
+    // failing.
     if (!stored && stored.error().code == Errc::invalid_argument)
       return fail(Errc::not_ready, stored.error().message);
     if (!stored) return Failure{stored.error()};
@@ -180,7 +187,7 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   for (const std::string& key : keys) {
     TRY_ASSIGN(Bytes text, get(collection, key));
     TRY(check_size());
-    // The index has only the beginning of a long string.
+    // The index holds only a prefix of a long string, so compare the full value.
     if (is_found_by(indexed_value(text, pointer), value))
       page.records.emplace_back(key, std::move(text));
   }

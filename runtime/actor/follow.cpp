@@ -36,17 +36,17 @@ namespace {
 constexpr std::size_t page_messages_max = 200;
 constexpr std::size_t page_bytes_max = 256 * limits::kib;
 constexpr std::size_t page_records_max = 2'000;
-constexpr const char* purge_marks = "hub-purged";  // A purge writes to it as it deletes.
-constexpr const char* hub_inbox = "hub-inbox";  // An adapter writes to it with a message's records.
+constexpr const char* purge_marks = "hub-purged";  // A purge writes here as it deletes records.
+constexpr const char* hub_inbox = "hub-inbox";     // Adapters record each inbound message here.
 
-// Such rules differ only in how they find a record's actor.
 bool is_same_work(const FollowRule& one, const FollowRule& other) {
   return one.collection == other.collection && one.method == other.method;
 }
 
 }  // namespace
 
-// The messages of one command, and the position after them.
+// Builds one command, which stores a page of actor messages and the feed position after them.
+// Routing turns a record change into a message. Loading does the same for an existing record.
 class Following::Page {
  public:
   Page(const record::StateReader& view, const Following& following, FollowPosition position)
@@ -56,7 +56,7 @@ class Following::Page {
         collection_{mail::collection_of(kind_)},
         position_{std::move(position)} {}
 
-  // Returns false if the first change must wait.
+  // Adds messages for the changes in `found`. Returns false if the very first change must wait.
   bool route(const std::vector<FollowRule>& rules, const cluster::Changes& found) {
     position_.done = found.up_to;
     routing_ = rules;
@@ -105,7 +105,7 @@ class Following::Page {
     position_.loaded.insert(id);
     position_.reloading.erase(id);
     position_.retired.erase(id);
-    // An actor that was not told still has its record if the earlier key returns.
+    // Keep the old rules unless their actors got `deleted`, because those rules may return.
     if (rule.deleted.empty() || !is_last_successor(rule)) return;
     for (const auto& [old, routed] : predecessors_)
       if (!predecessors_.front().second.had_other_method) position_.retired.erase(id_of(old));
@@ -113,7 +113,7 @@ class Following::Page {
 
   bool is_current() const { return position_.done.revision >= view_.counters().revision; }
 
-  // A dead letter reaches a person and stays until it is discarded. This one has no method.
+  // Reports a gap in the feed as a dead letter, which stays until an operator discards it.
   void report_gap(const std::vector<std::string>& collections) {
     const auto text = [](std::uint64_t millis) { return time_text(WallTime{Millis{millis}}); };
     const std::uint64_t now = view_.counters().stamp.millis;
@@ -159,8 +159,9 @@ class Following::Page {
     return version.origin_region != 0 && version.origin_region != pairing_.self;
   }
 
-  // A region that returns after a take-over may have routed its last changes itself. Its messages
-  // arrive after those changes, and are at least one lease older than its clock.
+  // A region that returns after a take-over may have routed its last changes itself, and its
+  // messages arrive after those changes. Such a change therefore waits until replication has come
+  // within one lease period of that region's clock.
   bool must_wait(const record::Record& version) const {
     return is_foreign(version) && pairing_.awaits_return() &&
            version.revision > pairing_.taken_at &&
@@ -169,7 +170,7 @@ class Following::Page {
            !MUTANT(actor_late_change_routed_at_once);
   }
 
-  // Whether its whole commit is routed, and no wrong clock has made its stamp.
+  // Returns whether the version's entire commit is routed and its stamp is not in the future.
   bool is_passed(const record::Record& version) const {
     return version.revision <= position_.done.revision &&
            version.stamp.millis <=
@@ -183,7 +184,7 @@ class Following::Page {
         .value_or(record::Record{});
   }
 
-  // REQUIRES: the revision is in the feed.
+  // REQUIRES: the change feed still has the revision.
   const record::Commit& commit_at(record::Revision revision) {
     if (commit_.revision != revision)
       view_.scan_commits(revision - 1, [this](const record::Commit& commit) {
@@ -203,7 +204,7 @@ class Following::Page {
     return static_cast<std::uint64_t>(own - changes.begin());
   }
 
-  // The last version of the record that a removed rule has got. It is empty if there is none.
+  // Returns the last version of the record that a removed rule delivered, or an empty Record.
   record::Record last_routed(const RoutedVersions& routed, const cluster::Change& change,
                              const record::Record& stored) {
     const auto has_got = [&](const record::Record& version) {
@@ -217,13 +218,13 @@ class Following::Page {
     view_.scan_history(change.collection, change.key, stored.revision - 1,
                        [&](const record::Record& older) { return !has_got(last = older); });
     if (has_got(last)) return last;
-    // That version has expired, so the oldest retained one stands in.
+    // The delivered version has expired, so the oldest retained version is used instead.
     return last.created_revision <= routed.done.revision
                ? record::Record{.value = last.value, .stamp = {}}
                : record::Record{};
   }
 
-  // Of several new rules for one method, the last one to load takes the records from former actors.
+  // If several rules for one method are added, only the last to load notifies the former actors.
   bool is_last_successor(const FollowRule& rule) const {
     return std::ranges::all_of(rules_, [&](const FollowRule& other) {
       return !is_same_work(other, rule) || other.key == rule.key ||
@@ -231,9 +232,10 @@ class Following::Page {
     });
   }
 
-  // A changed key in the rule moves a record just as a changed key in the record does.
+  // Loads a record for a rule whose key field has changed. If the record belongs to another actor
+  // as a result, the former actor receives `deleted`, just as if the record's key had changed.
   void hand_on(const FollowRule& rule, cluster::Change change, const record::Record& stored) {
-    // The messages about one version must keep the order of the rule's changes.
+    // Adding the feed position keeps the messages of successive rule changes in order.
     change.position += (position_.done.revision & 0xffff'ffff) << 12;
     const std::string key = change.removed ? "" : actor_key(rule, change.key, change.value);
     std::set<std::string> settled;
@@ -247,7 +249,7 @@ class Following::Page {
       const std::string former = value ? actor_key(old, change.key, *value) : "";
       if (!mail::check_key(former)) continue;
       has_arrived = has_arrived || (former == key && held.revision == stored.revision);
-      const bool is_own = old.key == rule.key;  // The end of this load forgets that rule.
+      const bool is_own = old.key == rule.key;  // This load removes that old rule when it ends.
       if (!(is_own || is_last_successor(rule)) || !settled.insert(former).second) continue;
       if (!rule.deleted.empty() &&
           (!routed.had_other_method || former == actor_key(rule, change.key, *value)))
@@ -259,12 +261,12 @@ class Following::Page {
   }
 
   void load(const FollowRule& rule, record::Record stored, bool is_reload) {
-    // A later version is left to the feed, which expects the one before it at its new actor.
+    // The feed delivers later versions, but relies on the actor having the version before them.
     const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
     if (stored.revision > newest && !position_.was_routed(stored)) {
       const auto later =
           std::exchange(stored, version_at(rule.collection, position_.after, newest));
-      // The feed leaves an echo out, so the record would never arrive.
+      // The feed skips an echo (a rewrite with the same value), so load the record here.
       const auto value_of = [](const record::Record& one) {
         return json::parse(one.value.view()).value_or(json::Value{});
       };
@@ -294,7 +296,7 @@ class Following::Page {
         .revision = stored.revision,
         .position = place_in_commit(rule.collection, position_.after, stored.revision),
         .time = WallTime{Millis{times_.time_of(stored)}}};
-    // The order within an expired commit is unknown, so the order of this load stands in.
+    // The order of changes within an expired commit is unknown, so the load order is used.
     if (stored.revision <= view_.counters().floor)
       change.position = ((view_.counters().revision & 0xffff'ffff) << 12) + visited_;
     if (predecessors_.empty())
@@ -309,7 +311,7 @@ class Following::Page {
     });
   }
 
-  // The actor has not been told of the purge. It may have lost its own state in another one.
+  // Returns whether the change recreates a purged record, whose actor never learned of the purge.
   bool undoes_purge(const cluster::Change& change) const {
     if (change.previous || !view_.find_collection(purge_marks)) return false;
     const record::Revision purged =
@@ -326,13 +328,13 @@ class Following::Page {
     if (change.removed && (rule.deleted.empty() || is_purge(change.revision))) return;
     const json::Value& value = change.removed && change.previous ? *change.previous : change.value;
     const std::string sender = change.collection + "/" + change.key;
-    // Actors that mark a followed record get that change too, and must come to rest.
+    // Skip an echo (the actor rewriting the same value), which would otherwise loop forever.
     if (!change.removed && change.previous == change.value &&
         echoed_change(view_, sender, change.revision) != 0)
       return;
     const Delivery delivery{rule, change, version, is_initial};
     const std::string key = actor_key(rule, change.key, value);
-    // A record that now names another actor is gone for the former one.
+    // If the record's key field selects another actor than before, the former sees a deletion.
     const std::string former =
         change.previous ? actor_key(rule, change.key, *change.previous) : key;
     const bool has_left = former != key && mail::check_key(former);
@@ -365,14 +367,14 @@ class Following::Page {
                   .sent_millis = millis,
                   .is_initial = is_initial,
                   .caller = std::string{record::with_name(view_, version).author.view()}};
-    // One rule can take a record from the actor that another rule gives it to. Deletions go first.
+    // One rule may remove a record from an actor while another adds it, so deletions sort first.
     if (std::ranges::count(rules_, rule.collection, &FollowRule::collection) > 1)
       row.queue += fmt::format("{:d}{}", method != rule.deleted,
                                std::ranges::find(rules_, id_of(rule), id_of) - rules_.begin());
     if (row.body.size() > mail::body_bytes_max) row.body = "null";
     if (row.name.empty()) return;
     put(row);
-    // A rule may name one method for both changes and deletions.
+    // A rule may use one method for both changes and deletions, so check which of them this is.
     if (method == rule.deleted &&
         (change.removed || to != actor_key(rule, change.key, change.value)))
       if (const auto discard = view_.find_record(collection_, mail::discard_name(to, row.sender));
@@ -385,8 +387,8 @@ class Following::Page {
       notices_.add(Topic::late, rule, to);
   }
 
-  // Returns the time for a change during the recovery. The time at which a lost message first
-  // arrived is unknown, so a person gets the actors for which it matters.
+  // Returns the queue time for a change that an adapter has reread in a recovery. Its original
+  // arrival time is unknown, so a notice lists the actors with overdue timers for an operator.
   std::uint64_t pass_timers(const FollowRule& rule, const std::string& key,
                             const record::Record& version, std::uint64_t millis) {
     std::uint64_t due = millis;
@@ -399,7 +401,7 @@ class Following::Page {
                            due = std::min(due, mail::millis_of(timer.queue));
                          return true;
                        });
-    // The change must not pass the actor's other messages.
+    // The change must not overtake the actor's other messages.
     std::uint64_t& newest = newest_messages_[key];
     const auto author = record::decode_author(version.author.view());
     if (due == millis || !author || author->kind != record::AuthorKind::adapter)
@@ -417,8 +419,8 @@ class Following::Page {
     return newest > due ? millis : due;
   }
 
-  // Identifies the inbound message that made the change, if the hub read it for the first time. A
-  // recovery reads it under another idempotency key, and the turn must get the same IDs again.
+  // Identifies the inbound message that caused the change, if the hub read it for the first time. A
+  // recovery rereads it under another idempotency key, and the turn must derive the same IDs.
   std::string inbound_message_of(const cluster::Change& change) {
     if (std::exchange(inbound_revision_, change.revision) != change.revision) {
       inbound_.clear();
@@ -435,8 +437,8 @@ class Following::Page {
     return inbound_[change.collection + "/" + change.key];
   }
 
-  // The other region must recognize a routed change even if the method has been renamed since. The
-  // method therefore counts only where nothing else tells two rules apart.
+  // Returns the rule's ID for message names. It omits the method unless two rules differ only in
+  // that, so that the other region recognizes a routed change even after a method is renamed.
   std::string lasting_id(FollowRule rule) const {
     const auto is_alike = [&rule](const FollowRule& other) {
       return other.collection == rule.collection && other.key == rule.key;
@@ -446,8 +448,8 @@ class Following::Page {
     return id_of(rule);
   }
 
-  // The name depends on the write's idempotency key, so it is the same in both regions, even if a
-  // client has sent the write to both. Returns "" if the other region has routed the change.
+  // Returns the message's name, or "" if the other region has routed the change. The name derives
+  // from the write's idempotency key, so it is the same in both regions even if both got the write.
   std::string name_for(const std::string& key, const FollowRule& rule,
                        const cluster::Change& change, const record::Record& version,
                        bool is_initial) {
@@ -463,13 +465,13 @@ class Following::Page {
         !message.empty() && !view_.find_record(collection_, name) &&
         (position_.names_by_message || view_.find_record(collection_, named(message))))
       name = named(message);
-    // A handled message leaves a tombstone, which lasts longer than its change.
+    // A handled message leaves a tombstone, which is kept longer than the change is in the feed.
     const auto known = view_.find_record(collection_, name);
     if (!known && !names_.contains(name)) return name;
     const bool is_older =
         known && known->stamp.millis + record::peer_clock_ahead_ms_max < version.stamp.millis;
     if (!is_older && (is_foreign(version) || version.revision <= position_.overlap)) return {};
-    return named(stamp);  // The client has used the key again after the retention window.
+    return named(stamp);  // The client has reused the idempotency key after the retention window.
   }
 
   void put(const mail::Row& row) {
@@ -482,21 +484,21 @@ class Following::Page {
   const record::StateReader& view_;
   const std::string& kind_;
   const std::vector<FollowRule>& rules_;
-  const std::string collection_;  // The kind's mail.
+  const std::string collection_;  // The collection that stores the kind's messages.
   const record::Pairing pairing_ = record::read_pairing(view_);
   const record::TimeState times_ = record::read_time_state(view_);
   const Recovery recovery_ = read_recovery(view_);
   FollowPosition position_;
-  record::Commit commit_;  // The last one that was looked up.
+  record::Commit commit_;  // A cache of the last commit that was looked up.
   std::vector<FollowRule> routing_;
   record::Command command_;
   std::set<std::string> names_;
   std::vector<std::string> skipped_;
   FollowNotices notices_;
-  std::vector<std::pair<FollowRule, RetiredRule>> predecessors_;  // Of the rule that is loading.
-  std::map<std::string, std::uint64_t> newest_messages_;          // Their times, by actor.
+  std::vector<std::pair<FollowRule, RetiredRule>> predecessors_;  // The rules being replaced.
+  std::map<std::string, std::uint64_t> newest_messages_;  // Each actor's newest message time.
   record::Revision inbound_revision_ = 0;
-  std::map<std::string, std::string> inbound_;  // The messages of that commit, by record.
+  std::map<std::string, std::string> inbound_;  // Inbound messages of `inbound_revision_`.
   std::size_t bytes_ = 0, visited_ = 0;
 };
 
@@ -540,7 +542,7 @@ Result<Following::Step> Following::next(const record::StateReader& view, bool ro
   return step;
 }
 
-// Otherwise, a rule that is added much later would pass for a renamed one.
+// Records that all rules were removed, so that a rule added later is not mistaken for a rename.
 Following::Step Following::retire_last_rules(const record::StateReader& view) {
   Step step;
   if (has_retired_all_ || (!view.find_record(follow_positions, kind_) &&
@@ -563,7 +565,7 @@ Result<Following::Step> Following::load(const record::StateReader& view,
     page.load(*std::ranges::find(rules_, id, id_of));
     return std::move(page).finish();
   }
-  // A new rule begins now. The others catch up first, because all rules share the position.
+  // All rules share one position, so the existing rules catch up before an added rule is loaded.
   std::vector<FollowRule> running, added;
   for (const FollowRule& rule : rules_)
     (position.loaded.contains(id_of(rule)) ? running : added).push_back(rule);

@@ -1,6 +1,11 @@
-// Turns the changes of followed collections into messages. One command stores a page of messages
-// together with the new position, so each change is routed once. A new rule first gets the existing
-// records. If the position has left the feed, all rules get the records that have changed. Pure.
+// Turns changes of records into messages for durable actors. A follow rule (FollowRule) names a
+// collection, the field that selects the actor, and the method to call. Converting a change into a
+// message is called routing.
+//
+// One command stores a page of messages together with the updated feed position, so each change is
+// routed exactly once. An added rule first receives the existing records, which is called loading.
+// If the change feed no longer reaches back to the position, all rules receive the records that
+// have changed since. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +21,8 @@
 namespace mainstay::actor {
 
 inline constexpr std::uint64_t never_millis = std::numeric_limits<std::uint64_t>::max();
-// The collection in which services keep their positions. It stays in its region.
+// The collection in which services keep their feed positions. It is not replicated to the other
+// region.
 inline constexpr const char* follow_positions = "hub-service-positions";
 
 struct FollowPosition;
@@ -25,21 +31,23 @@ class Following {
  public:
   struct Step {
     std::optional<record::Command> command;
-    // All changes before this time are routed. Later timers must wait.
+    // All changes before this time have been routed. Timers that are due later must wait.
     std::uint64_t routed_before = never_millis;
-    std::vector<std::string> skipped;  // The records that name no valid actor.
-    // Existing records are stored in the order of their keys, so messages must wait for the last.
+    std::vector<std::string> skipped;  // The records that do not yield a valid actor key.
+    // True while existing records are being loaded. They are loaded in key order instead of time
+    // order, so no message may run until the load is complete.
     bool is_loading = false;
-    // All changes up to this revision are routed. The messages of later commits must wait.
+    // All changes up to this revision have been routed. Messages from later commits must wait.
     record::Revision routed = 0;
   };
 
   Following(std::string kind, std::vector<FollowRule> rules);
 
-  // Without `routes`, this only finds out how far the shard that routes has come.
+  // Returns the next step. Only one shard routes. The others pass false for `routes`, and only
+  // learn how far routing has progressed.
   Result<Step> next(const record::StateReader& view, bool routes, record::ClusterVersion version);
   const std::vector<FollowRule>& rules() const { return rules_; }
-  // Why a rule cannot deliver anything, or "".
+  // Returns the reason why a rule cannot deliver anything, or "".
   std::string problem(const record::StateReader& view) const;
 
  private:
@@ -52,7 +60,8 @@ class Following {
   std::string kind_;
   std::vector<FollowRule> rules_;
   std::vector<std::string> collections_;
-  cluster::FeedPosition seen_;  // No followed change lies between the stored position and this one.
+  // No followed collection has changed between the stored position and this position.
+  cluster::FeedPosition seen_;
   bool has_retired_all_ = false;
 };
 

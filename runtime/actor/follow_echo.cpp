@@ -15,7 +15,7 @@ namespace {
 constexpr int echo_turns_max = 16;
 constexpr record::Version loop_changes_min = 50;
 
-// A turn's commit removes its message.
+// A turn's commit removes the message that the turn handled, which identifies the commit's cause.
 bool is_handled_message(const record::Change& change) {
   return change.kind == record::ChangeKind::remove && change.key.starts_with('m') &&
          change.collection.starts_with(mail::collection_of(""));
@@ -33,7 +33,8 @@ std::optional<record::Change> handled_message(const record::StateReader& view,
   return found;
 }
 
-// Returns the revision of the nearest followed change among the causes whose record fits, or 0.
+// Follows the causes of a commit backwards. Returns the revision of the nearest followed change
+// whose record name satisfies `fits`, or 0.
 template <class Fits>
 record::Revision causing_change(const record::StateReader& view, record::Revision revision,
                                 const Fits& fits) {
@@ -59,7 +60,8 @@ record::Revision echoed_change(const record::StateReader& view, const std::strin
   return causing_change(view, revision, [&](const std::string& one) { return one == followed; });
 }
 
-// An endless loop creates records or gives one many versions, so other changes need no trace.
+// An endless loop either creates records or gives one record many versions. It is therefore enough
+// to trace creations and every 50th version.
 bool is_in_loop(const record::StateReader& view, const cluster::Change& change,
                 const record::Commit& commit) {
   if ((change.previous && change.version % loop_changes_min != 0) ||

@@ -1,4 +1,5 @@
-// Traces a change of a record back through the turns that have led to it. Pure.
+// Traces a record change back through the actor turns that caused it, in order to detect feedback
+// loops between follow rules and actors. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -8,13 +9,14 @@
 
 namespace mainstay::actor {
 
-// Returns the revision of the change to `followed` (COLLECTION/KEY) that has caused this commit, or
-// 0. The way may lead through messages, answers and followed records of any kind. It ends at a
-// timer, which repeats work on purpose.
+// Returns the revision of the change to the record `followed` (COLLECTION/KEY) that caused the
+// commit `revision`, or 0 if there is none. The chain of causes may lead through messages, replies
+// and followed records of any actor kind. It ends at a timer, because timers repeat work on
+// purpose.
 record::Revision echoed_change(const record::StateReader& view, const std::string& followed,
                                record::Revision revision);
-// Whether this change of `commit` ends a long chain of changes to its collection, of which each has
-// caused the next in that way.
+// Returns whether `change`, which is part of `commit`, ends a long chain of changes to its
+// collection in which each change caused the next.
 bool is_in_loop(const record::StateReader& view, const cluster::Change& change,
                 const record::Commit& commit);
 

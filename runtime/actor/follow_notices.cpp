@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t listed_keys_max = 100;
 
-// Returns the beginning of the letter's name, and its text.
+// Returns the prefix of the notice's name, and its text.
 std::pair<const char*, std::string> notice_about(FollowNotices::Topic topic, const FollowRule& rule,
                                                  const std::string& key) {
   using Topic = FollowNotices::Topic;
@@ -91,7 +91,8 @@ std::pair<const char*, std::string> notice_about(FollowNotices::Topic topic, con
           "Check their states, and then discard this dead letter"};
 }
 
-// Makes room in a full list of undelivered records.
+// If the notice's list of undelivered records is full, removes the records that have since been
+// corrected.
 void drop_corrected(const record::StateReader& view, const std::string& kind,
                     const FollowRule& rule, mail::Row& notice) {
   json::Value listed = json::parse(notice.body).value_or(json::Value{});

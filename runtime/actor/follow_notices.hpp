@@ -1,6 +1,7 @@
-// The dead letters that tell a person where following cannot know the right result. They have no
-// method, and stay until they are discarded. A rule has one for each topic, so that they cannot
-// fill the queue. Pure.
+// Notices warn an operator when a follow rule may have delivered too much, too little or in the
+// wrong order. A notice is a dead letter without a method, and stays until it is discarded. Each
+// rule has at most one notice per topic, so notices cannot fill the dead-letter queue. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +15,15 @@
 
 namespace mainstay::actor {
 
-// Adds keys to the list in the body of a new or stored notice. Any unlisted key changes its ID,
-// even if the list is full, so that nobody discards news without having seen it.
+// Adds `keys` to the list in a notice's body. A key that was not listed changes the notice's ID,
+// even if the list is full. An operator thus cannot discard a notice that has changed since it was
+// displayed.
 void list_in_notice(cluster::mail::Row& notice, const std::vector<std::string>& keys,
                     std::uint64_t now);
 
 class FollowNotices {
  public:
+  // The subjects of notices. notice_about() in follow_notices.cpp has the explanation of each.
   enum class Topic : std::uint8_t {
     returned,
     heir,
@@ -34,9 +37,11 @@ class FollowNotices {
     recovered
   };
 
-  // The letter's body lists the keys, and its attempts count them.
+  // Adds `key` to the rule's notice for `topic`. The notice's body lists the keys, and its
+  // `attempts` field counts them.
   void add(Topic topic, const FollowRule& rule, const std::string& key = {});
-  // The new letters, and the stored ones with the added keys.
+  // Returns the dead letters to store. A notice that is already stored is extended with the added
+  // keys.
   std::vector<cluster::mail::Row> letters(const record::StateReader& view,
                                           const std::string& kind) const;
 

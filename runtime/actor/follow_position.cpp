@@ -17,8 +17,8 @@ namespace mainstay::actor {
 
 namespace {
 
-// An idle position is saved before either region's feed forgets it, and before a restart would
-// reread much.
+// A position is saved at these limits even if nothing was routed. This keeps it within both
+// regions' change feeds, and limits how much a restart must reread.
 constexpr std::uint64_t position_age_ms_max = 1'800'000;
 constexpr record::Revision position_revisions_max = 10'000, position_peer_revisions_max = 1'000;
 constexpr std::size_t retired_rules_max = 64;
@@ -80,7 +80,9 @@ record::FeedMark mark_in(const json::Value& row) {
           number_at(row, "peer_revision")};
 }
 
-// The row's writer cannot have seen anything that arrived here after the row itself.
+// Converts a position that the other region saved to this region's revisions. `arrived` is the
+// local revision of the row. The other region cannot have routed anything that arrived here after
+// the row.
 void translate(FollowPosition& position, const record::StateReader& view, const json::Value& row,
                record::Revision arrived) {
   const record::Revision resumed = record::resume_after(view, mark_in(row));
@@ -94,6 +96,8 @@ void translate(FollowPosition& position, const record::StateReader& view, const 
   position.is_old = true;
 }
 
+// Handles a position that the change feed no longer reaches. The position jumps to `newest`, and
+// all rules reload the records that changed in between.
 void skip_gap(FollowPosition& position, record::Revision newest) {
   if (position.reloading.empty()) position.reload_after = position.done.revision;
   position.reloading.merge(std::exchange(position.loaded, {}));
@@ -101,7 +105,9 @@ void skip_gap(FollowPosition& position, record::Revision newest) {
   position.done = {newest, 0};
 }
 
-// Routing leaves messages or their tombstones, and a hand-over brings them all here.
+// Returns whether the other region has provably routed nothing for this kind since the revision
+// `saved`. Routing leaves messages or their tombstones, and a planned hand-over replicates all of
+// them to this region.
 bool has_peer_left_alone(const record::StateReader& view, const std::string& kind,
                          record::Revision saved) {
   const placement::RegionRole role = placement::region_role(view);
@@ -153,7 +159,7 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
       added.erase(heir);
       continue;
     }
-    for (const FollowRule& rule : added)  // Its method and its key may have changed together.
+    for (const FollowRule& rule : added)  // The rule's method and key may have changed together.
       if (rule.collection == old.collection && rule.method != old.method &&
           !known.contains(id_of({old.collection, old.key, rule.method, ""})))
         retired[id_of({old.collection, old.key, rule.method, ""})] = {routed, true};
@@ -198,7 +204,8 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
       own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
   const bool has_moved =
       was_away && (shared.revision != 0 || !has_peer_left_alone(view, kind, own.revision));
-  // Release 0.7.0 follows without writing the replicated row, in this region or in the other.
+  // Release 0.7.0 does not update the replicated row, so that row is stale if either region has run
+  // this release.
   const bool is_shared_stale =
       shared.revision < own.revision ||
       (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);
@@ -207,7 +214,7 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
   if (!row || (has_moved && is_shared_stale)) {
     FollowPosition fresh;
     fresh.done = {counters.revision, 0};
-    // A kind that was deployed after the move has had no position to lose.
+    // A kind that was deployed after the primary region changed had no position to lose.
     const auto declared = view.find_record(record::system_collection::collections,
                                            cluster::mail::collection_of(kind));
     fresh.is_lost =

@@ -1,6 +1,9 @@
-// How far a kind of actors has followed the change feed. The position is stored twice: in a row
-// that stays in its region, which release 0.7.0 also uses, and in a replicated row, from which the
-// other region continues. docs/formats/actors.md lists the fields. Pure.
+// The position up to which the follow rules of a durable actor kind have turned record changes into
+// messages ("routed" them).
+//
+// The position is stored twice. One row stays in its region and is also used by release 0.7.0. The
+// other row is replicated, so that the other region can continue from it. docs/formats/actors.md
+// lists the fields. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,60 +19,74 @@ namespace mainstay::actor {
 
 inline constexpr const char* replicated_follow_positions = "hub-follows";
 
-// Which versions of records a rule has got.
+// Describes which versions of records a rule has delivered.
 struct RoutedVersions {
   cluster::FeedPosition done;
-  // Regions number their commits differently, so the next region begins somewhat early. Up to the
-  // revision `overlap`, it skips what is not newer than the last routed stamp of the same origin.
+  // Regions number their commits differently, so a region that takes over restarts a little early.
+  // Up to the revision `overlap`, it skips each change whose stamp is not newer than the entry in
+  // `stamps` for the change's origin region.
   std::map<std::uint32_t, HlcStamp> stamps = {};
   record::Revision overlap = 0;
 
-  // Whether the other region has routed it.
+  // Returns whether the other region has already routed this version.
   bool was_routed(const record::Record& version) const;
 };
 
-// Its revision is 0 if it may have got more than is known.
+// A rule that was removed from the definition, with the progress that it had made. A revision of 0
+// means that this progress is unknown.
 struct RetiredRule : RoutedVersions {
-  bool had_other_method = false;  // It may thus have nothing to do with its successor.
-  bool has_heir = false;  // Another method has continued it, so it matters only if it returns.
+  // True if the removed rule had another method, and so may be unrelated to the rule that replaces
+  // it.
+  bool had_other_method = false;
+  // True if a rule with another method has taken over its progress. The entry then matters only if
+  // the rule is added again.
+  bool has_heir = false;
 };
 
 struct FollowPosition : RoutedVersions {
-  std::set<std::string> loaded = {};  // The rules that have got the existing records.
-  std::string loading = {};           // The rule that is getting them.
-  std::string after = {};             // The last key that it has got.
-  // After a gap, these rules get only the records that changed after this revision.
+  std::set<std::string> loaded = {};  // The rules that have received all existing records.
+  std::string loading = {};           // The rule that is currently receiving them.
+  std::string after = {};             // The last record key that this rule has received.
+  // After a gap in the change feed, these rules receive only the records that changed after
+  // `reload_after`.
   std::set<std::string> reloading = {};
   record::Revision reload_after = 0;
   std::map<std::string, RetiredRule> retired = {};  // The removed rules.
 
-  // The rest is not stored.
-  bool is_old = false;           // It should be saved even if there is nothing to route.
-  bool has_other_rules = false;  // The stored row still has a rule that was renamed or removed.
-  bool is_lost = false;  // The kind has run before a hand-over or take-over, but must start afresh.
-  bool names_by_message = false;  // An adapter's write is named after its inbound message.
-  // If the position has just left the feed, this is when it was saved. Otherwise, it is 0.
+  // The remaining fields are not stored.
+  bool is_old = false;           // True if the position should be saved even with nothing to route.
+  bool has_other_rules = false;  // True if the stored row has a renamed or removed rule.
+  // True if the kind ran before the primary region changed, but its position is not available.
+  bool is_lost = false;
+  // True if the message for an adapter's write is named after the inbound message.
+  bool names_by_message = false;
+  // If the change feed no longer reaches back to the position, this is the time at which the
+  // position was saved. Otherwise it is 0.
   std::uint64_t gap_millis = 0;
-  // These rules continue a removed one, but another new rule could have done so too.
+  // The rules that took over a removed rule's progress although another added rule matched equally
+  // well.
   std::vector<FollowRule> doubtful_heirs = {};
 
-  // Passes the progress of a renamed rule on to its new name, and retires the removed rules.
+  // Updates the position for the current `rules`. A renamed rule keeps its progress, and removed
+  // rules move to `retired`.
   void adopt(const std::vector<FollowRule>& rules);
 };
 
 // The inverse of id_of().
 FollowRule rule_of(const std::string& id);
 
-// The method of the rule that has continued the one with `method`. It is `method` itself if there
-// is no such rule, or if several could be meant.
+// Returns the current name of a follow rule's `method` after a rename. Returns `method` itself if
+// no rule has replaced it, or if several rules could have.
 std::string renamed_method(const record::StateReader& view, const std::string& kind,
                            const std::vector<FollowRule>& rules, const std::string& collection,
                            const std::string& method);
 
-// No followed change lies between the stored position and `seen`.
+// Reads the kind's position. The caller asserts that no followed collection has changed between the
+// stored position and `seen`, so the result is at least `seen`.
 FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,
                                     const cluster::FeedPosition& seen);
-// The command is rejected if the position has changed since `view`.
+// Returns the command that saves the position. It is rejected if the stored position has changed
+// since `view`.
 record::Command save_follow_position(const record::StateReader& view, const std::string& kind,
                                      const FollowPosition& position);
 

@@ -1,4 +1,5 @@
-// A clock, a replica and a program without processes or disks, for the sandbox and the model test.
+// In-memory replacements for the clock, the replica and the worker process. The actor sandbox and
+// the model test use them to run durable actors without processes or disks.
 #pragma once
 
 #include <memory>

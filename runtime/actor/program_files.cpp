@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t program_directories_max = 10'000;
 constexpr std::uintmax_t program_data_bytes_max = 16 * limits::mib;
 
-// Python loads this at its start. It sends imports from the working directory to the copy.
+// Python runs this code at startup. It redirects imports from the working directory to the copy.
 constexpr std::string_view import_redirection = R"(import os, sys
 installed, copy, hooks = os.getcwd(), os.path.dirname(os.path.dirname(__file__)), sys.path_hooks[:]
 def find_in_copy(path):
@@ -35,8 +35,8 @@ def find_in_copy(path):
 sys.path_hooks.insert(0, find_in_copy)
 )";
 
-// Notes the files that a Python program uses before it imports mainstay_actor, which takes the
-// list.
+// Records the files that a Python program uses before it imports mainstay_actor, which then takes
+// over the list.
 constexpr std::string_view early_file_notes = R"(import sys, time
 events = sys._mainstay_events = []
 sys._mainstay_began = time.time()
@@ -48,7 +48,8 @@ def note(event, arguments):
             events.append((event, arguments))
 sys.addaudithook(note)
 )";
-// Python has no audit event for a test such as os.path.exists. Only the check needs this one.
+// Also records attempts to stat a missing file, because Python has no audit event for a test such
+// as os.path.exists. Only the startup check of a program uses this.
 constexpr std::string_view missing_file_notes = R"(import functools, os
 def note_missing(stat, path, **options):
     try:
@@ -60,7 +61,8 @@ os.stat = functools.partial(note_missing, os.stat)
 for functions in os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks:
     functions.add(os.stat)
 )";
-// The check must start the program as a worker does, so the host's own module still runs.
+// Runs the host's own sitecustomize module too, because the check must start the program exactly as
+// a worker does.
 constexpr std::string_view host_customization = R"(import os
 sys.path.remove(os.path.abspath(os.environ.pop("PYTHONPATH")))
 own = sys.modules.pop("sitecustomize")
@@ -98,7 +100,9 @@ bool is_code_file(const std::string& name) {
          name.find(".so.") != std::string::npos;
 }
 
-// Each kind hashes its own definition. Credentials and leftovers of editors may differ by host.
+// Returns whether a data file belongs to the program. Definition files do not, because each kind
+// hashes its own. Credentials and editor backups do not either, because they may differ between
+// hosts.
 bool is_plain_data(const fs::directory_entry& entry, bool is_at_top) {
   const std::string name = lower(entry.path().filename().string());
   if (is_at_top && name.ends_with(".toml")) return false;
@@ -110,7 +114,8 @@ bool is_plain_data(const fs::directory_entry& entry, bool is_at_top) {
   return entry.file_size(error) <= program_data_bytes_max;
 }
 
-// The host's packages may differ between nodes.
+// An interpreter is not part of the program, because its installed version may differ between
+// nodes.
 bool is_interpreter(const sys::Path& program) {
   return program.filename().string().starts_with("python") || program.filename() == "sh" ||
          program.filename() == "bash" || program.filename() == "env";
@@ -122,7 +127,8 @@ void add_program_file(ProgramFiles& files, const std::string& name, const sys::P
     files.emplace(name, ProgramFile{path, std::move(stamp), is_only_watched});
 }
 
-// Outside the definition's directory, where `prefix` is "/", only code counts.
+// Adds the program's files below `root`. For a tree outside the definition's directory, `prefix` is
+// "/" and only code files are added.
 void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::string& prefix) {
   std::deque<std::pair<sys::Path, std::string>> open{{root, prefix}};
   std::set<sys::Path> visited;
@@ -173,9 +179,9 @@ void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
   }
 }
 
-// Whether a relative path would give the copy other data than it was checked with. Files that a
-// worker creates in the copy would be lost, so this holds only for a directory where it creates
-// none.
+// Returns whether the copy must be the working directory, because the installed data files differ
+// from the files that the copy was checked with. Files that a worker creates in the copy would be
+// lost, so subdirectories and missing files count only if workers cannot write to `directory`.
 bool needs_own_data(const sys::Path& directory, const sys::Path& copy,
                     const std::vector<std::string>& command) {
   std::error_code error;
@@ -207,7 +213,7 @@ ProgramFiles list_program(const sys::Path& directory, const std::vector<std::str
     add_program_file(files, name.empty() ? "/" + path.filename().string() : name, path,
                      has_program && !is_code_file(word));
     has_program = has_program || word == "-m" || !sys::file_stamp(path).empty();
-    // Python imports from the directory that really holds the script.
+    // Python imports from the script's real directory, after symbolic links have been resolved.
     std::error_code error;
     const sys::Path real = fs::canonical(path, error);
     if (real.extension() == ".py" && name_within(fs::canonical(directory, error), real).empty())

@@ -11,11 +11,13 @@
 
 namespace mainstay::actor {
 
-// The rows are those of runtime/integration/hub/doubt.hpp.
+// This reads the rows that the hub keeps for verification after a restore
+// (runtime/integration/hub/doubt.hpp).
 Recovery read_recovery(const record::StateReader& view) {
   constexpr const char* commands = "hub-commands";
   Recovery recovery{record::last_restore(view.counters().revision)};
-  // A source may have been lost with its region, and a take-over must work without an operator.
+  // The wait after a take-over is limited. An external system may have been lost with its region,
+  // and a take-over must complete without an operator.
   constexpr std::uint64_t take_over_wait_ms_max = 300'000;
   const record::Pairing pairing = record::read_pairing(view);
   const bool is_take_over = pairing.taken_at > std::max(recovery.first, pairing.paired_at) &&
@@ -36,7 +38,8 @@ Recovery read_recovery(const record::StateReader& view) {
         recovery.last = std::max(recovery.last, stored.revision);
         if (flag_at(placed, "paused") && text_of(placed, "paused_by") != placement::by_restore)
           return true;
-        // After a take-over, the adapter itself asks for the resync when it starts.
+        // After a take-over, the adapter requests the resync itself when it starts, so the request
+        // may not exist yet.
         const bool is_due = awaits_take_over && stored.revision < recovery.first &&
                             record::find_value(view, "hub-positions", adapter + "/source");
         const bool is_running =

@@ -1,4 +1,4 @@
-// The table [settings] in the definition of a kind of actors. Pure.
+// The parsed [settings] table in the definition of a durable actor kind.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,14 @@
 
 namespace mainstay::actor {
 
+// A rule that calls `method` of an actor whenever a record in `collection` changes.
 struct FollowRule {
   std::string collection;
-  std::string key;  // A JSON pointer to the actor's key. If it is empty, the record's key is used.
+  // A JSON pointer to the field that holds the actor's key. If it is empty, the record's key is
+  // used.
+  std::string key;
   std::string method;
-  std::string deleted;  // The method for deletions, which are ignored if it is empty.
+  std::string deleted;  // The method to call for a deletion. If it is empty, deletions are ignored.
 };
 
 inline std::string id_of(const FollowRule& rule) {
@@ -26,12 +29,12 @@ struct Settings {
   std::vector<std::string> program;
   std::vector<FollowRule> follow;
   Millis turn_within{2'000};
-  // The limit counts each thread's whole stack, which usually has 8 MiB.
+  // The worker's memory limit. It counts the entire stack of each thread, which is usually 8 MiB.
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   json::Value values = json::Value::object();  // The program's own settings.
 };
 
-// Errors: invalid_argument, naming the setting.
+// Errors: invalid_argument, with a message that names the setting.
 Result<Settings> parse_settings(const json::Value& table);
 
 }  // namespace mainstay::actor

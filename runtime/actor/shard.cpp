@@ -22,24 +22,27 @@ constexpr std::size_t calls_max = 4'096;
 constexpr std::size_t call_bytes_max = 32 * limits::mib;
 constexpr Millis send_lag_max{60'000};
 constexpr std::uint32_t attempts_max = 3;
-// A key that has lost this many races in a row no longer shares a command with other keys.
+// An actor whose turns have conflicted this many times in a row gets a command to itself.
 constexpr std::uint32_t shared_conflicts_max = 3;
-// While two commands are in flight, turns gather for the next one, unless many keys are waiting.
+// Normally at most two commands are in flight, and further turns accumulate for the next command.
+// If many actors are ready, more commands are allowed.
 constexpr std::size_t batches_usual = 2, batches_max = 16, keys_for_batch = 16;
-// Keys that share a record conflict between commands, but not within one. After a conflict,
-// commands therefore do not overlap for this long.
+// Actors that share a record conflict across commands, but not within one command. After a
+// conflict, commands are therefore sent one at a time for this long.
 constexpr Millis serial_time{250};
-// A call waits this long for stored mail that keeps losing its races.
+// A call waits at most this long for a stored message whose turn keeps conflicting.
 constexpr std::uint64_t contended_wait_ms_max = 1'000;
 constexpr Millis batch_time_max{10};
-// If no other key is ready, the worker would be idle during the commit, so a batch may take longer.
+// If no other actor is ready, the worker would be idle during the commit, so a batch may run for
+// this much longer.
 constexpr Millis lone_key_extra_time{40};
 constexpr Millis attempt_pause{20};
 constexpr Millis backoff_min{100}, backoff_max{5'000};
 constexpr std::size_t warnings_max = 100;
 
-// Calls that must not wait for the actor's stored mail have mailboxes of their own, whose names end
-// with these characters. No actor's key contains them.
+// Calls that must not wait for the actor's stored messages use separate mailboxes, whose names end
+// with these characters. The first is for asynchronous calls, and the second is for calls to a
+// blocked actor. No actor key contains either character.
 constexpr char storing_mark = '\n', overtaking_mark = '\r';
 
 wire::ActorReply reply_of(const mail::Row& receipt) {
@@ -131,27 +134,30 @@ std::optional<Shard::Submission> Shard::next() {
     if (box->second.submitted != 0)
       batch.boxes.push_back(box);
     else if (box->second.pause == Millis{0} && !box->second.items.empty())
-      ready_.push_front(box);  // It did not fit, and begins the next batch.
+      ready_.push_front(box);  // Its turn did not fit, so it starts the next batch.
     else
       schedule(box);
   }
   Submission submission{++tickets_, draft.command()};
   batches_[submission.ticket] = std::move(batch);
   if (!submission.command.actions.empty()) return submission;
-  // The batch has only repeated what is stored already.
+  // The batch has nothing to write, for example because it only returned stored receipts.
   record::Outcome outcome;
   outcome.revision = draft.revision();
   finish(submission.ticket, outcome);
   return std::nullopt;
 }
 
+// Runs the turns of one mailbox and adds them to the batch, until the batch is full or a turn must
+// wait.
 void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
   Mailbox& own = box->second;
   const bool is_contended = own.conflicts >= shared_conflicts_max;
   batch.is_closed = is_contended && batch.turns != 0;
   while (!batch.is_closed && own.pause == Millis{0} && own.submitted < own.items.size()) {
     Item& item = own.items[own.submitted];
-    // A failing call keeps its count of attempts, so that the client's retry finds the result.
+    // A failing call is kept after its deadline. It thus uses up its attempts, and the client's
+    // retry finds the stored result.
     if (item.call && item.failures == 0 && clock_.monotonic() > item.deadline) {
       forget(item);
       own.items.erase(own.items.begin() + static_cast<std::ptrdiff_t>(own.submitted));
@@ -169,7 +175,8 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
     const bool takes_time = ahead.last.is(json::Type::null);
     const Result<bool> ran =
         item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
-    // No condition guards the response to a postponed call, so it needs current, committed data.
+    // The error of a blocked call is returned without a commit, so no condition validates it. The
+    // call is therefore repeated alone on an up-to-date replica first.
     if (!ran && item.call && !std::exchange(item.runs_alone, true) && records_.catch_up()) continue;
     if (!ran) {
       obstruct(own, ran.error());
@@ -207,7 +214,7 @@ bool Shard::is_due(const Item& item, const mail::Row& message) const {
   const bool is_replaced =
       mail::millis_of(message.queue) != item.millis && message.sent_millis != item.millis;
   if (!is_waiting || (is_replaced && !MUTANT(actor_replaced_timer_fires))) return false;
-  // The cluster time may have stepped back since the scan.
+  // The cluster time may have moved backwards since the scan.
   const bool is_early = message.is(mail::Lane::timer) && item.millis > now_millis();
   return !is_early || MUTANT(actor_timer_fires_early);
 }
@@ -223,7 +230,7 @@ Result<bool> Shard::run_call(Item& item, Draft& draft, TurnAhead& ahead) {
     item.reply.is_replayed = true;
     const bool is_same = known.hash == message.hash;
     if (!is_same) item.reply = {Errc::operation_reused, mail::reused_key_error().message};
-    // A crash has had no effect, and new code may have fixed it.
+    // A call that crashed had no effect, so it runs again if the program has changed since.
     if (!is_same || known.crashed_code.empty() || known.crashed_code == program_.code_hash())
       return true;
   }
@@ -265,8 +272,9 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
         renamed_method(*view, options_.kind, options_.follow,
                        message.sender.substr(0, message.sender.find('/')), message.method);
   }
-  // The sender may have been updated before this kind. A client's mistake must not block the actor.
-  // Neither must a report, which has no method, if release 0.7.0 has retried it.
+  // A message for an unknown method waits, because its sender may have been updated before this
+  // kind. Two cases fail instead of blocking the actor. One is a client's asynchronous call, which
+  // has a hash. The other is a notice without a method that release 0.7.0 has retried.
   if (message.is(mail::Lane::message) && message.hash.empty() && !message.method.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)
       return fail(
@@ -275,11 +283,12 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
               "{} waits, because {}. Deploy the method, or run `mainstay service discard {} {}`",
               describe(message), known.error().message, options_.kind,
               mail::address_of(item.name).id));
-  // The row goes first, because a timer may set itself again.
+  // The row is removed before the turn, because a timer's handler may set the same timer again.
   TRY(draft.remove(collection_, item.name));
   TRY_ASSIGN(const bool has_ended, attempt(item, message, draft, ahead));
   if (!has_ended) return false;
-  // The sender would take an exceeded limit for a refusal, and nobody would learn of it.
+  // An exceeded limit becomes a dead letter instead of a reply. The sender would mistake the reply
+  // for a normal rejection, and no operator would notice.
   const bool is_answered = !message.reply_to.empty() && !message.has_failed &&
                            !(message.error && message.error->code == Errc::too_large);
   if (is_answered || !message.error) TRY(overtake_letters(item, message, draft));
@@ -293,7 +302,7 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   return true;
 }
 
-// Leaves the reply in the item, or the error in the message.
+// Runs one turn. It stores the reply in `item`, or the error in `message`.
 Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead) {
   using End = TurnResult::End;
   TurnResult result = item.rejection ? TurnResult{End::refused, *item.rejection}
@@ -321,7 +330,8 @@ Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAh
 }
 
 Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
-  TRY(draft.remove(collection_, item.name));  // A refusal has discarded the first removal.
+  // If the handler rejected the message, the first removal was discarded.
+  TRY(draft.remove(collection_, item.name));
   sequence_.witness(draft.stamp());
   mail::Answer made =
       mail::answer_to(options_.kind, request, item.reply.text, sequence_.next(), now_millis());
@@ -334,7 +344,8 @@ Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& dr
   return {};
 }
 
-// A timer keeps its name, so that the actor can still cancel or replace it.
+// Turns a failed message into a dead letter. A timer keeps its name, so that the actor can still
+// cancel or replace it.
 Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
   const std::string error = message.error.value_or(Error{}).message;
   if (dead_letters_ >= cluster::dead_letters::letters_max) {
@@ -350,7 +361,7 @@ Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
   message.attempts += std::max(item.failures, 1U);
   message.failed_millis = now_millis();
   if (!item.place.empty()) message.queue = item.place;
-  // Letters are listed, and thus retried, in the order of these times.
+  // Dead letters are listed and retried in the order of these times, so the times must increase.
   last_letter_millis_ = std::max(last_letter_millis_ + 1, now_millis());
   const mail::Row letter = mail::dead_letter_of(std::move(message), last_letter_millis_);
   draft.put(collection_, letter.name, to_text(letter));
@@ -358,7 +369,9 @@ Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
   return {};
 }
 
-// The mark commits with the turn, so nobody must guess later whether a retry keeps the order.
+// Marks the actor's last earlier dead letter as overtaken, and the last dead letter from the same
+// sender as superseded. The marks commit with the turn, so it is always known whether retrying a
+// dead letter would break the order.
 Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
                                      Draft& draft) const {
   if (letters_.empty()) return {};
@@ -370,8 +383,9 @@ Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
       if (stored) letter = mail::row_of(name, stored->view());
       return stored && letter.is(mail::Lane::dead);
     };
-    // The second read sees a timer that this turn has cancelled. Its condition keeps the mark from
-    // bringing back a letter that an operator retries or discards meanwhile.
+    // The second read detects a timer that this turn has cancelled. It also adds a condition, so
+    // that writing the mark cannot restore a dead letter that an operator concurrently retries or
+    // discards.
     letters_.each_before(line, message, item.place, [&](const std::string& name) {
       return !(is_letter(name, draft.peek_before(collection_, name)) &&
                is_letter(name, draft.get(collection_, name))) &&
@@ -414,7 +428,8 @@ bool Shard::finish(std::uint64_t ticket, const Result<record::Outcome>& outcome)
   return false;
 }
 
-// A command ends before a later turn that is rejected. That turn and those after it run alone.
+// Handles a committed command. If the cluster rejected a later turn of the command, only the turns
+// before it were committed. That turn and the following turns are then repeated one at a time.
 void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
   while (box.submitted != 0 && !box.items[box.submitted - 1].extent.is_committed(outcome)) {
     box.items[--box.submitted].runs_alone = true;
@@ -443,13 +458,13 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
     forget(item);
     box.items.pop_front();
   }
-  // A scan before the commit has not seen the timer.
+  // A scan that ran before this commit could not see the timer that the turns have set.
   first_timer_millis_ = std::min(first_timer_millis_, timer_millis);
   if (!MUTANT(actor_scan_overtakes_new_timer)) yield_to_timer(box, timer_millis);
 }
 
-// Turns are simply run again, even if their command may still commit. Its conditions and those of
-// the new command exclude each other.
+// Handles a failed command by running its turns again. This is safe even if the command may still
+// commit, because its conditions and those of the repeated command cannot both hold.
 void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone) {
   const std::size_t count = std::exchange(box.submitted, 0);
   report_.repeats += count;
@@ -469,7 +484,8 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
     box.items[at].is_in_doubt |= !is_rejection && !is_refusal && error.code != Errc::storage_full;
   }
   Item& first = box.items.front();
-  // A fence also stops the receipt of an earlier rejection.
+  // A fenced operation ID also prevents storing the receipt for an earlier rejection, so the
+  // fencing error replaces that rejection.
   if (error.code == Errc::operation_fenced && was_alone && first.call) first.rejection.reset();
   if (is_rejection && !was_alone) return;
   if (is_rejection && !first.rejection) {
@@ -483,7 +499,8 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
   }
 }
 
-// The mail is retried without a backoff, which would lower its chance to commit.
+// Lets waiting calls overtake a stored message that keeps conflicting. The message is retried
+// without backoff, because backoff would lower its chance to commit.
 void Shard::let_calls_pass(Mailbox& box) const {
   const auto is_late = [this](const Item& item) {
     return item.call && item.millis + contended_wait_ms_max <= now_millis();
@@ -497,7 +514,8 @@ void Shard::let_calls_pass(Mailbox& box) const {
   box.pause = attempt_pause;
 }
 
-// A caller is told about the obstacle, and can retry. Stored mail holds up the mail after it.
+// Handles a turn that cannot run. A call fails with the error, and its client can retry. A stored
+// message is retried with backoff, and blocks the actor's later messages.
 void Shard::obstruct(Mailbox& box, const Error& error) {
   const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(box.submitted);
   if (item->call) {
@@ -522,7 +540,8 @@ void Shard::forget(const Item& item) {
 
 void Shard::schedule(Box box) {
   Mailbox& own = box->second;
-  // The backlog of a blocked key must not fill the window. A later scan finds it again.
+  // Unload a blocked actor's backlog, so that it does not use up the limit on loaded messages. A
+  // later scan finds it again.
   while (!own.obstacle.empty() && own.items.size() > 1) {
     Item& last = own.items.back();
     if (last.call) {
@@ -544,7 +563,8 @@ void Shard::schedule(Box box) {
   }
 }
 
-// A call may have brought what the actor's mail is waiting for.
+// Ends a blocked actor's backoff, because a completed call may have supplied the data that its
+// stored message is waiting for.
 void Shard::wake(std::string_view key) {
   if (sleeping_.empty() || !is_blocked(key)) return;
   const Box box = mailboxes_.find(key);

@@ -1,9 +1,14 @@
-// The logic of one runner: which turn runs next, which turns share a command, and what follows from
-// its outcome. It holds only work that can run now, so an idle actor costs no memory, and it can be
-// destroyed at any moment. It does no I/O of its own. Use it from one thread.
+// The scheduler for one shard of a durable actor kind. A turn is one run of an actor's handler. The
+// Shard decides which turn runs next, which turns are committed together as a batch, and how to
+// handle the outcome.
 //
-// shard.cpp runs turns, shard_group.cpp runs several ahead, and shard_scan.cpp finds stored work
-// and orders it around timers.
+// It holds only the work that is ready to run, so an idle actor uses no memory, and the Shard can
+// be destroyed at any time without losing stored work. It does no I/O of its own and is not
+// thread-safe. "Mail" means an actor's stored messages.
+//
+//   shard.cpp         runs turns
+//   shard_group.cpp   sends several turns to the program at once
+//   shard_scan.cpp    finds stored messages and timers, and orders them
 #pragma once
 
 #include <algorithm>
@@ -38,9 +43,9 @@ class Shard {
   using Respond = std::function<void(wire::ActorReply)>;
   struct Submission {
     std::uint64_t ticket = 0;
-    record::Command command;  // It has no operation ID yet.
+    record::Command command;  // The caller must assign the operation ID.
   };
-  // What has happened since the last report.
+  // The counters and warnings since the last call of take_report().
   struct Report {
     std::uint64_t turns = 0, failures = 0, repeats = 0, skipped = 0;
     Millis timer_lateness{0};
@@ -53,63 +58,70 @@ class Shard {
 
   // `respond` is called at most once. A call that expires before its turn gets no response.
   void call(wire::ActorCall call, Respond respond);
-  // Finds stored messages, timers and chores. The view must have all that was committed before
-  // `current_millis`, and no later timer fires.
+  // Finds stored messages, due timers and maintenance work. `view` must include everything that was
+  // committed before `current_millis`. Timers that are due after that time do not fire.
   void scan(const record::StateReader& view, std::uint64_t current_millis);
-  // The collections after whose changes a scan may find new work.
+  // Returns the collections whose changes should trigger another scan.
   std::vector<std::string> inputs() const;
-  // Whether the last scan has left followed changes, so that another is needed without a change.
+  // Returns whether the last scan left followed changes unrouted, so that another scan is needed
+  // even without a further change.
   bool is_behind_feed() const { return is_behind_feed_; }
-  // Whether next() would do anything.
+  // Returns whether next() would do anything.
   bool has_work() const;
   // Runs one batch of turns. The caller submits the command and passes its outcome to finish().
   std::optional<Submission> next();
   // Returns true if a scan is likely to find more work, as after one page of followed changes.
   bool finish(std::uint64_t ticket, const Result<record::Outcome>& outcome);
 
-  // The earliest timer that the last scan has left, or never_millis.
+  // Returns the due time of the earliest timer that the last scan did not load, or never_millis.
   std::uint64_t next_timer_millis() const { return next_timer_millis_; }
-  // When the next key ends its backoff.
+  // Returns the earliest time at which an actor's backoff ends.
   std::optional<MonotonicTime> next_retry() const;
-  // The age of the oldest stored message or overdue timer that could run.
+  // Returns the age of the oldest stored message or overdue timer that is ready to run.
   Millis lag() const { return std::max(lag_, timer_lag_); }
-  // Why some work cannot proceed, or "".
+  // Returns the reason why some work cannot proceed, or "".
   std::string stuck() const;
   Report take_report();
 
  private:
-  // A call, or the name of a stored message or timer, which is read when its turn comes.
+  // One input for an actor. It is either a call, or the name of a stored message or timer that is
+  // read just before its turn.
   struct Item {
     std::string name;
-    std::uint64_t millis = 0;  // When it arrived or was due.
-    std::string place = {};    // An actor's stored messages run in this order.
+    std::uint64_t millis = 0;  // When the item arrived or was due.
+    std::string place = {};    // The sort key among an actor's stored messages.
     std::optional<wire::ActorCall> call = {};
     Respond respond = {};
     MonotonicTime deadline = {};
     std::uint32_t failures = 0;
-    bool runs_alone = false;              // A batch that contained it was rejected.
-    bool is_in_doubt = false;             // An earlier command with it may still commit.
-    std::optional<Error> rejection = {};  // Why the cluster has rejected its turn.
-    std::uint64_t group_ticket = 0;       // It is 0 until the item has been in a group.
-    // The results of its last turn, which count after the commit.
+    bool runs_alone = false;   // True after a batch that contained the item was rejected.
+    bool is_in_doubt = false;  // True if an earlier command with this item may still commit.
+    std::optional<Error> rejection = {};  // Why the cluster rejected the item's turn.
+    std::uint64_t group_ticket = 0;  // 0 until the item has been sent to the program in a group.
+    // The results of the item's last turn, which are reported only after the commit.
     wire::ActorReply reply = {};
     Counts counts = {};
     std::string warning = {};
     std::uint64_t timer_millis = never_millis;
     bool has_run = false;
     Draft::Extent extent = {};
-    bool passes_timers = false;  // The call has waited for a timer whose due time does not advance.
-    std::uint64_t barriers = 0;  // So many barriers came before the call.
-    record::Revision awaited = 0;  // The call follows the mail up to here. It is 0 until known.
-    bool has_mail = false;         // That mail has run.
+    // True if the call stops waiting for timers, because a timer keeps firing without advancing its
+    // due time.
+    bool passes_timers = false;
+    std::uint64_t barriers = 0;  // The number of read barriers completed before the call arrived.
+    // The call runs after the actor's messages up to this revision. It is 0 until the revision is
+    // known.
+    record::Revision awaited = 0;
+    bool has_mail = false;  // True once those messages have run.
   };
-  // A mailbox is in exactly one of ready_, sleeping_ and batches_.
+  // The queue of one actor. Each mailbox is in exactly one of `ready_`, `sleeping_` and `batches_`.
   struct Mailbox {
     std::deque<Item> items;
     std::size_t submitted = 0;  // This many items at the front are in a batch.
     std::uint32_t conflicts = 0;
-    Millis pause{0};    // It sleeps this long before its next turn.
-    Millis backoff{0};  // The last such pause for an obstacle.
+    Millis pause{0};    // The delay before the next turn.
+    Millis backoff{0};  // The last delay that `obstacle` has caused.
+    // The reason why the first item cannot run, or empty.
     std::string obstacle;
     MonotonicTime wakes_at;
   };
@@ -125,7 +137,7 @@ class Shard {
     Draft draft;
     TurnAhead ahead;
   };
-  using Group = std::map<std::uint64_t, Prepared>;  // By the items' tickets.
+  using Group = std::map<std::uint64_t, Prepared>;  // The key is Item::group_ticket.
   struct SlotScan;
 
   std::uint64_t now_millis() const { return sys::millis_of(clock_.wall()); }
@@ -135,7 +147,8 @@ class Shard {
   void fill(Batch& batch, Draft& draft, Group& group, Box box);
   static mail::Row message_of_call(const Item& item);
   bool is_due(const Item& item, const mail::Row& message) const;
-  // These return false if the turn is to be attempted again soon. An error is an obstacle.
+  // These three functions return false if the turn must be retried soon. An error means that the
+  // turn is blocked.
   Result<bool> run_call(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> run_stored(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
@@ -173,7 +186,8 @@ class Shard {
   void finish_chore(std::uint64_t ticket, const std::optional<Error>& error);
 
   const ShardOptions options_;
-  const std::string collection_;  // The kind's mail.
+  // The collection that stores the kind's messages, timers and receipts.
+  const std::string collection_;
   Records& records_;
   Program& program_;
   const sys::Clock& clock_;
@@ -183,17 +197,19 @@ class Shard {
   Mailboxes mailboxes_;
   std::deque<Box> ready_;
   std::multimap<MonotonicTime, Box> sleeping_;
-  std::map<std::uint64_t, Batch> batches_;  // In flight, by ticket.
-  // The names and times of the stored items in all mailboxes.
+  std::map<std::uint64_t, Batch> batches_;  // The batches in flight, by ticket.
+  // The name and time of each stored message or timer that is in a mailbox.
   std::unordered_map<std::string, std::uint64_t> loaded_;
   std::size_t calls_ = 0, call_bytes_ = 0;
   std::uint64_t group_tickets_ = 0;
-  MonotonicTime serial_until_;  // Until then, one batch is in flight at most.
+  MonotonicTime serial_until_;  // Until this time, at most one batch is in flight.
 
-  // Commands other than turns. One of each kind is in flight at most, and its kind is its ticket.
+  // A chore is a maintenance command that holds no turns. It declares collections, routes followed
+  // changes or removes old receipts. At most one chore of each kind is in flight, and the kind
+  // serves as its ticket.
   enum ChoreKind : std::uint8_t { declaring, routing, sweeping, chore_kinds };
   struct Chore {
-    std::deque<record::Command> commands;  // Until they are submitted.
+    std::deque<record::Command> commands;  // The commands that have not been submitted yet.
     bool is_in_flight = false;
     std::string problem;
 
@@ -201,24 +217,28 @@ class Shard {
   };
   std::vector<Chore> chores_ = std::vector<Chore>(chore_kinds);
   std::uint64_t tickets_ = chore_kinds;
-  std::vector<std::string> skipped_;  // By the command that routes.
+  std::vector<std::string> skipped_;  // The records that the pending routing command skips.
 
   std::optional<MonotonicTime> rules_differ_since_;
   std::string rule_problem_;
   bool is_set_up_ = false, is_behind_feed_ = false, is_loading_ = false;
   std::uint32_t scans_ = 0;
-  record::Revision routed_ = 0;  // As in Following::Step.
+  record::Revision routed_ = 0;  // All followed changes up to this revision have been routed.
   // One read barrier serves all calls that have arrived before it.
   std::uint64_t barriers_ = 0;
   record::Revision barrier_revision_ = 0;
-  std::bitset<mail::slots> barrier_slots_;  // These had messages at the barrier.
+  // The slots (hash buckets of actors) that had messages at the last barrier.
+  std::bitset<mail::slots> barrier_slots_;
   MonotonicTime barrier_after_;
-  bool is_clogged_ = false;  // Blocked actors fill the window, so no further mail is loaded.
+  // True if blocked actors have used up the limit on loaded messages, so that no more can be
+  // loaded.
+  bool is_clogged_ = false;
   std::size_t dead_letters_ = 0;
-  mail::LetterLines letters_;  // It includes those that are being committed.
+  mail::LetterLines letters_;  // The dead letters, including those that are being committed.
   std::uint64_t last_letter_millis_ = 0;
   std::uint64_t next_timer_millis_ = never_millis;
-  std::uint64_t first_timer_millis_ = never_millis;  // It includes the loaded timers.
+  // The earliest due time of any timer, including the loaded timers.
+  std::uint64_t first_timer_millis_ = never_millis;
   Millis lag_{0}, timer_lag_{0};
   Report report_;
 };

@@ -1,6 +1,9 @@
-// The part of Shard that gives the program several turns at once. A turn that reads nothing depends
-// only on its message and its state. Its result therefore stays valid until an earlier turn of the
-// batch touches one of them. Any turn without a valid result runs alone, in its usual place.
+// The part of Shard that sends a group of turns to the program at once, to save round trips. A turn
+// is one run of an actor's handler.
+//
+// A turn that reads no records depends only on its message and its actor's state. Its result
+// therefore stays valid unless an earlier turn of the batch accesses either of them. A turn without
+// a valid result is run again individually, in its normal order.
 #include <utility>
 
 #include "runtime/actor/shard.hpp"
@@ -21,7 +24,8 @@ std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft
                     clock_.monotonic() > item.deadline))
     return std::nullopt;
   const auto stored = draft.get(collection_, item.name);
-  // A stored row is the receipt of a call, or the message of any other item.
+  // A call must have no stored row, because that row would be its receipt. Any other item must have
+  // a row, which is its message.
   if (!stored || stored->empty() != item.call.has_value()) return std::nullopt;
   if (item.call) return message_of_call(item);
   mail::Row message = mail::row_of(item.name, stored->view());
@@ -29,7 +33,8 @@ std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft
   return message;
 }
 
-// An item joins only one group. If the worker dies in it, each item thus gets its attempts alone.
+// Runs the first turn of each ready actor in advance. An item joins only one group, so if the
+// worker dies during the group, each item is retried individually.
 Shard::Group Shard::run_group(Draft& draft) {
   Group group;
   if (ready_.size() < 2 || !draft.has_steps() || !program_.has_groups()) return group;

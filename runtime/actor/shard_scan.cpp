@@ -1,8 +1,11 @@
-// The part of Shard that finds stored work and orders it around timers.
+// The part of Shard that finds stored messages and timers, and orders them.
 //
-// An actor handles its inputs in the order of their times. That is the commit of a message or
-// followed change, the due time of a timer, and the arrival of a call. It does not matter who has
-// sent a message or set a timer. Only an actor that cannot proceed lets calls pass.
+// An actor handles its inputs in time order. The time of a message or followed change is its
+// commit, that of a timer is its due time, and that of a call is its arrival. The sender makes no
+// difference. Calls overtake other inputs only if the actor is blocked.
+//
+// Actors are hashed into slots, and each shard owns some of the slots. "Mail" means stored
+// messages, and the "window" is the set of stored items that are loaded into memory.
 #include <algorithm>
 #include <bitset>
 #include <utility>
@@ -22,17 +25,19 @@ namespace mainstay::actor {
 
 namespace {
 
-// These bound the stored items in memory. Timers have a share that messages cannot take.
+// The limits on the stored items in memory. The difference between the two is reserved for timers.
 constexpr std::size_t window_messages_max = 3'072, window_items_max = 4'096;
 constexpr std::size_t key_items_max = 512;
 constexpr std::size_t slot_rows_max = 20'000;
 constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
-// A held call is rejected shortly before its deadline, so that the caller learns the reason.
+// A call that must wait is rejected shortly before its deadline, so that the caller receives the
+// reason.
 constexpr Millis held_call_pause{5}, held_call_margin{100}, failed_barrier_pause{100};
 constexpr Millis rules_agree_within{30'000};
 
-// Finds the shard's slots that have rows. A search in an empty slot would pass over all recently
-// erased rows up to the next stored one, so each search here settles all slots before its result.
+// Returns the shard's slots that have rows in `lane`. A seek in an empty slot must skip all
+// recently erased rows up to the next stored row. Each seek here therefore also rules out all slots
+// before its result.
 std::bitset<mail::slots> used_slots(const record::StateReader& view, const ShardOptions& options,
                                     mail::Lane lane) {
   std::bitset<mail::slots> used;
@@ -56,14 +61,16 @@ std::bitset<mail::slots> used_slots(const record::StateReader& view, const Shard
   return used;
 }
 
-// Whether a stored message, or the followed change behind it, was committed up to `last`.
+// Returns whether a stored message, or the followed change that it came from, was committed at or
+// before the revision `last`.
 bool is_mail_up_to(record::Revision last, const record::StateReader& view,
                    const std::string& collection, std::string_view name, std::string_view queue) {
   if (!mail::is_sent(name)) return mail::revision_of_change(queue) <= last;
   return view.find_record(collection, name).value_or(record::Record{}).revision <= last;
 }
 
-// Whether the shard's node has rejected an update, and runs the previous definition.
+// Returns whether the shard's node has rejected an update of the program, and still runs the
+// previous definition.
 bool runs_previous_definition(const record::StateReader& view, const std::string& kind,
                               std::uint32_t shard) {
   const auto placed =
@@ -81,7 +88,7 @@ std::set<std::string> ids_of_rules(const std::vector<FollowRule>& rules) {
   return ids;
 }
 
-// The adapter whose lost messages may precede this timer, or "".
+// Returns the adapter that is still rereading lost messages which may precede this timer, or "".
 std::string awaited_by_timer(const record::StateReader& view, const std::string& collection,
                              std::string_view name, std::optional<Recovery>& recovery) {
   if (!recovery) recovery = read_recovery(view);
@@ -93,11 +100,13 @@ std::string awaited_by_timer(const record::StateReader& view, const std::string&
 
 }  // namespace
 
-// What the scan of a slot's messages tells the scan of its timers.
+// The state that the scan of a slot's messages passes to the scan of its timers.
 struct Shard::SlotScan {
   std::uint32_t number = 0;
+  // Only timers that are due before this time may be loaded.
   std::uint64_t timers_before = 0;
-  std::map<std::string, std::uint64_t, std::less<>> left_out = {};  // Each key's first such item.
+  // For each actor, the time of its first item that was not loaded.
+  std::map<std::string, std::uint64_t, std::less<>> left_out = {};
   std::uint64_t newest_message = 0;
   std::string last_sent = {};
 
@@ -118,7 +127,8 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   sequence_.witness(view.counters().stamp);
   is_set_up_ = set_up(view);
   if (!is_set_up_) return;
-  // The host needs a moment to stop a paused shard. Mail from after the pause must already wait.
+  // The host takes a moment to stop a paused shard, and messages that arrive in that time must not
+  // run.
   if (placement::find_placement(view, placement::services,
                                 placement::shard_name(options_.kind, options_.shard))
           .paused)
@@ -135,7 +145,8 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
                     [this](const std::string& name) { return loaded_.contains(name); });
 
   Chore& route = chores_[routing];
-  // The rules of a kind's first definition count only after its program has accepted them.
+  // The follow rules of a kind's first definition take effect only after its program has started
+  // and accepted them.
   const bool routes =
       options_.shard == 0 && !route.is_in_flight &&
       (!program_.methods().empty() || view.find_record(follow_positions, options_.kind));
@@ -161,7 +172,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
     timers_before = std::min(timers_before, step ? step->routed_before : 0);
   next_timer_millis_ = first_timer_millis_ = never_millis;
   lag_ = timer_lag_ = Millis{0};
-  // Each scan begins with another slot, so that all get their turn when the window is full.
+  // Each scan starts at a different slot, so that no slot starves when the window is full.
   const std::uint32_t own = mail::slots / options_.shards;
   scans_ = (scans_ + 1) % own;
   const auto messages = used_slots(view, options_, mail::Lane::message);
@@ -177,8 +188,10 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
       std::cmp_greater_equal(std::ranges::count_if(mailboxes_, has_obstacle), window_messages_max);
 }
 
-// Only the first shard routes. During an update, the others wait until it has their rules. After a
-// rejected update, it never will, so they go by its rules. Returns the reason for a long wait.
+// Chooses the follow rules that this shard uses. Only the first shard turns followed changes into
+// messages. During an update, the other shards wait until it has their rules. If the update was
+// rejected, that never happens, so they adopt the first shard's rules. Returns a problem
+// description after a long wait, and otherwise "".
 std::string Shard::agree_on_rules(const record::StateReader& view) {
   if (options_.shard == 0 || options_.follow.empty()) return {};
   FollowPosition position = read_follow_position(view, options_.kind, {});
@@ -202,7 +215,8 @@ std::string Shard::agree_on_rules(const record::StateReader& view) {
          "and deploy the same files on every node";
 }
 
-// Only missing collections are declared, because a declaration replaces the user's schema.
+// Declares the kind's collections, and returns true once they are usable. Only missing collections
+// are declared, because a declaration would replace the user's schema.
 bool Shard::set_up(const record::StateReader& view) {
   Chore& chore = chores_[declaring];
   for (const auto& [name, declaration] : {std::pair{&collection_, mail::declaration},
@@ -228,15 +242,16 @@ bool Shard::set_up(const record::StateReader& view) {
   return false;
 }
 
-// In a kind with follow rules, messages and changes run in the order of their commits. The index
-// has a sent message too early, so the scan keeps it until it has reached the message's place.
+// Loads a slot's messages into the mailboxes. In a kind with follow rules, messages and changes run
+// in commit order. The index lists a sent message under a time before its commit, so the scan holds
+// the message in `found` until it reaches the correct position.
 void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   struct Found {
     std::string name;
     std::uint64_t millis = 0;
     record::Revision awaited = 0;
   };
-  std::multimap<std::string, Found> found;  // By place.
+  std::multimap<std::string, Found> found;  // The key is the message's sort position.
   const auto is_full = [this] { return is_loading_ || loaded_.size() >= window_messages_max; };
   const auto load_up_to = [&](std::string_view last) {
     while (!found.empty() && (found.begin()->first <= last || found.size() > window_messages_max)) {
@@ -257,7 +272,8 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   const auto on_message = [&](std::string_view queue, std::string_view name) {
     const std::string_view key = mail::address_of(name).key;
     Found one{std::string{name}, mail::millis_of(queue)};
-    // Stamps stay ahead for a while after a clock has been corrected.
+    // Stamps stay in the future for a while after a clock has been corrected, so use the send time
+    // instead.
     if (one.millis > now && mail::is_sent(name))
       one.millis = std::min(one.millis, sent_millis(one.name));
     if (!has_measured && !is_blocked(key)) {
@@ -314,7 +330,7 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
           awaited);
     if (!must_wait && awaited.empty() && loaded_.emplace(name, due).second)
       add_timer(key, name, due);
-    // The mailbox may still hold the timer that this one has replaced.
+    // The mailbox may still hold an earlier timer that this timer has replaced.
     const auto loaded = loaded_.find(std::string{name});
     if (loaded != loaded_.end() && loaded->second == due) return true;
     slot.left_out[std::string{key}] = due;
@@ -326,15 +342,16 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot.number), on_timer);
 }
 
-// Returns false if the key's later messages must wait for another scan.
+// Adds a stored message to its actor's mailbox. Returns false if the actor's later messages must
+// wait for another scan.
 bool Shard::add_message(std::string_view key, Item item) {
   if (loaded_.contains(item.name))
     return !is_blocked(key) || mailbox(key)->second.items.back().name != item.name;
   Mailbox& box = mailbox(key)->second;
   if (box.items.size() >= key_items_max && !box.items.back().call) return false;
   auto place = box.items.end();
-  // A retried dead letter returns to its place before the held message, which may be waiting for
-  // it.
+  // A retried dead letter is inserted before the blocked message if it is older, because that
+  // message may be waiting for it.
   if (!box.obstacle.empty()) {
     if (box.submitted != 0) return false;
     --place;
@@ -346,7 +363,7 @@ bool Shard::add_message(std::string_view key, Item item) {
   return true;
 }
 
-// A timer runs after all input from before its due time, and before later input.
+// Inserts a timer after all input from before its due time, and before all later input.
 void Shard::add_timer(std::string_view key, std::string_view name, std::uint64_t due) {
   Mailbox& box = mailbox(key)->second;
   std::size_t at = box.items.size();
@@ -361,16 +378,18 @@ std::uint64_t Shard::sent_millis(const std::string& name) const {
   return found && found->record ? mail::row_of(name, found->record->value.view()).sent_millis : 0;
 }
 
-// A message is queued at the last commit before it, which is long ago in a quiet cluster.
+// Returns whether the item arrived after `due`. The send time is checked too, because a message's
+// queue time is that of the last commit before it, which can be long ago in a quiet cluster.
 bool Shard::is_after(const Item& item, std::uint64_t due) const {
   return item.millis > due || (!item.call && sent_millis(item.name) > due);
 }
 
-// Unloads the stored items that must follow an overdue timer which is not in the mailbox yet. A
-// later scan loads them together.
+// Unloads the stored items that must run after an overdue timer that is not in the mailbox yet. A
+// later scan loads them again together with the timer.
 void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
   if (due == never_millis || due > now_millis()) return;
-  // Messages keep their order, whatever the senders' clocks say.
+  // Only a suffix of the messages is unloaded, so that they keep their order even if the senders'
+  // clocks disagree.
   std::size_t first = box.items.size();
   bool is_last = true;
   for (std::size_t at = first; at-- > box.submitted;) {
@@ -386,7 +405,8 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
   }
 }
 
-// Whether the next item is a new call that arrived after a timer of its actor was due.
+// Returns whether the next item is a call without a receipt that arrived after one of its actor's
+// timers was due.
 bool Shard::awaits_timer(Box box, Draft& draft) const {
   const Mailbox& own = box->second;
   const Item& item = own.items[own.submitted];
@@ -408,7 +428,8 @@ bool Shard::awaits_timer(Box box, Draft& draft) const {
   return is_overdue && !draft.peek(collection_, item.name).value_or(false);
 }
 
-// Another node may have acknowledged a write that this replica lacks.
+// Performs a read barrier, because another node may have acknowledged a write that this replica
+// lacks. Returns false if the barrier failed.
 bool Shard::pass_barrier() {
   if (clock_.monotonic() < barrier_after_) return false;
   if (!records_.catch_up()) {
@@ -424,7 +445,8 @@ bool Shard::pass_barrier() {
   return true;
 }
 
-// Whether the next item is a new call, and its actor may lack a message or change from before it.
+// Returns whether the next item is a call without a receipt whose actor may not yet have handled an
+// earlier message or change.
 bool Shard::awaits_mail(Box box, Draft& draft) {
   Item& item = box->second.items[box->second.submitted];
   if (!item.call || item.call->key != box->first || item.has_mail || is_clogged_) return false;
@@ -445,7 +467,8 @@ bool Shard::awaits_mail(Box box, Draft& draft) {
   return is_behind && !draft.peek(collection_, item.name).value_or(false);
 }
 
-// Stored items pass the call at the front, because what it awaits is among them or waits for them.
+// Delays the call at the front of the mailbox. Stored items move ahead of it, because the input
+// that the call waits for is one of them or comes after them.
 void Shard::hold_call(Mailbox& box) {
   const auto is_stored = [](const Item& one) { return !one.call; };
   auto last = std::ranges::find_if(box.items, is_stored);
@@ -464,8 +487,8 @@ void Shard::hold_call(Mailbox& box) {
     box.pause = held_call_pause;
 }
 
-// A receipt lasts as long as the store keeps the idempotency keys of its time. A jump of the clocks
-// or a long stop therefore erases none early.
+// Returns the commands that remove expired receipts. A receipt expires together with the store's
+// idempotency keys of the same revision, so a clock jump or a long stop never removes it early.
 std::deque<record::Command> Shard::sweep(const record::StateReader& view) const {
   const record::Revision floor = view.counters().floor;
   std::deque<record::Command> commands;

@@ -23,9 +23,11 @@ constexpr std::size_t state_bytes_max = 256 * limits::kib;
 constexpr std::size_t effects_max = 200;
 constexpr std::size_t timer_bytes_max = 128;
 constexpr std::uint64_t timer_repeats_max = 50;
-// A timer that is less overdue may just be due now by another clock.
+// A timer counts as backdated if it is overdue by this much when it is set. A smaller difference
+// may be clock skew.
 constexpr std::uint64_t backdated_ms_min = 5'000;
-// Later input after a backdated timer is a new event, and not the next record of a history.
+// Input that arrives this long after a backdated timer is treated as an unrelated event, and not as
+// the next record of an imported history.
 constexpr std::uint64_t history_gap_ms_max = 600'000;
 constexpr std::size_t error_bytes_max = 1'000;
 constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
@@ -58,6 +60,8 @@ TurnResult stopped_by(const Error& error) {
                error.message);
 }
 
+// Runs a single turn, and applies the program's reads and requested actions ("effects") to the
+// draft.
 class Execution {
  public:
   Execution(const TurnContext& context, const mail::Row& message, Draft& draft)
@@ -280,7 +284,7 @@ class Execution {
     if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
       return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
     row.queue = mail::timer_queue(key_, row.sent_millis);
-    // A retried message arrives now.
+    // A retried dead letter counts as arriving at the current time, not at its original send time.
     row.is_backdated = message_.former_queue.empty() || message_.name.starts_with('t')
                            ? row.sent_millis + backdated_ms_min < message_.sent_millis
                            : row.sent_millis < context_.now_millis;
@@ -293,9 +297,13 @@ class Execution {
     return {};
   }
 
-  // The node cannot know whether a past deadline was missed, or was met by the next record of a
-  // history. Neither order is thus always right. A backdated timer leaves a receipt, and the
-  // actor's next input tells a person, whatever its handler does. Only a call may be a mere query.
+  // Warns about a timer that was set to a past time, as happens when history is imported. The node
+  // cannot know whether that deadline was missed, or was met by the next record of the history, so
+  // neither order is always right.
+  //
+  // The timer's turn therefore leaves a marker, and the actor's next input turns the marker into a
+  // notice for an operator. A call that changes nothing, or input from the actor itself, does not
+  // count.
   Result<void> note_backdated_timer(const Value& last) {
     const std::string collection = mail::collection_of(context_.kind);
     const std::string name = mail::call_name(key_, "backdated-" + hex_of(xxh3_128(key_)));
@@ -330,7 +338,8 @@ class Execution {
     return {};
   }
 
-  // The timer keeps firing, because a handler may divide long work in this way.
+  // Reports a timer that keeps firing without advancing its due time. The timer is not stopped,
+  // because a handler may split up long work in this way.
   Result<void> report_repeats(const std::string& collection) {
     mail::Row report{.name = mail::message_name("*", "repeats-" + message_.method),
                      .body = "null",
@@ -346,8 +355,9 @@ class Execution {
     return {};
   }
 
-  // The work of a failed timer stays undone. Without a method, its dead letter cannot be retried.
-  // A timer has only one such letter, because the kind's actors block at the limit of dead letters.
+  // Preserves the dead letter of a failed timer when that timer is set again or cancelled, because
+  // its work was never done. The copy has no method, so it cannot be retried. Each timer has only
+  // one such copy, because the kind's actors block at the limit of dead letters.
   Result<void> keep_failure(const std::string& collection, const std::string& timer) {
     TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, mail::timer_name(key_, timer)));
     if (stored.empty()) return {};
@@ -371,12 +381,14 @@ class Execution {
     return row;
   }
 
-  // An ID can be taken if a client reuses its idempotency key after the retention window, or if a
-  // timer is set to the same time again. The state machine would ignore such a ledger entry.
+  // Returns an unused name for a message or ledger entry. The derived ID can be in use if a client
+  // reuses its idempotency key after the retention window, or if a timer is set to the same time
+  // again. The state machine would ignore a ledger entry with a used ID.
   template <class NameOf>
   Result<std::string> unused_name(const std::string& collection, const NameOf& name_of) {
     std::string cause = derived_id(context_.kind, message_);
-    // Until the upgrade is finalized, the other region may run the same turn with release 0.7.0.
+    // The prefix is added only after the upgrade is finalized. Until then, the other region may run
+    // the same turn with release 0.7.0 and must derive the same ID.
     if (draft_.has_steps()) {
       const std::string prefix = cluster::effect_prefix(context_.kind, key_);
       cause.replace(0, prefix.size(), prefix);

@@ -1,5 +1,6 @@
-// One turn: gives a message and the state to the program, answers its reads, checks its effects and
-// writes them into a draft. docs/formats/actors.md describes what the two sides exchange. Pure.
+// Executes one turn, which is one run of a durable actor's handler. It passes a message and the
+// actor's state to the program, serves the program's reads, validates the actions that it requests,
+// and records them in a Draft. docs/formats/actors.md describes the protocol.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +19,7 @@ namespace mainstay::actor {
 
 namespace mail = cluster::mail;
 
-// The user's handlers.
+// The interface to the user's handlers.
 class Program {
  public:
   using Reader = std::function<json::Value(const json::Value& request)>;
@@ -26,23 +27,25 @@ class Program {
   virtual ~Program() = default;
   virtual bool is_ready() const = 0;
   virtual const std::set<std::string>& methods() const = 0;
-  // Identifies the running code. It is empty if that is unknown.
+  // Returns a hash that identifies the running code, or "" if it is unknown.
   virtual std::string code_hash() const { return {}; }
-  // Returns the message that ends the turn. The error unavailable means that the turn never began.
-  // Any other error is the turn's fault.
+  // Runs a turn and returns the program's final protocol message. The error unavailable means that
+  // the turn never began. Any other error counts as a failure of the turn.
   virtual Result<json::Value> run(const json::Value& turn, const Reader& read) = 0;
 
-  // Whether can_group() holds for any method.
+  // Returns whether can_group() is true for any method.
   virtual bool has_groups() const { return false; }
-  // Whether the method's turns are likely to read nothing.
+  // Returns whether the method's turns are likely to read no records, so that several can be sent
+  // at once.
   virtual bool can_group(const std::string& /*method*/) const { return false; }
-  // Returns the messages that end the first few turns, with null for a turn that needs a read. If
-  // the program dies, no turn is at fault.
+  // Runs several turns at once, and returns the final protocol messages of the first few. The entry
+  // is null for a turn that needs a read. If the program dies, no turn counts as failed.
   virtual json::Array run_group(json::Array&& /*turns*/) { return {}; }
 };
 
-// Numbers the messages of one runner. A runner has seen the stamps of all commits of its
-// predecessors, so a sender's messages keep their order when its shard moves, whatever the clocks.
+// Generates the sort order of the messages that one runner sends. A runner has seen the stamps of
+// all commits of its predecessors. A sender's messages therefore keep their order when its shard
+// moves, even if the nodes' clocks differ.
 class Sequence {
  public:
   void witness(HlcStamp stamp) { stamp_ = std::max(stamp_, stamp); }
@@ -58,16 +61,17 @@ using Counts = std::map<std::string, std::uint64_t>;
 struct TurnResult {
   enum class End : std::uint8_t {
     done,
-    refused,      // Another attempt would end in the same way.
+    refused,      // The message was rejected, and a retry would have the same result.
     failed,       // The handler threw, crashed or exceeded a limit.
-    postponed,    // Something that the turn needs is missing for now.
-    interrupted,  // The program had ended before the turn.
+    postponed,    // Something that the turn needs is not available yet.
+    interrupted,  // The program had exited before the turn began.
   };
   End end = End::done;
   Error error = {};
   std::string reply = "null";
   Counts counts = {};
-  std::optional<std::uint64_t> timer_millis = {};  // The earliest timer that it has set.
+  // The due time of the earliest timer that the turn has set.
+  std::optional<std::uint64_t> timer_millis = {};
 };
 
 struct TurnContext {
@@ -77,23 +81,24 @@ struct TurnContext {
   std::uint64_t now_millis;
 };
 
-// What a group has returned for a turn, and the time that the turn was given.
+// The result of a turn that was run in advance by Program::run_group(), and the time that was
+// passed to it.
 struct TurnAhead {
-  json::Value last;  // If it is null, the program must still run the turn.
+  json::Value last;  // The final protocol message. If it is null, the turn has yet to run.
   std::uint64_t now_millis = 0;
 };
 
-// The message that begins a turn.
+// Returns the protocol message that starts a turn.
 json::Value turn_request(const std::string& kind, const mail::Row& message, const Bytes& state,
                          std::uint64_t now_millis);
-// Unless the turn is done, the caller must discard the draft's writes.
+// Runs a turn. Unless the result is End::done, the caller must discard the draft's writes.
 TurnResult run_turn(TurnContext context, const mail::Row& message, Draft& draft,
                     TurnAhead ahead = {});
-// Errors: not_found, with the methods that exist.
+// Errors: not_found, with a message that lists the existing methods.
 Result<void> check_known(const std::string& kind, const Program& program,
                          const std::string& method);
-// Derives an ID from the message alone. If two regions run the same turn, its ledger entries and
-// messages therefore merge.
+// Returns an ID that depends only on the message. If two regions run the same turn, its ledger
+// entries and messages thus get the same IDs and are merged.
 std::string derived_id(const std::string& kind, const mail::Row& message);
 
 }  // namespace mainstay::actor

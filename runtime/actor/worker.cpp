@@ -23,9 +23,10 @@ constexpr std::size_t data_files_max = 1'000;
 constexpr Millis start_within{30'000};
 constexpr Millis start_again_after{5'000};
 constexpr Millis exit_within{500};
-// Up to this much of the node's own time for a turn's reads does not count against the turn.
+// The time that the node spends serving a turn's reads extends the turn's deadline by up to this
+// much.
 constexpr Millis reads_within{2'000};
-// After this time, a worker begins no further turn of a group.
+// After this time, a worker starts no further turn of a group.
 constexpr Millis group_within{10};
 constexpr std::uint32_t early_ends_max = 5;
 constexpr Millis early_end_within{2'000};
@@ -50,7 +51,8 @@ void Worker::log_traceback() {
     log_(LogLevel::warn, "worker:" + well_formed(std::exchange(traceback_, {})));
 }
 
-// A Python traceback ends with its first line that is not indented.
+// Logs a line of the worker's output, with a rate limit. A Python traceback, which ends with its
+// first unindented line, is joined into one log entry.
 void Worker::log_output(std::string_view line) {
   if (const MonotonicTime now = sys::monotonic_now(); now - output_since_ >= Millis{1'000}) {
     output_since_ = now;
@@ -118,7 +120,7 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
     const auto start =
         json::Value::object({{"kind", json::Value::string(kind_)},
                              {"settings", json::Value::string(json::to_text(settings_.values))}});
-    // If this fails, the missing response tells why.
+    // A failure to send is ignored, because reading the response below reports its cause.
     static_cast<void>(starting_->send(json::to_text(start), started_at_ + exit_within));
   }
   const auto hello = receive_from(*starting_, deadline);

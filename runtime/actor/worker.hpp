@@ -1,6 +1,7 @@
-// The worker process of one shard. Only a turn that runs alone is blamed for a crash.
-// When the program changes, a second process starts, and takes over once it has introduced
-// itself. Use it from one thread, which run() blocks for a turn.
+// Manages the worker process that runs the user's program for one shard of durable actors. When the
+// program changes, a second process starts, and replaces the first after its handshake. A crash is
+// blamed on a turn (one run of a handler) only if that turn ran alone. The class is not
+// thread-safe, and run() blocks for the duration of a turn.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,11 @@
 
 namespace mainstay::actor {
 
-// What a worker shall run.
+// Specifies the program that a worker must run.
 struct Launch {
   std::vector<std::string> command;  // While it is empty, no process starts.
   std::string hash = {};
-  std::uint64_t serial = 0;  // A process that was started with a lower number ends.
+  std::uint64_t serial = 0;  // A process that was started with a lower serial number is replaced.
 };
 
 class Worker final : public Program {
@@ -32,10 +33,11 @@ class Worker final : public Program {
 
   Worker(std::string kind, Settings settings, std::string directory, Log log);
 
-  // Notices an ended process or a new launch, and advances a start. It does not wait. Call it soon
-  // again while is_starting(). An error means that no process runs and that none can start.
+  // Detects an exited process or a changed `launch`, and advances a pending start. It does not
+  // block, so call it again soon while is_starting() is true. An error means that no process is
+  // running and none can be started.
   Result<void> tend(const Launch& launch);
-  // Starts a process and waits until it has introduced itself, or until `goes_on` returns false.
+  // Starts a process and waits for its handshake, or until `goes_on` returns false.
   Result<void> try_out(const std::function<bool()>& goes_on);
   bool is_starting() const { return !running_ || starting_; }
 
@@ -47,7 +49,7 @@ class Worker final : public Program {
   bool can_group(const std::string& method) const override;
   json::Array run_group(json::Array&& turns) override;
 
-  // The files that the running process has read at its start, if it tells.
+  // Returns the files that the running process read at startup, if it reported them.
   const std::vector<std::string>& data_files() const { return data_files_; }
   int pid() const { return running_ ? running_->id() : 0; }
   std::uint64_t restarts() const { return restarts_; }
@@ -68,20 +70,21 @@ class Worker final : public Program {
   std::set<std::string> methods_;
   std::vector<std::string> data_files_;
   bool accepts_groups_ = false;
-  // For each method that this process has run: whether all its turns have ended without a read.
+  // For each method that this process has run, whether all of its turns have ended without a read.
   std::map<std::string, bool> is_groupable_;
-  Launch launched_;   // At the last start.
-  std::string hash_;  // Of the running process.
+  Launch launched_;   // The launch of the last start.
+  std::string hash_;  // The hash of the running process's program.
   MonotonicTime started_at_;
-  Millis retry_after_{0};         // It is 0 unless the changed program has failed to start.
-  std::uint32_t early_ends_ = 0;  // Processes in a row that ended at once, and not in a turn.
+  Millis retry_after_{0};  // 0 unless the changed program has failed to start.
+  // The number of consecutive processes that exited soon after their start, outside a turn.
+  std::uint32_t early_ends_ = 0;
   std::uint64_t restarts_ = 0;
   std::string last_end_;
   MonotonicTime output_since_;
   std::size_t output_lines_ = 0;
-  std::string traceback_;   // The lines that have arrived so far.
-  std::string last_place_;  // The last file and line that Python has named since the start.
-  // These are last, because they log while they are destroyed.
+  std::string traceback_;   // The lines of a Python traceback that have arrived so far.
+  std::string last_place_;  // The last file and line in a Python traceback since the start.
+  // These are declared last, because their destructors still log through the other members.
   std::unique_ptr<sys::ChildProcess> running_, starting_;
 };
 

@@ -14,8 +14,8 @@ namespace {
 
 using doctor::Problem;
 
-// Two lists of codes. The findings must have the same subject, unless the first is about the
-// cluster.
+// Relates two space-separated lists of finding codes. It applies to two findings with the same
+// subject, or if the first finding is about the entire cluster.
 struct Relation {
   std::string_view first, second;
 };
@@ -53,7 +53,8 @@ bool lists(std::string_view codes, const std::string& code) {
          (" " + std::string{codes} + " ").find(" " + code + " ") != std::string::npos;
 }
 
-// The shards of a kind of actor count as one.
+// Returns the finding's subject without a shard number, so that all shards of an actor kind count
+// as one subject.
 std::string whole_subject(const Problem& problem) {
   return problem.subject.starts_with("service ") ? placement::definition_name(problem.subject)
                                                  : problem.subject;
@@ -66,7 +67,8 @@ bool are_related(std::span<const Relation> relations, const Problem& first, cons
          });
 }
 
-// Every node reports a file that they all have, and every shard reports its kind's problem.
+// Returns whether two findings are duplicates. Every node reports a problem with a file that all
+// nodes have, and every shard reports a problem of its actor kind.
 bool is_same_finding(const Problem& one, const Problem& other) {
   if (one.code != other.code) return false;
   if (one.subject.starts_with("service "))
@@ -78,7 +80,8 @@ bool is_same_finding(const Problem& one, const Problem& other) {
          text_of(one.params, "expires") == text_of(other.params, "expires");
 }
 
-// A node names a service's parts as NAME/PART.
+// Returns whether `part` reports the restarts of a component of the failing service. Such
+// components are named NAME/PART.
 bool is_failing_part(const Problem& service, const Problem& part) {
   if (part.code != "actor-restarting" ||
       !lists("program-cannot-start service-stuck service-quarantined", service.code))
@@ -89,11 +92,12 @@ bool is_failing_part(const Problem& service, const Problem& part) {
 }
 
 bool takes_place_of(const Problem& next, const Problem& problem) {
-  // The cluster still tolerates no failure if another node is down now.
+  // If a different node is down, the cluster still cannot tolerate another failure.
   if (problem.code == "one-failure-from-no-quorum" && next.code == problem.code) return true;
   if (next.code == "drill-gone" && problem.subject == "drill " + text_of(next.params, "service"))
     return true;
-  // A worse finding of the same family, as disk-low is for disk-filling.
+  // A critical finding replaces a finding with the same code prefix, as disk-low replaces
+  // disk-filling.
   if (next.severity == doctor::Severity::critical && next.subject == problem.subject &&
       next.code.starts_with(problem.code.substr(0, problem.code.find('-'))))
     return true;
@@ -103,7 +107,7 @@ bool takes_place_of(const Problem& next, const Problem& problem) {
 }  // namespace
 
 bool explains(const Problem& cause, const Problem& effect) {
-  // While the previous program runs, a kind that stops has another reason.
+  // If the previous program is still running, the failed update does not explain any other problem.
   if (cause.code == "program-cannot-start" && !flag_at(cause.params, "stopped")) return false;
   return are_related(causes_and_effects, cause, effect) || is_same_finding(cause, effect) ||
          is_failing_part(cause, effect);
@@ -121,10 +125,10 @@ bool conceals(const doctor::Diagnosis& diagnosis, const Problem& problem) {
 }
 
 std::uint64_t extent_of(const Problem& problem) {
-  // These count the events of a single check.
+  // These findings count events since the previous check, so their counts do not measure growth.
   if (lists("writes-unknown strangers-at-the-door wrong-cluster", problem.code)) return 0;
   if (problem.code == "node-repaired") return number_at(problem.params, "time_ms");
-  // A backlog grows with each ordinary document, so it has to double.
+  // A backlog grows with every ordinary document, so it counts as worse only when it doubles.
   if (problem.params.find("pending") != nullptr)
     return static_cast<std::uint64_t>(std::bit_width(number_at(problem.params, "pending")));
   return number_at(problem.params, "count") + items_at(problem.params, "down").size() +

@@ -41,7 +41,8 @@ bool consists_of(std::string_view text, std::string_view punctuation) {
   });
 }
 
-// Returns the position of the chosen word. Without a default, the setting is required.
+// Reads a setting that must be one of `words`, and returns the word's index. If the default
+// `otherwise` is empty, the setting is required.
 std::size_t read_choice(DefinitionTable& table, const std::string& name,
                         const std::string& otherwise,
                         std::initializer_list<std::string_view> words) {
@@ -52,7 +53,8 @@ std::size_t read_choice(DefinitionTable& table, const std::string& name,
   return 0;
 }
 
-// Editors add line ends and byte order marks, which are not part of the credential.
+// Reads a credential from the file that the setting names. It ignores the line endings and byte
+// order marks that editors add.
 std::string read_credential(DefinitionTable& table, const std::string& name,
                             const sys::Path& directory) {
   const std::string file = table.text(name, "");
@@ -184,7 +186,8 @@ Result<json::Value> read_toml_file(const std::string& file) {
   return config::read_table(file, text);
 }
 
-// Null if no channel for messages is left. A heartbeat alone would suggest that alerts work.
+// Returns the definition without its invalid channels, or null if no channel for alerts remains. A
+// heartbeat channel alone would wrongly suggest that alerts work.
 DefinitionPtr read_valid_channels(const std::string& file) {
   const auto content = read_toml_file(file);
   if (!content) return nullptr;

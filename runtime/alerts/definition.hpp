@@ -1,4 +1,4 @@
-// The alert definition, which says where and how a node sends the doctor's findings.
+// The alert definition, which configures where and how a node sends the doctor's findings.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,9 @@
 
 namespace mainstay::alerts {
 
-// The file is in services.directory and contains TOML. Earlier releases take each *.toml file there
-// for a service, and an unknown service would block a rollback to them.
+// The file is in services.directory and contains TOML. Its name does not end in .toml, because
+// earlier releases would treat it as a service, and an unknown service would block a rollback to
+// them.
 inline constexpr const char* definition_file = "alerts.conf";
 
 enum class ChannelKind : std::uint8_t { email, webhook, dingtalk, wecom, feishu, heartbeat };
@@ -20,10 +21,10 @@ enum class ChannelKind : std::uint8_t { email, webhook, dingtalk, wecom, feishu,
 struct Channel {
   std::string name;
   ChannelKind kind = ChannelKind::webhook;
-  std::string url;     // It often contains a key, so it is never shown.
+  std::string url;     // Never displayed, because it often contains a key.
   std::string secret;  // The password, bearer token or signing key. It may be empty.
   std::string ca_file, proxy;
-  // The remaining members are for e-mail.
+  // The remaining fields apply only to e-mail.
   bool requires_tls = true;
   std::string user, from;
   std::vector<std::string> to;
@@ -32,14 +33,14 @@ struct Channel {
 };
 
 struct Definition {
-  std::string hash;         // It covers the settings, but not the files that they name.
+  std::string hash;         // A hash of the settings, but not of the files that they name.
   std::string name;         // If it is empty, messages use the name of the cluster.
   std::string console_url;  // If it is empty, messages link to the node that sends them.
   bool chinese = false;
   Millis delay = std::chrono::minutes{1};
   Millis repeat = std::chrono::hours{4};
   std::vector<std::string> ignore;
-  std::vector<Channel> channels;  // They include the heartbeat.
+  std::vector<Channel> channels;  // This includes any heartbeat channel.
 
   Millis check_interval() const;
   bool operator==(const Definition&) const = default;

@@ -14,7 +14,7 @@ namespace {
 
 using sql::value_at;
 
-// How many rows after a page are searched for rows that belong before it.
+// The number of rows after a page that are searched for rows that must be delivered earlier.
 constexpr std::size_t lookahead_rows_max = 50'000;
 
 // Returns the SQL expression for the JSON body of the row "o". The body is either one column, or
@@ -34,8 +34,8 @@ std::string version_of(const OutboxTable& outbox) {
   return fmt::format("coalesce(o.{}::text, '') || '.' || {}", quoted_name(outbox.version), hash);
 }
 
-// A row without a message ID is named by its id, so that two such rows with the same content stay
-// two messages.
+// Returns the SQL expression for the message ID. A row without one is named after its id column, so
+// that two such rows with the same content remain separate messages.
 std::string message_id_of(const OutboxTable& outbox) {
   return fmt::format("coalesce(o.{}::text, 'row ' || o.{}::text)", quoted_name(outbox.message),
                      quoted_name(outbox.id));
@@ -61,7 +61,8 @@ std::string unconsumed_range(const OutboxTable& outbox, Consumed how) {
       quoted_name(outbox.transaction), quoted_name(outbox.id));
 }
 
-// A condition that excludes the row "o" if it is one of `kept`. Adds its value to `values`.
+// Returns a condition that excludes the row "o" if it is in `kept`. Appends the condition's
+// parameter to `values`.
 std::string is_not_kept(const OutboxTable& outbox, const KeptMessages& kept,
                         std::vector<std::optional<std::string>>& values) {
   if (kept.empty()) return "true";

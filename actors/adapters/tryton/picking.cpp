@@ -55,7 +55,7 @@ Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const D
 
 std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
                                          const std::vector<InventoryMove>& planned) {
-  std::map<std::pair<Id, Id>, Decimal> totals;  // By product and unit.
+  std::map<std::pair<Id, Id>, Decimal> totals;  // The key is the product and the unit.
   for (const InventoryMove& move : planned) {
     Decimal& total = totals[{move.product, move.unit}];
     total = total.plus(move.quantity).value_or(total);

@@ -36,7 +36,7 @@ struct ReaderOptions {
   // The location types that observe("stock") covers.
   std::vector<std::string> stock_types = {"storage"};
   bool related = false;  // Whether messages get the field "related".
-  const integration::ReportsNotices* notices = nullptr;  // It must outlive the reader.
+  const integration::ReportsNotices* notices = nullptr;  // Optional. It must outlive the reader.
 };
 
 class Reader {

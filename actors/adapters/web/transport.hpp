@@ -19,7 +19,8 @@ namespace mainstay::adapters {
 struct TransportOptions {
   // The only CAs to trust. If empty, the system's CAs are trusted.
   std::string authority_file = {};
-  std::string authority_setting = {};  // The setting that names that file, for error messages.
+  // The name of the setting for `authority_file`, for error messages.
+  std::string authority_setting = {};
   std::string client_certificate = {};
   std::string client_key = {};
   std::string proxy = {};  // If empty, no proxy is used, even if an environment variable names one.

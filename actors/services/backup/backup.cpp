@@ -395,8 +395,8 @@ void Backup::on_saved(const LogSaved& saved) {
   report_.out_of_reach();
   report_.write();
   look_again_ = {};
-  // A copy of this cluster has claimed the repository. Scan at once, because the copy waits only
-  // briefly for an objection.
+  // The repository has changed, perhaps because a copy of this cluster has claimed it. Scan at
+  // once, because such a copy waits only briefly for an objection.
   if (saved.step->next == Next::look && went_on) return look();
   // After a claim, wait long enough for any other running instance to notice the claim when it next
   // archives or scans.

@@ -24,10 +24,10 @@ constexpr std::array<std::string_view, 7> day_names{"Sunday",   "Monday", "Tuesd
                                                     "Thursday", "Friday", "Saturday"};
 constexpr Millis every_min = minutes{1};
 constexpr Millis every_max = days{366};
-// Clocks are set by less than this without being wrong.
+// A last run that is further in the future than this was dated by a wrong clock.
 constexpr Millis clock_step_max = hours{1};
 
-// "02:00"
+// Parses a time such as "02:00".
 std::optional<minutes> time_of_day(std::string_view text) {
   if (text.size() != 5 || text[2] != ':') return std::nullopt;
   const int hour = digits_at(text, 0, 2), minute = digits_at(text, 3, 2);
@@ -66,7 +66,8 @@ WallTime Schedule::next(WallTime after) const {
   if (every_ != Millis{}) return after + every_;
   const auto second = floor<std::chrono::seconds>(after);
   const local_seconds shown{(second + zone_->offset_at(second)).time_since_epoch()};
-  // The day before: its time may lie behind `after`, where clocks were set by much.
+  // Start with the previous day, because after a large change of the UTC offset its scheduled time
+  // may still be later than `after`.
   for (local_days day = floor<days>(shown) - days{1};; day += days{1}) {
     const sys_seconds moment = zone_->moment_of(day + at_);
     if (moment > after && (!day_ || weekday{day} == *day_)) return moment;

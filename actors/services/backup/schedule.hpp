@@ -1,5 +1,5 @@
-// When backups are due: "Monday 02:00", "02:00" (every day) by the clocks of a place, or "6h".
-// Pure.
+// Schedules for backups and drills. A schedule is weekly ("Monday 02:00") or daily ("02:00") in a
+// time zone, or a fixed interval ("6h"). This code does no I/O.
 #pragma once
 
 #include <chrono>
@@ -14,31 +14,34 @@ namespace mainstay::services {
 
 class Schedule {
  public:
-  // Errors: invalid_argument with what is expected.
+  // Errors: invalid_argument, with a message that describes the expected formats.
   static Result<Schedule> parse(std::string_view text, integration::ZonePtr zone);
 
-  // The first time behind `after`: once a day, also when the clocks show it twice or skip it.
+  // Returns the first scheduled time after `after`. A daily time occurs exactly once a day, even if
+  // a daylight saving change repeats or skips it.
   WallTime next(WallTime after) const;
 
  private:
-  Millis every_{};  // zero: by the clock
+  Millis every_{};  // The interval, or zero for a weekly or daily schedule.
   std::optional<std::chrono::weekday> day_;
   std::chrono::minutes at_{};
   integration::ZonePtr zone_;
 };
 
-// What is due by a schedule. What was missed, however often, is made up for once.
+// Tracks when a scheduled job is due. Any number of missed runs leads to a single catch-up run.
 class Due {
  public:
-  // `last`: when it was done last; zero: the schedule begins at the first look.
+  // `last` is the time of the last run. If it is zero, the schedule starts at the first call of
+  // next().
   Due(Schedule schedule, WallTime last) : schedule_{std::move(schedule)}, last_{last} {}
 
   bool is_due(WallTime now) { return next(now) <= now; }
-  // May be told again.
+  // Records a run. Repeating the call with the same time has no effect.
   void done(WallTime at) {
     if (at != told_) told_ = last_ = at;
   }
-  // A clock that was far ahead when it was done last does not hold up the next time.
+  // Returns the time of the next run. A last run that is dated far in the future counts as having
+  // happened at `now`, so that a wrong clock does not delay the schedule.
   WallTime next(WallTime now);
 
  private:

@@ -26,7 +26,7 @@ backup::PlaceOptions place_of(DefinitionTable& in) {
   options.profile = in.text("s3_profile", "");
   options.addressing = in.text("s3_addressing", "");
   options.proxy = in.text("s3_proxy", "");
-  // A service reports a failure soon, and then tries again by itself.
+  // Retries are kept short, because the service reports a failure promptly and has its own retries.
   options.retry_for = Millis{5'000};
   if (const auto place = backup::open_place(options); !place)
     in.problem("repository", place.error().message);
@@ -44,7 +44,8 @@ void take_schedule(DefinitionTable& in, const char* name, const char* otherwise,
   take(in, name, into, Schedule::parse(in.text(name, otherwise), zone));
 }
 
-// "increment" is the released name of "differential".
+// Returns which name the definition uses for the setting "differential". Its older name "increment"
+// is released and must keep working.
 const char* differential_name(DefinitionTable& in) {
   const bool has_standard = in.find("differential") != nullptr;
   const bool has_released = in.find("increment") != nullptr;

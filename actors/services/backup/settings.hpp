@@ -1,4 +1,4 @@
-// What the definitions of the services backup and drill say.
+// The parsed settings of the backup service and the drill service.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,8 @@
 
 namespace mainstay::services {
 
-// A repository as hub-backups and hub-drills name it: buckets of two servers may have the same
-// name.
+// Returns the repository's name for the rows in hub-backups and hub-drills. It includes the S3
+// endpoint, because buckets on two servers may have the same name.
 std::string name_of(const backup::PlaceOptions& place);
 
 struct BackupSettings {
@@ -24,7 +24,7 @@ struct BackupSettings {
   Schedule full, increment;
   Millis log_every{};
 
-  // Errors: invalid_argument, naming the setting and what is expected.
+  // Errors: invalid_argument, with a message that names the setting and the expected value.
   static Result<BackupSettings> parse(const json::Value& settings);
 };
 
@@ -33,20 +33,23 @@ struct DrillSettings {
   std::vector<backup::SecretKey> keys;
   Schedule at;
 
-  // Errors: as above; the key must be there.
+  // Errors: invalid_argument for an invalid setting, or if the private key file cannot be read.
   static Result<DrillSettings> parse(const json::Value& settings);
 };
 
-// What tests put in the place of the world.
+// The dependencies and limits of the backup and drill services that tests replace.
 struct Outside {
   std::function<Result<std::unique_ptr<backup::Place>>(const backup::PlaceOptions&)> open_place =
       backup::open_place;
   bool threads = true;
-  bool lists_repository = true;                        // see lister.hpp
-  std::uint64_t left_free_bytes = 2048 * limits::mib;  // by a drill
-  // A restore may replay so many commits behind the last set.
+  bool lists_repository = true;  // Enables the periodic listing in lister.hpp.
+  // The disk space that a drill must leave free.
+  std::uint64_t left_free_bytes = 2048 * limits::mib;
+  // Once a restore would have to replay this many commits after the last backup, the service makes
+  // a differential backup.
   std::uint64_t replayed_max = 1'000'000;
-  // The notes of which rows have changed since the full backup take about 170 bytes for a write.
+  // The size limit for tracking the rows that have changed since the full backup. Each write takes
+  // about 170 bytes.
   std::uint64_t tracked_bytes_max = 64 * limits::mib;
 };
 

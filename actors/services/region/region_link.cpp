@@ -21,12 +21,14 @@ constexpr std::uint64_t upkeep_ticket = 2;
 
 constexpr Millis merge_within{10'000};
 constexpr Millis upkeep_within{5'000};
-// Added to the time for which the peer may hold a request.
+// The timeout for a request to the peer, in addition to the time for which the peer may hold a long
+// poll.
 constexpr Millis peer_responds_within{5'000};
 constexpr Millis arbiter_responds_within{3'000};
 constexpr Millis view_again_after{100};
 
-// Makes a callback that sends `message` with the result of a call to the service.
+// Returns a callback that stores the result of an HTTP call in `message` and sends it to the
+// service.
 template <class Message>
 auto result_sender(service::Self& self, Message message) {
   return [message, address = caf::actor_cast<caf::actor_addr>(&self)](RemoteResult result) mutable {
@@ -37,7 +39,8 @@ auto result_sender(service::Self& self, Message message) {
 
 Result<region::ArbiterAnswer> arbiter_answer_of(const RemoteResult& result, bool was_read) {
   if (result.fault) return fail(Errc::unauthorized, result.fault->detail);
-  // If the collection is missing too, the write will show that.
+  // A missing record is normal. If the entire collection is missing, the following write reports
+  // that.
   if (was_read && result.error && result.error->code == Errc::not_found)
     return region::ArbiterAnswer{};
   if (result.error) return Failure{*result.error};
@@ -172,7 +175,8 @@ void RegionLink::on_page_fetched(const PageFetched& fetched) {
   step();
 }
 
-// After a failure, the last list stays, because it says what a lost peer was running.
+// Stores the list of services and adapters that the peer runs. After a failure, the previous list
+// is kept, because it shows what a lost peer was running.
 void RegionLink::on_duties_fetched(const DutiesFetched& fetched) {
   const auto body = json::parse(fetched.result->reply.body);
   if (!body) return;

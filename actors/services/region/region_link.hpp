@@ -1,6 +1,7 @@
-// The service `region`: this region's end of the link. runtime/region decides everything, and this
-// actor makes the calls and commits. No error ends it, because a service that fails repeatedly is
-// suspended for longer than the lease lasts.
+// The service `region`, which runs this region's end of the link to the other region. All decisions
+// are made in runtime/region, and this actor performs the HTTP calls and the commits. It does not
+// exit on errors, because a service that fails repeatedly is suspended for longer than the region's
+// lease lasts.
 #pragma once
 
 #include <memory>
@@ -51,7 +52,7 @@ class RegionLink {
   std::size_t arbiter_endpoint_ = 0;
   region::Link link_;
   std::size_t records_in_merge_ = 0;
-  // What the log has told so far.
+  // The last state that was logged, so that only changes are logged.
   region::Report logged_;
   std::optional<record::Revision> logged_take_over_;
 };

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t token_file_bytes_max = 4096;
 constexpr Millis response_quiet_max{5'000};
-// The client reports no other failure with this code.
+// The error code for an untrusted server certificate. The HTTP client uses it for no other failure.
 constexpr Errc distrusted_code = Errc::unauthorized;
 
 RemoteSettings take_remote_settings(DefinitionTable& table) {
@@ -38,7 +38,7 @@ RemoteSettings take_remote_settings(DefinitionTable& table) {
   return settings;
 }
 
-// Editors add a byte order mark and a line break.
+// Reads the token, ignoring the byte order mark and the line break that editors may add.
 Result<std::string> read_link_token(const std::string& file) {
   TRY_ASSIGN(const std::string text, sys::read_text_file(file, token_file_bytes_max));
   const auto is_visible = [](char c) { return c > ' ' && c < '\x7f'; };

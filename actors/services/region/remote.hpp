@@ -1,4 +1,5 @@
-// Another cluster's API, as the service `region` calls it: the other region, or the arbiter.
+// The HTTP client with which the service `region` calls another cluster, which is either the other
+// region or the arbiter.
 #pragma once
 
 #include <functional>
@@ -14,11 +15,11 @@
 namespace mainstay::services {
 
 struct RemoteSettings {
-  std::string table;  // where these settings are, such as "settings.arbiter"
+  std::string table;  // The table that holds these settings, such as "settings.arbiter".
   std::vector<config::Endpoint> endpoints;
   bool tls = true;
-  std::string ca;          // empty: the CAs of the system
-  std::string token_file;  // empty: the cluster requires no token
+  std::string ca;          // The CA file. If empty, the system's CAs are used.
+  std::string token_file;  // Empty if the cluster requires no token.
 };
 
 struct RegionSettings {
@@ -26,28 +27,30 @@ struct RegionSettings {
   std::optional<RemoteSettings> arbiter;
   std::string arbiter_collection;
 };
-// Errors: invalid_argument, naming the setting.
+// Errors: invalid_argument, with a message that names the setting.
 Result<RegionSettings> parse_region_settings(const json::Value& settings);
 
 // The result of a call. Exactly one of `reply`, `error` and `fault` is meaningful.
 struct RemoteResult {
-  http::Reply reply;                   // with a status below 300
-  std::optional<Error> error;          // the cluster's own error, or the network's
-  std::optional<region::Fault> fault;  // the token file or a certificate prevented the call
+  http::Reply reply;           // A successful response, with a status below 300.
+  std::optional<Error> error;  // An error response from the cluster, or a network error.
+  // A problem with the token file or a certificate prevented the call.
+  std::optional<region::Fault> fault;
 };
 
-// For one thread.
+// Not thread-safe.
 class Remote {
  public:
   explicit Remote(RemoteSettings settings) : settings_{std::move(settings)} {}
 
   std::size_t endpoints() const { return settings_.endpoints.size(); }
 
-  // Calls `done` once, on any thread. The response must begin `within` this time. A long response
-  // may then take any time, as long as it keeps coming.
+  // Sends a request and calls `done` once, on any thread. The response must begin within the time
+  // `within`. A long response may then take any time, as long as data keeps arriving.
   void send(std::size_t endpoint, http::Call call, Millis within,
             std::function<void(RemoteResult)> done);
-  // After a failure, the files are read again, because an operator may have corrected them.
+  // Call this with each result. After a failure, the next call rereads the token or CA file,
+  // because an operator may have corrected it.
   void note(const RemoteResult& result);
 
  private:
