@@ -1,6 +1,6 @@
-// Instruments that there is one of for each set of values of their labels, as metrics.def lists
-// them: `adapter_messages(registry, "wms", "parked").add()`. Finding one costs microseconds: what
-// is used often is looked up once and kept.
+// Defines the labelled metrics that metrics.def lists. Each family has one instrument for each
+// combination of label values, as in `adapter_messages(registry, "wms", "parked").add()`. A lookup
+// takes microseconds, so frequently used instruments should be looked up once and kept.
 #pragma once
 
 #include <array>
@@ -23,7 +23,8 @@ struct Family {
     return registry.make<Instrument>(name, meaning, with(values...));
   }
 
-  // Of gauges: that of something that is gone. Nobody may use it afterwards.
+  // Removes the gauge with these label values, when the object that it describes no longer exists.
+  // Handles to that gauge must not be used afterwards.
   template <typename... Values>
   void remove(Registry& registry, const Values&... values) const {
     registry.remove_gauge(name, meaning, with(values...));

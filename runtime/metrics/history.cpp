@@ -22,7 +22,8 @@ constexpr Step steps_per_minute = Millis{60'000} / fine_step;
 constexpr Step steps_per_hour = 60 * steps_per_minute;
 constexpr Step steps_per_day = 24 * steps_per_hour;
 constexpr Step steps_per_coarse = coarse_step / fine_step;
-constexpr Step steps_sent = 3;   // So that a lost message leaves no gap.
+// Each message repeats the last few steps, so that a lost message leaves no gap.
+constexpr Step steps_sent = 3;
 constexpr Step steps_ahead = 2;  // Another node can finish a step before this one does.
 constexpr Step steps_current = 3;
 // A step is shown only after the other nodes' samples have had time to arrive.
@@ -33,7 +34,7 @@ void add_rates(AdapterRates& sum, const AdapterRates& more, double factor) {
   sum.operations_out += more.operations_out * factor;
 }
 
-// Multiplies the rates by `factor`, and leaves out the single adapters.
+// Adds `more` to `sum`, with its rates multiplied by `factor`. The per-adapter rates are not added.
 void add_sample(LoadSample& sum, const LoadSample& more, double factor) {
   sum.reads += more.reads * factor;
   sum.writes += more.writes * factor;
@@ -178,7 +179,7 @@ void History::forget(Step newest) {
   }
   fine_.erase(fine_.begin(), fine_.lower_bound(newest - steps_per_hour));
   coarse_.erase(coarse_.begin(), coarse_.lower_bound(newest - steps_per_day));
-  // Only the last minute needs the rates of single adapters.
+  // Per-adapter rates are reported only for the last minute, so older samples drop them.
   const Step kept = newest - 2 * steps_per_minute;
   for (auto at = fine_.lower_bound(newest_ - 2 * steps_per_minute);
        at != fine_.end() && at->first < kept; ++at)
@@ -202,7 +203,8 @@ HistorySeries History::read(const HistoryQuery& query, WallTime now) const {
     HistoryPoint& point = series.points.emplace_back();
     const auto at = ring.find(step);
     if (at == ring.end()) continue;
-    // A node that was down for a part of the period served nothing during that part.
+    // All nodes' sums are divided by the same number of steps. A node that was down for part of the
+    // period thus counts as serving nothing during that part.
     std::size_t steps = 1;
     for (const auto& [node, sum] : at->second)
       if (is_selected(query, node)) steps = std::max(steps, sum.steps);

@@ -1,5 +1,6 @@
-// The recent load and latency of a cluster, kept in each node's memory: an hour in fine steps and a
-// day in coarse ones. Each node records its own samples and receives those of the other nodes.
+// The recent load and latency of a cluster, kept in each node's memory. The history covers one hour
+// in 5-second (fine) steps and one day in 5-minute (coarse) steps. Each node records its own
+// samples and receives the samples of the other nodes.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,7 @@ struct AdapterRates {
   double operations_out = 0;
 };
 
-// What one node measured during one fine step. Rates are per second.
+// One node's measurements during one fine step. Rates are per second.
 struct LoadSample {
   double reads = 0;
   double writes = 0;
@@ -40,21 +41,21 @@ struct LoadSample {
   double flush_ms = 0;     // The slowest durable write of the log.
   double lag_entries = 0;  // The greatest distance from the leader's commit index.
   std::optional<double> integration_delay_seconds;
-  std::map<std::string, AdapterRates> adapters;  // Only those with traffic.
+  std::map<std::string, AdapterRates> adapters;  // Only the adapters that had traffic.
 };
 
-// The latency in seconds that `share` of the requests did not exceed, interpolated within its
-// bucket. Returns nothing if there were no requests.
+// Returns the latency in seconds that the fraction `share` of the requests did not exceed,
+// interpolated within its bucket. Returns nullopt if there were no requests.
 std::optional<double> quantile_of(const BucketCounts& counts, double share);
 
 struct HistoryQuery {
-  bool day = false;  // A day in coarse steps instead of an hour in fine ones.
-  NodeId node;       // None selects all nodes.
+  bool day = false;  // Selects a day in coarse steps instead of an hour in fine steps.
+  NodeId node;       // An empty ID selects all nodes.
   WallTime since;
 };
 
 struct HistoryPoint {
-  std::size_t nodes = 0;  // How many nodes contributed. A point without any is a gap.
+  std::size_t nodes = 0;  // The number of nodes that contributed. If it is 0, the point is a gap.
   LoadSample sample;      // Rates and buckets are summed, and the other values are the maximum.
 };
 
@@ -62,20 +63,21 @@ struct HistorySeries {
   WallTime start;
   Millis step{};
   std::vector<HistoryPoint> points;
-  std::set<NodeId> nodes;                        // Those that contributed to any point.
-  std::set<NodeId> current_nodes;                // Those that sent a sample in the last 20 s.
-  std::map<std::string, AdapterRates> adapters;  // The means of the last minute.
+  std::set<NodeId> nodes;                        // The nodes that contributed to any point.
+  std::set<NodeId> current_nodes;                // The nodes that sent a sample in the last 20 s.
+  std::map<std::string, AdapterRates> adapters;  // Each adapter's mean rates over the last minute.
 };
 
 // Thread-safe.
 class History {
  public:
-  // Adds a sample of this node, and forgets what has become too old.
+  // Adds a sample of this node, and discards expired samples.
   void record(NodeId self, Step step, LoadSample sample);
 
-  // This node's latest samples, to be passed to receive() on the other nodes.
+  // Returns this node's latest samples, to be passed to receive() on the other nodes.
   std::string recent() const;
-  // Ignores samples that are malformed, already known, or far from this node's own time.
+  // Adds another node's samples. Ignores samples that are malformed, already stored, or far from
+  // this node's own time.
   void receive(NodeId from, std::string_view text);
 
   HistorySeries read(const HistoryQuery& query, WallTime now) const;
@@ -85,7 +87,8 @@ class History {
     LoadSample sample;
     std::size_t steps = 0;  // The number of fine steps that were added.
   };
-  using Ring = std::map<Step, std::map<NodeId, Sum>>;  // By the first fine step of each period.
+  // Keyed by the first fine step of each period.
+  using Ring = std::map<Step, std::map<NodeId, Sum>>;
 
   void add(NodeId node, Step step, LoadSample sample);
   void forget(Step newest);
@@ -93,7 +96,7 @@ class History {
 
   mutable std::mutex mutex_;
   Ring fine_, coarse_;
-  Step newest_ = 0;  // Of this node's own samples.
+  Step newest_ = 0;  // The step of this node's latest own sample.
   std::string recent_;
 };
 

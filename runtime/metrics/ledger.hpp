@@ -1,6 +1,6 @@
-// The availability ledger: which share of this node's requests was answered within one second, and
-// the longest time during which requests were waiting and none was acknowledged. Pure; one thread
-// (callers guard it).
+// Tracks this node's availability with two figures. The first is the fraction of requests that got
+// a response within one second. The second is the longest time during which writes were waiting and
+// none was acknowledged. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +11,17 @@ namespace mainstay::metrics {
 
 class Ledger {
  public:
-  // A request ended after `took`; `served` is false for failures that are ours (busy, unknown
-  // outcome, deadline), true for definite answers.
+  // Records a request that ended after `took`. `served` is true for a definite response, and false
+  // for a failure of the cluster (busy, unknown outcome or missed deadline).
   void answered(Millis took, bool served);
 
-  // A write was acknowledged. `waiting_since`: when the oldest write that waited just before
-  // arrived; only time with somebody waiting counts as a gap.
+  // Records that a write was acknowledged. `waiting_since` is the arrival time of the oldest write
+  // that was waiting until then. Only time during which a write was waiting counts as a gap.
   void acknowledged(MonotonicTime now, MonotonicTime waiting_since);
 
   std::uint64_t requests() const { return requests_; }
   std::uint64_t in_time() const { return in_time_; }
-  // 1 while nothing was asked.
+  // Returns 1 if there have been no requests.
   double share_in_time() const;
   Millis longest_gap() const { return longest_gap_; }
   Millis last_gap() const { return last_gap_; }

@@ -1,6 +1,6 @@
-// The instruments of a node that there is one of each, as metrics.def lists them. Made once by the
-// daemon; actors keep a reference and write to it from their own threads; the metrics actor turns
-// it into text.
+// The unlabelled metrics of a node, as listed in metrics.def. The daemon creates one NodeMetrics.
+// Actors keep a reference to it and update it from their own threads. The metrics actor renders it
+// as text.
 #pragma once
 
 #include <memory>
@@ -27,7 +27,7 @@ struct NodeMetrics {
   std::shared_ptr<History> history;  // Never null.
 };
 
-// docs/metrics.md.
+// Returns the generated text of docs/metrics.md.
 std::string metrics_document();
 
 }  // namespace mainstay::metrics

@@ -12,7 +12,7 @@ namespace mainstay::metrics {
 
 struct Registry::Impl {
   prometheus::Registry registry{prometheus::Registry::InsertBehavior::Merge};
-  std::mutex mutex;  // guards the next
+  std::mutex mutex;  // Guards `families`.
   std::map<std::string, const prometheus::Collectable*, std::less<>> families;
 
   template <typename Builder>

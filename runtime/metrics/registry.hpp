@@ -1,6 +1,7 @@
-// Instruments and their text. The only place behind which prometheus-cpp stands.
-// Names: mainstay_<what>_<unit>, counters end in _total, times are in seconds, sizes in bytes
-// (checked by `promtool check metrics`).
+// Metric instruments and their output in the Prometheus text format. This is the only module that
+// uses prometheus-cpp directly. Metric names have the form mainstay_<name>_<unit>, and counter
+// names end in _total. Times are in seconds and sizes are in bytes. `promtool check metrics` checks
+// these conventions.
 #pragma once
 
 #include <array>
@@ -40,7 +41,8 @@ struct CounterValue {
   double value = 0;
 };
 
-// Handles: cheap to copy, valid as long as their Registry. Every call is thread-safe.
+// Counter, Gauge and Histogram are handles. They are cheap to copy, and valid as long as their
+// Registry exists. All calls are thread-safe.
 class Counter {
  public:
   explicit Counter(prometheus::Counter& impl) : impl_{&impl} {}
@@ -65,14 +67,14 @@ class Histogram {
  public:
   explicit Histogram(prometheus::Histogram& impl) : impl_{&impl} {}
   void observe(double value);
-  BucketCounts counts() const;  // Of each bucket alone, not cumulative.
+  BucketCounts counts() const;  // Returns the count of each bucket, not cumulative counts.
 
  private:
   prometheus::Histogram* impl_;
 };
 
-// Thread-safe. Asking twice for one name and label set gives the same instrument; `help` counts the
-// first time.
+// Owns all instruments, and is thread-safe. Repeated calls of make() with the same name and labels
+// return the same instrument. Only the `help` text of the first call is used.
 class Registry {
  public:
   Registry();
@@ -80,18 +82,19 @@ class Registry {
   Registry(const Registry&) = delete;
   Registry& operator=(const Registry&) = delete;
 
-  // Of Counter, Gauge, or Histogram, whose buckets are those of latencies in seconds.
+  // `Instrument` is Counter, Gauge or Histogram. A histogram has the buckets in `latency_bounds`.
   template <typename Instrument>
   Instrument make(const std::string& name, const std::string& help, const Labels& labels = {});
 
   std::vector<CounterValue> counters() const;
-  // Reads only the named metrics. The names of a histogram end in _count and _sum.
+  // Reads only the named metrics. To read a histogram, append _count or _sum to its name.
   Samples samples(std::span<const std::string_view> names) const;
 
-  // A gauge of something that is gone. Nobody may use a handle to it afterwards.
+  // Removes a gauge when the object that it describes no longer exists. Handles to it must not be
+  // used afterwards.
   void remove_gauge(const std::string& name, const std::string& help, const Labels& labels);
 
-  // Everything in Prometheus' text format, version 0.0.4.
+  // Returns all metrics in the Prometheus text format, version 0.0.4.
   std::string text() const;
 
  private:

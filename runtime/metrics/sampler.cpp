@@ -9,7 +9,8 @@ namespace mainstay::metrics {
 
 namespace {
 
-// A rate that was measured over less or more time than this does not describe the step.
+// A sample is discarded if its measured duration is outside these bounds, because its rates would
+// not describe the step.
 constexpr Millis sample_length_min{1'000};
 constexpr Millis sample_length_max = 2 * fine_step;
 
@@ -20,7 +21,7 @@ void Sampler::observe(WallTime wall, MonotonicTime now, const Levels& levels) {
             std::max(worst_.lag_entries, levels.lag_entries),
             std::max(worst_.integration_delay_seconds, levels.integration_delay_seconds)};
   const Step step = step_of(wall);
-  // A small correction of the clock can lead back into the previous step.
+  // A small clock correction can move the time back into the previous step, which is ignored.
   if (step == step_ || step == step_ - 1) return;
   Totals end = read_totals(now);
   const auto length = now - begin_.at;

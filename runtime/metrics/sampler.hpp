@@ -1,4 +1,4 @@
-// Turns a node's growing counters into one sample for each fine step of its metric history.
+// Turns a node's cumulative counters into one sample for each 5-second step of its metric history.
 #pragma once
 
 #include <map>
@@ -10,20 +10,20 @@
 
 namespace mainstay::metrics {
 
-// Values that are not counters. A sample has the worst values of its step.
+// The measurements that are not counters. A sample holds their maximum values during its step.
 struct Levels {
   double flush_ms = 0;
   double lag_entries = 0;
   std::optional<double> integration_delay_seconds;
 };
 
-// Used by one thread.
+// A Sampler is not thread-safe.
 class Sampler {
  public:
-  // `metrics` outlives the sampler.
+  // `metrics` must outlive the sampler.
   Sampler(NodeId self, NodeMetrics& metrics) : self_{self}, metrics_{metrics} {}
 
-  // Call this several times a second. A step in which it was not called is a gap.
+  // Must be called several times a second. A step without any call becomes a gap in the history.
   void observe(WallTime wall, MonotonicTime now, const Levels& levels);
 
  private:
@@ -41,7 +41,7 @@ class Sampler {
   const NodeId self_;
   NodeMetrics& metrics_;
   Step step_ = 0;  // The step that is being measured.
-  Totals begin_;   // The counters at its beginning.
+  Totals begin_;   // The counter values at the beginning of `step_`.
   Levels worst_;
 };
 

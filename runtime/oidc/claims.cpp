@@ -26,7 +26,7 @@ Failure invalid_token(const std::string& reason) {
   return fail(Errc::unauthorized, "the identity provider's ID token " + reason);
 }
 
-// Decodes the part of a JWT with which the text begins.
+// Decodes the first dot-separated part of `text`, which is base64url-encoded JSON in a JWT.
 json::Value first_part(std::string_view text) {
   std::string digits{text.substr(0, text.find('.'))};
   std::ranges::replace(digits, '-', '+');
@@ -34,7 +34,7 @@ json::Value first_part(std::string_view text) {
   return json::parse(bytes_of_base64(digits)).value_or(json::Value{});
 }
 
-// Providers send a list of one item as that item.
+// Returns a claim as a list. Providers may send a single value instead of a list with one item.
 json::Array as_list(const json::Value* claim) {
   if (claim == nullptr) return {};
   return claim->is(json::Type::array) ? claim->items() : json::Array{*claim};
@@ -47,7 +47,8 @@ double seconds_at(const json::Value& claims, std::string_view name) {
   return seconds;
 }
 
-// A dot separates nested claims, but can also be part of a name, such as a URL.
+// Finds a claim by its path. A dot separates nested claims, but can also be part of a claim name,
+// such as a URL.
 const json::Value* find_claim(const json::Value& claims, std::string_view path) {
   if (const json::Value* whole = claims.find(path)) return whole;
   for (auto dot = path.find('.'); dot != path.npos; dot = path.find('.', dot + 1))
@@ -114,7 +115,7 @@ std::string account_in(const Settings& settings, const json::Value& claims) {
   return account;
 }
 
-// Several people can have the same full name, so the account name follows it.
+// Several users can have the same full name, so the account name is appended to it.
 std::string name_in(const Settings& settings, const json::Value& claims) {
   std::string account = account_in(settings, claims);
   const std::string name = settings.name_claim.empty() ? line_at(claims, "name") : "";

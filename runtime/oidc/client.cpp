@@ -13,11 +13,13 @@ namespace mainstay::oidc {
 namespace {
 
 constexpr std::size_t running_steps_max = 32;
-// A single failure may be a passing fault of the network.
+// A problem is reported only after this many failures, because a single failure may be a transient
+// network fault.
 constexpr std::size_t failures_min = 2;
 constexpr Millis grants_cached{1'000};
 
-// The real reason may quote the file, which not every caller may see.
+// Returns a generic message. The real error may quote the settings file, which not every caller may
+// see.
 std::string invalid_settings() {
   return std::string{settings_file} +
          " is not valid. Run `mainstayd --config FILE --check-config` on the node";
@@ -60,7 +62,8 @@ bool Client::is_configured() const {
          std::filesystem::exists(std::filesystem::path{directory_} / settings_file, error);
 }
 
-// A node without settings accepts the sessions of other nodes, and a broken file locks nobody out.
+// If the settings file is missing or invalid, the last valid settings apply, so a broken file locks
+// nobody out. A node that has never loaded settings accepts all sessions created by other nodes.
 bool Client::still_grants(const std::vector<std::string>& grants) {
   const auto is_granted = [this](const std::string& one) {
     return !grants_ || grants_->contains(one);
@@ -116,7 +119,9 @@ std::string Client::problem() {
 
 void Client::stop() {
   stop_.request_stop();
-  std::vector<std::future<void>> running;  // It is destroyed after the lock.
+  // Declared before the lock, so that its destructor waits for the steps after the mutex is
+  // released.
+  std::vector<std::future<void>> running;
   const std::lock_guard lock{mutex_};
   running.swap(steps_);
 }

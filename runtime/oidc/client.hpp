@@ -1,5 +1,6 @@
-// Runs each step of a sign-in on a thread of its own, so that a slow provider delays nothing else.
-// Each step reads the settings again, so a change needs no restart.
+// The OpenID Connect client. It runs each step of a sign-in on a separate thread, so that a slow
+// identity provider blocks no other work. Each step reloads the settings file, so a change needs no
+// restart.
 #pragma once
 
 #include <atomic>
@@ -30,16 +31,18 @@ class Client final : public Provider {
   void finish(const Attempt& attempt, const Callback& callback,
               std::function<void(Result<Person>)> done) override;
 
-  // Why people cannot sign in at this node, or "". It reads the settings.
+  // Returns the reason why users cannot sign in at this node, or an empty string. It reads the
+  // settings file.
   std::string problem();
 
-  // Aborts the running steps, waits for them, and rejects further ones.
+  // Aborts the running steps, waits for them, and rejects further steps.
   void stop();
 
  private:
-  // The failures of a step since its last success, without those that a caller can cause.
+  // The failures of one sign-in step since its last success. Failures that a user's request can
+  // provoke are not counted.
   struct Failures {
-    std::string connection;  // The settings with which they occurred.
+    std::string connection;  // The connection settings under which the failures occurred.
     std::string reason;
     std::size_t count = 0;
   };
@@ -51,12 +54,12 @@ class Client final : public Provider {
   const std::string directory_;
   const sys::Clock& clock_;
   std::stop_source stop_;
-  std::atomic<bool> is_invalid_ = false;  // Whether the settings had an error last time.
+  std::atomic<bool> is_invalid_ = false;  // Whether the last load of the settings failed.
   std::mutex mutex_;
   Failures start_failures_, finish_failures_;
-  std::optional<std::set<std::string>> grants_;  // Those of the last valid settings.
+  std::optional<std::set<std::string>> grants_;  // The group digests of the last valid settings.
   MonotonicTime grants_expiry_{};
-  std::vector<std::future<void>> steps_;  // Destroying one waits for its thread.
+  std::vector<std::future<void>> steps_;  // Destroying a future waits for its thread.
 };
 
 }  // namespace mainstay::oidc

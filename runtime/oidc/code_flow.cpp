@@ -31,7 +31,8 @@ std::string form_of(std::initializer_list<std::pair<const char*, std::string>> f
   return form;
 }
 
-// The issuer is included, so that a code never goes to a provider that was configured later.
+// Derives the state or the nonce from the attempt's secret verifier. The issuer is part of the
+// input, so that a code is never sent to a provider that was configured after the sign-in began.
 std::string derived(const char* purpose, const Settings& settings, const Attempt& attempt) {
   return tls::hmac_sha256_hex(
       attempt.verifier, fmt::format("{} {} {}", purpose, settings.issuer, attempt.redirect_uri));
@@ -69,7 +70,8 @@ Result<json::Value> content_of(const Reply& reply, std::string_view endpoint) {
                               : beginning_of(json::to_text(reply.body), provider_error_bytes_max)));
 }
 
-// The requests of one step of a sign-in. discover() comes first.
+// Sends the HTTP requests of one sign-in step to the identity provider. discover() must be called
+// first.
 class Endpoints {
  public:
   Endpoints(const Settings& settings, std::stop_token stop)
@@ -77,7 +79,7 @@ class Endpoints {
 
   const json::Value& metadata() const { return metadata_; }
 
-  // OpenID Connect Discovery 1.0, 4.
+  // Fetches the provider's metadata (OpenID Connect Discovery 1.0, section 4).
   Result<void> discover() {
     TRY_ASSIGN(const Reply reply,
                fetch(settings_.issuer + (settings_.issuer.ends_with('/') ? "" : "/") +
@@ -95,8 +97,9 @@ class Endpoints {
     return {};
   }
 
-  // A provider may list both ways to send the secret, but accept only the one that the client was
-  // registered with. The form comes first, because providers decode the header differently.
+  // Calls the token endpoint. A provider may list both ways to send the client secret, but accept
+  // only the way that the client was registered with. The form field is tried before the Basic
+  // header, because providers decode the header inconsistently.
   Result<json::Value> tokens(const std::string& form) {
     const std::string url = text_of(metadata_, "token_endpoint");
     const std::string id = percent_encode(settings_.client_id);
@@ -115,7 +118,7 @@ class Endpoints {
     return content_of(reply, "token");
   }
 
-  // OpenID Connect Core 1.0, 5.3.
+  // Fetches further claims from the UserInfo endpoint (OpenID Connect Core 1.0, 5.3).
   Result<json::Value> user_info(const std::string& access_token, const std::string& subject) {
     const std::string url = text_of(metadata_, "userinfo_endpoint");
     if (url.empty() || access_token.find_first_of("\r\n") != std::string::npos)
@@ -211,7 +214,7 @@ Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
     return fail(Errc::unauthorized, "the state belongs to another sign-in. Sign in again");
   Endpoints endpoints{settings, stop};
   TRY(endpoints.discover());
-  // RFC 9207, 2.4.
+  // Checks the `iss` response parameter against mix-up attacks (RFC 9207, 2.4).
   if (callback.issuer
           ? *callback.issuer != settings.issuer
           : flag_at(endpoints.metadata(), "authorization_response_iss_parameter_supported"))
@@ -222,7 +225,7 @@ Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                                     {"code_verifier", attempt.verifier}});
   TRY_ASSIGN(const json::Value tokens, endpoints.tokens(form));
   is_redeemed = true;
-  // OpenID Connect Core 1.0, 3.1.3.3 and 3.1.3.5.
+  // Validates the token response (OpenID Connect Core 1.0, 3.1.3.3 and 3.1.3.5).
   if (lower(text_of(tokens, "token_type")) != "bearer" || text_of(tokens, "access_token").empty())
     return fail(Errc::unauthorized, "the identity provider sent no access token of type Bearer");
   TRY_ASSIGN(const json::Value claims,

@@ -1,5 +1,6 @@
 // The authorization code flow (OpenID Connect Core 1.0, 3.1) with PKCE (RFC 7636). The functions
-// wait for the provider until `stop` is requested. Errors: unauthorized, unavailable.
+// block on network calls to the identity provider, and abort if `stop` is requested. Errors:
+// unauthorized, unavailable.
 #pragma once
 
 #include <stop_token>
@@ -13,7 +14,8 @@ namespace mainstay::oidc {
 Result<std::string> authorization_url(const Settings& settings, const Attempt& attempt,
                                       const std::stop_token& stop);
 
-// Sets `is_redeemed` once the provider has accepted the code. Later errors are not the caller's.
+// Exchanges the authorization code for the user's identity. Sets `is_redeemed` once the provider
+// has accepted the code. Errors after that point are not caused by the user's request.
 Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                            const Callback& callback, const sys::Clock& clock,
                            const std::stop_token& stop, bool& is_redeemed);

@@ -1,4 +1,4 @@
-// An OpenID Connect provider, as the API sees it.
+// The interface through which the HTTP API signs users in with an OpenID Connect provider.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@
 
 namespace mainstay::oidc {
 
-// The members have the same meaning as in a token.
+// A user's access rights. The fields have the same meaning as in a Mainstay API token.
 struct Rights {
   std::string role;
   std::optional<std::vector<std::string>> collections;
@@ -22,7 +22,7 @@ struct Rights {
 
 struct Person {
   std::string subject, name;
-  Result<Rights> rights;  // The error says why the person has none.
+  Result<Rights> rights;  // If the user has no rights, the error gives the reason.
   Millis session{};
 };
 
@@ -32,7 +32,7 @@ struct Attempt {
   std::string verifier, redirect_uri;
 };
 
-// The parameters with which the provider sends the browser back.
+// The query parameters with which the provider redirects the browser back to the node.
 struct Callback {
   std::string code, state;
   std::optional<std::string> issuer;
@@ -45,9 +45,10 @@ class Provider {
   virtual ~Provider() = default;
 
   virtual bool is_configured() const = 0;
-  // Whether the settings still have these groups, unchanged.
+  // Returns whether the settings still contain the groups with these digests, with unchanged
+  // rights.
   virtual bool still_grants(const std::vector<std::string>& /*grants*/) { return true; }
-  // The result is the URL that the browser must visit.
+  // Starts a sign-in. `done` receives the URL that the browser must visit.
   virtual void start(const Attempt& attempt, std::function<void(Result<std::string>)> done) = 0;
   virtual void finish(const Attempt& attempt, const Callback& callback,
                       std::function<void(Result<Person>)> done) = 0;

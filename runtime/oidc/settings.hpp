@@ -1,4 +1,5 @@
-// The file that names the identity provider and gives rights to its groups.
+// Loads the sign-in settings file, which names the identity provider and assigns rights to its
+// groups.
 #pragma once
 
 #include <array>
@@ -14,8 +15,8 @@
 
 namespace mainstay::oidc {
 
-// The file is in services.directory and contains TOML. Earlier releases ignore this name, so it
-// does not block a rollback.
+// The file is in services.directory and contains TOML. Releases without sign-in ignore a file with
+// this name, so it does not block a rollback.
 inline constexpr const char* settings_file = "sign-in.conf";
 
 inline constexpr std::array<std::string_view, 4> ascending_roles{"reader", "writer", "operator",
@@ -23,7 +24,7 @@ inline constexpr std::array<std::string_view, 4> ascending_roles{"reader", "writ
 
 struct Settings {
   std::string issuer, client_id;
-  std::string client_secret;  // A public client has none.
+  std::string client_secret;  // Empty for a public OAuth client.
   std::string ca_file, proxy;
   std::vector<std::string> scopes;
   std::string groups_claim, name_claim;
@@ -31,7 +32,7 @@ struct Settings {
   std::map<std::string, Rights> groups;
 };
 
-// Returns nothing if there is no such file. Errors: invalid_argument, io_error, too_large.
+// Returns nullopt if the file does not exist. Errors: invalid_argument, io_error, too_large.
 Result<std::optional<Settings>> load_settings(const std::string& services_directory);
 
 }  // namespace mainstay::oidc

@@ -25,7 +25,8 @@ HealthVerdict verdict_of_report(const Candidate& one) {
   return {starts ? State::starting : State::working, starts ? "starting" : "running", one.detail};
 }
 
-// Also sums up the progress and the age of the reports.
+// Determines the state. Also fills in `health.progress` and `health.report_age` from the nodes'
+// reports.
 HealthVerdict judge_health(Health& health, const RegionRole& role, const Freshness& freshness) {
   using State = Health::State;
   if (!freshness.is_current)
@@ -81,8 +82,8 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
     for (const auto& [name, mistake] : node->mistakes) all[name].mistakes[node->node] = mistake;
     return true;
   });
-  // The row of a removed shard, or of something that an operator has forgotten, stays only for its
-  // epoch.
+  // The row of a removed shard, or of a service or adapter that an operator has removed, is kept
+  // only to preserve its epoch. Such rows are not reported.
   std::erase_if(all, [](const auto& one) {
     const Placement& placed = one.second.placed;
     return one.second.hosts.empty() && one.second.mistakes.empty() && placed.node == 0 &&

@@ -1,5 +1,6 @@
-// The state of each service or adapter, judged from its placement and from what the nodes report.
-// integration::adapter_health() adds what an adapter's heartbeats show. Pure.
+// Computes the state of each service or adapter from its placement and from the status rows that
+// the nodes store. integration::adapter_health() adds the results of an adapter's heartbeats. Does
+// no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +16,20 @@
 
 namespace mainstay::placement {
 
-// How far the rows can be trusted. A node rewrites its row only when something changes, so the row
-// is as recent as that node's last report to its peers.
+// Describes how far the nodes' status rows can be trusted. A node rewrites its row only when
+// something changes, so the row counts as being as recent as that node's last report to its peers.
 struct Freshness {
   Freshness() = default;
   Freshness(std::set<std::uint64_t> nodes) : silent{std::move(nodes)} {}
 
-  std::set<std::uint64_t> silent;  // The nodes that do not respond. Their rows do not count.
+  std::set<std::uint64_t> silent;  // The nodes that do not respond. Their rows are ignored.
   std::map<std::uint64_t, Millis> report_ages;
   bool is_current = true;  // False if this node may lack recent changes.
 };
 
 struct Health {
   enum class State : std::uint8_t { working, starting, standby, paused, unknown, stopped };
-  // A node that has a valid definition.
+  // A node that has a valid definition of this service or adapter.
   struct Host {
     bool draining = false;
     Candidate candidate;
@@ -38,16 +39,18 @@ struct Health {
   std::string kind;
   bool everywhere = false;
   std::map<std::uint64_t, Host> hosts;
-  std::map<std::uint64_t, std::string> mistakes;  // Errors in its definition, by node.
-  Progress progress;                              // The worst of all nodes that run it.
+  // The configuration errors in the definition, by node.
+  std::map<std::uint64_t, std::string> mistakes;
+  Progress progress;  // The worst progress among the nodes that run the service or adapter.
 
   State state = State::starting;
   std::string cause;  // The code that GET /v1/services shows as `state`, such as "stuck".
   std::string detail;
-  std::optional<Millis> report_age;  // The oldest among the nodes that run it.
+  // The age of the oldest report among the nodes that run the service or adapter.
+  std::optional<Millis> report_age;
 };
 
-// By name.
+// Returns the health of every service and adapter, by name.
 std::map<std::string, Health> health_of(const record::StateReader& view, const Tables& tables,
                                         const Freshness& freshness);
 

@@ -10,7 +10,8 @@ namespace mainstay::placement {
 namespace {
 
 constexpr Millis shortest_probation{10'000};
-// This also bounds a probation that keeps doubling.
+// How long a closed link is remembered. This is also the upper limit of the probation time, which
+// doubles after repeated failures.
 constexpr Millis link_remembered_for{600'000};
 
 bool holds_shard(const PlanInput& input, const Node& node, const std::string& name) {
@@ -37,9 +38,9 @@ void LinkHistory::on_closed(const Process& process, MonotonicTime now) {
   Link& link = links_[process];
   const auto lasted = now - std::exchange(link.since, now);
   link.is_open = false;
-  if (lasted > link.probation + link_remembered_for)
-    link.probation = probation_min_;
-  else if (lasted >= link.probation)  // The shards may have returned too early.
+  if (lasted > link.probation + link_remembered_for) link.probation = probation_min_;
+  // The link failed again after its probation, so the probation was too short.
+  else if (lasted >= link.probation)
     link.probation = std::clamp(2 * link.probation, probation_min_, link_remembered_for);
 }
 

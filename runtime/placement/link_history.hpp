@@ -1,7 +1,8 @@
-// What this node's links say about where shards of actors should run. A closed link usually means
-// that a process has ended, long before its silence shows that. Moving a shard in error costs only
-// the start of a worker. Adapters and services act outside the cluster, so they wait for the
-// silence. Pure.
+// Uses the history of this node's peer connections (links) to decide where shards of durable actors
+// should run. A closed link usually means that the peer's process has ended, and shows this long
+// before a timeout would. Moving a shard by mistake costs only the start of a worker process.
+// Adapters and services have side effects outside the cluster, so they move only after the timeout.
+// Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,23 +17,25 @@ namespace mainstay::placement {
 
 class LinkHistory {
  public:
-  using Process = std::pair<std::uint64_t, std::string>;  // A node and its boot.
+  // A node ID and the boot ID of its process.
+  using Process = std::pair<std::uint64_t, std::string>;
 
   LinkHistory(std::uint64_t self, Millis failback_delay);
 
   void on_opened(const Process& process, MonotonicTime now);
   void on_closed(const Process& process, MonotonicTime now);
 
-  // Makes nodes decline shards, provided that another node is willing. A node whose link has closed
-  // declines all of them. One whose link has never opened, or has reopened recently, declines only
-  // further ones. Returns the shards that must therefore leave their node.
+  // Marks nodes in `input` as declining a shard, provided that another node can take it. A node
+  // whose link is closed declines all shards. A node whose link has never opened, or has reopened
+  // recently, keeps its shards but declines additional shards. Returns the shards that must
+  // therefore leave their node.
   std::set<std::string> steer(PlanInput& input, MonotonicTime now) const;
 
  private:
   struct Link {
     bool is_open = true;
     MonotonicTime since;
-    Millis probation{0};  // How long it must stay open to be trusted.
+    Millis probation{0};  // How long the link must stay open before the node is trusted.
   };
 
   bool is_closed(const Node& node) const;

@@ -37,7 +37,8 @@ std::vector<record::Action> pause_all(const record::StateReader& view, const Tab
   });
   std::vector<record::Action> actions;
   for (auto& [name, row] : rows) {
-    if (json::flag_at(row, "paused")) continue;  // people may have their reasons
+    // Keep an existing pause, which an operator may have set.
+    if (json::flag_at(row, "paused")) continue;
     row.set("paused", Value::boolean(!MUTANT(adapters_not_paused)));
     row.set("paused_by", Value::string(by_restore));
     actions.push_back(record::put_action(tables.placed, name, row));

@@ -1,5 +1,6 @@
-// How all things rest that run on the nodes, until people let them go on: for records that were
-// restored, whose counterparts may know more than they do. Pure.
+// Pauses all adapters and services after a restore, until an operator resumes them. This is needed
+// because external systems may have newer data than the restored records. The functions only
+// compute the writes.
 #pragma once
 
 #include <set>
@@ -11,13 +12,14 @@
 
 namespace mainstay::placement {
 
-// Who paused what rests since a restore (Placement::paused_by).
+// The value of Placement::paused_by for a pause that a restore caused.
 inline constexpr const char* by_restore = "restore";
 
-// What the nodes had when they said it last, right or with mistakes.
+// Returns the names of all definitions that the nodes last reported, including those with
+// configuration errors.
 std::set<std::string> defined_in(const record::StateReader& view, const Tables& tables);
 
-// The rows to write, so that nothing runs that was placed, nor any of `defined`.
+// Returns the writes that pause every entry of the placement table and every name in `defined`.
 std::vector<record::Action> pause_all(const record::StateReader& view, const Tables& tables,
                                       const std::set<std::string>& defined);
 

@@ -17,7 +17,8 @@ const Node* find_node(const PlanInput& input, std::uint64_t id) {
   return nullptr;
 }
 
-// Null if the node is unavailable or lacks the definition.
+// Returns the node's offer to run `name`, or null if the node is unavailable or lacks the
+// definition.
 const Candidate* offer_of(const PlanInput& input, const Node& node, const std::string& name) {
   if (!input.alive.contains(node.node) || node.draining) return nullptr;
   const auto one = std::ranges::find(node.candidates, name, &Candidate::name);
@@ -33,7 +34,7 @@ bool can_run(const PlanInput& input, const Node& node, const std::string& name) 
          (is_willing(node) || std::ranges::none_of(input.nodes, is_willing));
 }
 
-// What each node has been given so far.
+// Counts the placements assigned to each node so far, in total and per definition.
 class Load {
  public:
   void add(const Placement& row, int count = 1) {
@@ -58,7 +59,8 @@ bool may_stay(const PlanInput& input, const Placement& row) {
   return node != nullptr && node->boot == row.boot && can_run(input, *node, row.name);
 }
 
-// What runs everywhere has no place.
+// Returns the names of all adapters, services and shards that need a placement. A service that runs
+// on every node needs none.
 std::set<std::string> things_of(const PlanInput& input) {
   std::set<std::string> names;
   for (const auto& [name, row] : input.placed) names.insert(name);
@@ -70,19 +72,22 @@ std::set<std::string> things_of(const PlanInput& input) {
   return names;
 }
 
-// Greater is better: a node in the zone that the definition prefers, then a higher priority.
+// Ranks a node, where greater is better. Being in the definition's preferred zone counts first, and
+// the node's priority second.
 std::pair<bool, std::uint64_t> preference_of(const Node& node, const std::string& name) {
   const auto one = std::ranges::find(node.candidates, name, &Candidate::name);
   return {one != node.candidates.end() && !one->zone.empty() && one->zone == node.zone,
           node.priority};
 }
 
-// Whether `row`, which may stay where it is, should move to this node because of its labels.
+// Returns whether `row` should move to `node` because of a better zone or priority. REQUIRES:
+// may_stay(input, row).
 bool attracts(const PlanInput& input, const Node& node, const Placement& row) {
   return input.steady.contains(node.node) && can_run(input, node, row.name) &&
          preference_of(node, row.name) > preference_of(*find_node(input, row.node), row.name);
 }
 
+// Returns whether `row` should leave its node for the operator's choice or for a preferred node.
 // REQUIRES: may_stay(input, row).
 bool wants_away(const PlanInput& input, const Placement& row) {
   const Node* wanted = find_node(input, row.prefer);
@@ -91,7 +96,8 @@ bool wants_away(const PlanInput& input, const Placement& row) {
                              [&](const Node& node) { return attracts(input, node, row); });
 }
 
-// The operator's choice, else the most preferred node that runs the fewest. Null: nobody can.
+// Returns the node that the operator chose if it can run `row`. Otherwise, returns the least loaded
+// of the most preferred nodes, or null if no node can run it.
 const Node* choose(const PlanInput& input, const Placement& row, Load& load) {
   const bool is_failback = may_stay(input, row);
   const auto is_better = [&row, &load](const Node& one, const Node& other) {
@@ -109,8 +115,8 @@ const Node* choose(const PlanInput& input, const Placement& row, Load& load) {
   return best;
 }
 
-// The node that should take this shard because it has at least two fewer of them, or null.
-// REQUIRES: may_stay(input, row).
+// Returns a node that should take over this shard because it runs at least two fewer shards of the
+// same definition. Returns null if there is no such node. REQUIRES: may_stay(input, row).
 const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) {
   if (row.prefer == row.node) return nullptr;
   const Node* best = nullptr;
@@ -124,7 +130,8 @@ const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) 
   return best;
 }
 
-// A shard that is added during a pause joins the pause.
+// Returns the initial row for `name`. A shard that is added while its definition is paused starts
+// paused too.
 Placement first_placement(const PlanInput& input, const std::string& name) {
   Placement row;
   if (const auto first = input.placed.find(definition_name(name)); first != input.placed.end()) {
@@ -168,8 +175,9 @@ std::vector<Placement> plan(const PlanInput& input) {
     row.epoch += MUTANT(epoch_not_raised) ? 0 : 1;
     load.add(result.emplace_back(row));
   };
-  // A dead node's tenure ends only when another begins: it costs nothing to leave it there.
-  // But a removed shard must lose its node, because routers count the shards that have one.
+  // If no node can take over, the placement stays on its dead node with the same epoch, which is
+  // harmless. A removed shard must be unassigned, however, because routers count the shards that
+  // have a node.
   for (Placement& row : moving) {
     const auto has_definition = [&input, &row](const Node& node) {
       return offer_of(input, node, definition_name(row.name)) != nullptr;

@@ -1,5 +1,6 @@
-// Which node runs what: decided by the leader of the cluster from the replicated rows and from who
-// is alive, written with an epoch that fences whoever had it before. Pure.
+// Decides which node runs each adapter, service and actor shard. The cluster's leader computes the
+// plan from the replicated rows and the set of live nodes. Each assignment has an epoch, which
+// fences the previous owner. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,30 +16,36 @@
 namespace mainstay::placement {
 
 struct PlanInput {
-  std::map<std::string, Placement> placed;  // by name
+  std::map<std::string, Placement> placed;  // The stored placements, by name.
   std::vector<Node> nodes;
-  // Members that the leader hears; a node that is not here is as good as dead.
+  // The nodes that the leader is in contact with. All other nodes are treated as dead.
   std::set<std::uint64_t> alive;
   // The nodes that have been available for long enough to take work from a less preferred node.
   std::set<std::uint64_t> steady = {};
 };
 
-// Tracks for how long each node has been alive as the same process without draining.
+// Tracks how long each node has been alive without restarting or draining.
 class Steadiness {
  public:
-  // Call it at every look. Returns the nodes for which that has lasted at least `delay`.
+  // Must be called before each planning round. Returns the nodes that have been alive, without
+  // restarting or draining, for at least `delay`.
   std::set<std::uint64_t> update(const PlanInput& input, MonotonicTime now, Millis delay);
 
  private:
-  std::map<std::pair<std::uint64_t, std::string>, MonotonicTime> since_;  // By node and boot.
+  // Keyed by node ID and boot ID.
+  std::map<std::pair<std::uint64_t, std::string>, MonotonicTime> since_;
 };
 
-// The placements that must be written, each with its next epoch. A thing stays where it is as long
-// as its node lives, is the same process, still has it, and does not drain; else it goes to the
-// node that an operator chose, or by the definition's zone, then the highest priority, then the
-// lowest load. It also moves to a steady node with a better zone or priority. Nobody to be found:
-// it stays where it was. A node that declines a thing gets it only if all nodes decline it. The
-// shards of one definition spread over the equally preferred steady nodes.
+// Returns the placements that must be written, each with its epoch incremented. These rules apply
+// to each adapter, service or shard:
+// - It stays on its node while that node is alive, has not restarted, has its definition and is not
+//   draining.
+// - Otherwise it moves to the node that an operator chose. Without such a choice, nodes are ranked
+//   by the definition's zone, then by highest priority, then by lowest load.
+// - It also moves if a steady node has a better zone or priority.
+// - If no node can run it, its placement is left unchanged.
+// - A node that declines it gets it only if all nodes decline it.
+// - The shards of one definition are spread over the steady nodes of equal preference.
 std::vector<Placement> plan(const PlanInput& input);
 
 }  // namespace mainstay::placement

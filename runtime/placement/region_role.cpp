@@ -13,7 +13,8 @@ std::optional<TakeOver> take_over_in(const record::StateReader& view,
   const record::TakeOver taken = record::last_take_over(view);
   if (taken.region == 0) return std::nullopt;
   TakeOver found{taken.stamp, std::max(pairing.primary_since, pairing.paired_at), taken.region};
-  // A region that was paired later is not the one that was lost.
+  // If this region has been paired again since its take-over, the current peer is not the region
+  // that was lost.
   if (taken.region != pairing.self || pairing.taken_at <= pairing.paired_at) return found;
   found.revision = pairing.taken_at;
   found.at = WallTime{Millis{static_cast<std::int64_t>(taken.millis)}};

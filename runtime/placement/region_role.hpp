@@ -1,5 +1,6 @@
-// What a pair of regions means for adapters and services. They run only in the primary region,
-// which holds the default home, and only while its lease is valid. Pure.
+// Determines whether this region may run adapters and services. In a pair of regions, they run only
+// in the primary region, and only while its lease is valid. The primary is the region that holds
+// the default home, which is the default right to write. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,16 +14,18 @@
 
 namespace mainstay::placement {
 
-// The most recent take-over by either region. The other region may have done more than the records
-// tell.
+// The most recent take-over (forced failover) by either region. The lost region may have done work
+// that the records do not show.
 struct TakeOver {
-  HlcStamp stamp;                 // It is the same in both regions.
+  HlcStamp stamp;                 // The time of the take-over, which is the same in both regions.
   record::Revision revision = 0;  // This region learned of it at this revision or earlier.
   std::uint32_t region = 0;       // The region that took over.
-  // The rest is known only in that region. Elsewhere it has these values.
+  // The remaining fields are known only in the region that took over. In the other region, they
+  // keep their default values.
   std::optional<WallTime> at = {};
-  bool is_peer_back = false;    // Changes of the peer have arrived since.
-  bool is_acknowledged = true;  // The peer knows of it and has sent all that it did before.
+  bool is_peer_back = false;  // Whether changes from the peer have arrived since the take-over.
+  // Whether the peer has seen the take-over and has sent all its earlier changes.
+  bool is_acknowledged = true;
 };
 
 // The default values describe a cluster that was never paired.
@@ -30,27 +33,30 @@ struct RegionRole {
   std::uint32_t number = 0;        // This region's number, or 0 without a peer.
   record::Revision paired_at = 0;  // Both regions share the revisions up to this one.
   bool is_standby = false;
-  std::string primary;            // The name of the primary region.
-  record::Version term = 0;       // It changes with every hand-over and take-over.
-  record::Revision moved_at = 0;  // When one of these last made this the primary, or 0.
+  std::string primary;  // The name of the primary region.
+  // The version of the default home's record. It changes with every hand-over and take-over.
+  record::Version term = 0;
+  // The revision at which a hand-over or take-over last made this region the primary, or 0.
+  record::Revision moved_at = 0;
   std::optional<TakeOver> take_over;
 
   bool is_paired() const { return number != 0; }
 };
 
 RegionRole region_role(const record::StateReader& view);
-// Whether this region may run adapters and services now.
+// Returns whether this region may run adapters and services at the time `now`.
 bool may_act(const record::StateReader& view, WallTime now);
 
-// Holds until the next hand-over or take-over. REQUIRES: term != 0.
+// Returns a write condition that holds until the next hand-over or take-over. REQUIRES: term != 0.
 record::RecordCheck check_of_term(record::Version term);
-// Whether the command was refused by that check.
+// Returns whether the command was rejected because a check_of_term() condition failed.
 bool is_term_over(const record::Outcome& outcome, const record::Command& command);
 
-// Whether services of this kind look after their own region, and therefore run in both.
+// Returns whether services of this kind work only on their own region, and therefore run in both
+// regions.
 bool runs_in_both_regions(std::string_view kind);
 
-// The detail that accompanies the state "standby".
+// Returns the detail text that is shown with the state "standby".
 std::string standby_detail(const RegionRole& role);
 
 }  // namespace mainstay::placement

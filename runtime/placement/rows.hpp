@@ -1,6 +1,6 @@
-// Where things run that run on one node at a time: adapters, services. Two collections for each
-// kind of things, which only Mainstay itself writes: which node has each, and what each node could
-// run. Pure.
+// The stored rows that assign adapters and services to nodes. Adapters and services each have two
+// internal collections. One stores the node to which each is assigned, and the other lists the
+// definitions that each node could run. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,71 +15,77 @@
 
 namespace mainstay::placement {
 
-// Where the rows of a kind of things are, and what they call them.
+// The collection names and JSON field names for either adapters or services.
 struct Tables {
-  const char* placed;  // <thing>: where it runs
-  const char* nodes;   // <node id>: what the node could run
-  const char* one;     // member with the name of a thing
-  const char* many;    // member with the things of a node
+  const char* placed;  // The collection of Placement rows, keyed by adapter or service name.
+  const char* nodes;   // The collection of Node rows, keyed by node ID.
+  const char* one;     // The field of a Placement row that holds the name.
+  const char* many;    // The field of a Node row that holds the candidates.
 };
 inline constexpr Tables adapters{"hub-adapters", "hub-nodes", "adapter", "adapters"};
 inline constexpr Tables services{"hub-services", "hub-service-nodes", "service", "services"};
 
-// Where a thing runs.
+// The assignment of one adapter, service or shard to a node.
 struct Placement {
   std::string name;
-  std::uint64_t node = 0;  // 0: nowhere
-  std::string boot;        // of the node's process
+  std::uint64_t node = 0;  // 0 if no node is assigned.
+  std::string boot;        // The boot ID of the node's process.
   std::uint64_t epoch = 0;
   bool paused = false;
-  std::uint64_t prefer = 0;     // the node that people asked for; 0: any
+  std::uint64_t prefer = 0;     // The node that an operator chose, or 0 for any node.
   std::string since;            // RFC 3339
-  std::string paused_by = {};   // "restore", "quarantine"; "": people
+  std::string paused_by = {};   // "restore" or "quarantine", or empty for an operator's pause.
   std::string quarantine = {};  // The reason for the quarantine.
   std::uint64_t releases = 0;   // How often an operator has ended a quarantine.
 
   bool operator==(const Placement&) const = default;
 };
 
-// How a service is getting on with its work on one node.
+// The progress of a service on one node.
 struct Progress {
   std::uint64_t lag_seconds = 0;      // The age of the oldest change that it has not processed.
-  std::string stuck = {};             // Why it makes no progress, or "".
-  std::uint64_t rejected_writes = 0;  // Counted since it was started on this node.
-  std::string last_rejection = {};    // Why a recent write was lost, or "".
+  std::string stuck = {};             // The reason why it makes no progress, or empty.
+  std::uint64_t rejected_writes = 0;  // Counted since the service started on this node.
+  std::string last_rejection = {};    // The reason why a recent write was rejected, or empty.
 
   bool operator==(const Progress&) const = default;
 };
 
-// Which code and definition a node has. The hashes leave out secrets and site addresses.
+// Identifies the code and the definition that a node has. The hashes exclude secrets and site
+// addresses.
 struct Content {
-  std::string hash = {};       // Of what the node runs or would run. It is "" if that is unknown.
-  std::string installed = {};  // Of an actor's files, even if they have failed their check.
-  std::string problem = {};    // Why they have failed it.
-  bool cannot_start = false;   // No earlier version starts either.
-  std::string directory = {};  // Where an adapter exchanges files.
+  // The hash of the version that the node runs or would run. Empty if unknown.
+  std::string hash = {};
+  // The hash of a durable actor's installed files, even if they failed validation.
+  std::string installed = {};
+  std::string problem = {};    // The reason why the installed files failed validation.
+  bool cannot_start = false;   // True if no earlier version can start either.
+  std::string directory = {};  // The directory in which an adapter exchanges files.
 
   bool operator==(const Content&) const = default;
 };
 // Adds the fields that are set to an object.
 void add_content(json::Value& object, const Content& content);
 Content content_of(const json::Value& object);
-// An unknown hash differs from none. A library is built for one release, so its hash ends with
-// "@RELEASE", and is compared only within that release.
+// Returns whether two content hashes are known to differ, which is never the case if one is empty.
+// A library is built for one release, so its hash ends with "@RELEASE" and is compared only with
+// hashes of that release.
 bool hashes_differ(std::string_view one, std::string_view other);
 
-// A thing that a node could run.
+// An adapter, service or shard that a node could run.
 struct Candidate {
   std::string name;
   std::string kind;
-  std::string hash;         // of its definition
-  bool everywhere = false;  // on every node that has it: nobody places it
-  // How it does there, if the node tells: "running", "failed" …, and why; "": it does not run.
+  std::string hash;  // The hash of its definition.
+  // If true, it runs on every node that has its definition, and gets no placement.
+  bool everywhere = false;
+  // Its state on this node, such as "running" or "failed". The state is empty if it does not run
+  // there or the node reports no state. `detail` gives the reason.
   std::string state;
   std::string detail;
   Progress progress = {};
   std::string zone = {};  // The zone that its definition prefers, or "".
-  // Why it should run on another node if there is one, or "".
+  // If not empty, the reason why it should run on another node if possible.
   std::string declines = {};
   Content content = {};
 
@@ -91,7 +97,8 @@ struct Node {
   std::string boot;
   bool draining = false;
   std::vector<Candidate> candidates;
-  // What is wrong with files there, by thing. One that was right before still runs as it was.
+  // The configuration errors on this node, by adapter or service name. If a definition was valid
+  // before, its last valid version keeps running.
   std::map<std::string, std::string> mistakes;
   std::string zone = {};
   std::uint64_t priority = limits::node_priority_default;
@@ -103,7 +110,7 @@ struct Node {
 void add_progress(json::Value& object, const Progress& progress);
 json::Value to_value(const Tables& tables, const Placement& row);
 json::Value to_value(const Tables& tables, const Node& row);
-// Errors: corrupt, naming what is missing.
+// Parse a stored row. Errors: corrupt, with the name of the missing field.
 Result<Placement> placement_of(const Tables& tables, const json::Value& value);
 Result<Node> node_of(const Tables& tables, const json::Value& value);
 

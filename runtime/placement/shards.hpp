@@ -1,6 +1,6 @@
-// A kind of durable actors runs as up to six shards, each of which is placed like a service. The
-// first shard has the name of the definition, and the others add their number: order, order.1,
-// order.2. Pure.
+// Names the shards of durable actors. Each actor definition runs as up to six shards, and each
+// shard is placed like a service. The first shard has the name of the definition, and the others
+// append their number: order, order.1, order.2.
 #pragma once
 
 #include <algorithm>
@@ -15,8 +15,8 @@ namespace mainstay::placement {
 inline constexpr std::uint32_t shards_max = 6;
 // The kind of service that runs durable actors.
 inline constexpr const char* actor_kind = "actor";
-// Their definitions are in this subdirectory of services.directory. Release 0.6 does not read it,
-// so they cannot fail its configuration check during a rollback.
+// Actor definitions are in this subdirectory of services.directory. Release 0.6 does not read it,
+// so they cannot fail that release's configuration check during a rollback.
 inline constexpr const char* actors_subdirectory = "actors";
 
 inline std::string shard_name(const std::string& definition, std::uint32_t shard) {
@@ -30,7 +30,8 @@ inline std::string definition_name(std::string_view name) {
   return std::string{is_shard ? name.substr(0, name.size() - 2) : name};
 }
 
-// Returns 0 if the node does not have the definition.
+// Returns the number of shards in the node's copy of the definition, or 0 if the node does not have
+// it.
 inline std::uint32_t shard_count(const Node& node, std::string_view definition) {
   return static_cast<std::uint32_t>(std::ranges::count_if(
       node.candidates,

@@ -26,7 +26,8 @@ bool is_regional_service(const record::StateReader& view, const Tables& tables,
   return found;
 }
 
-// Rows of an earlier pairing do not count, because they missed what happened in between.
+// Returns the shared pause flag. A row from an earlier pairing is ignored, because it was not
+// updated while the regions were unpaired.
 std::optional<bool> shared_state(const record::Record& record, const RegionRole& role) {
   if (record.tombstone || record.revision <= role.paired_at) return std::nullopt;
   const auto value = json::parse(record.value.view());

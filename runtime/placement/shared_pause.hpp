@@ -1,6 +1,6 @@
-// An operator's pause of an adapter or a service must hold in both regions, but placements are
-// local. A paired cluster therefore also stores it in a replicated collection, which the placements
-// of both regions follow. Pure.
+// Replicates an operator's pause of an adapter or a service to the other region. Placements are
+// local to a region, so a paired cluster also stores the pause in a replicated collection. Both
+// regions then update their placements from that collection. Does no I/O.
 #pragma once
 
 #include <string>
@@ -16,15 +16,16 @@ inline constexpr const char* shared_pauses = "hub-pauses";
 
 record::Command declare_shared_pauses();
 
-// The actions that tell the peer of a pause or a resume. There are none without a peer, and none
-// for a service that runs in both regions.
+// Returns the writes that replicate a pause or a resume to the other region. The result is empty if
+// there is no peer, or if the service runs in both regions.
 std::vector<record::Action> share_pause(const record::StateReader& view, const Tables& tables,
                                         const std::string& name, bool paused);
 
 bool has_shared_pause(const record::StateReader& view, const RegionRole& role, const Tables& tables,
                       const std::string& name);
 
-// The commands that make the placements follow. A quarantine is local, so it stays.
+// Returns the commands that update the local placements to match the shared pauses. A quarantine is
+// local, so it is left unchanged.
 std::vector<record::Command> follow_shared_pauses(const record::StateReader& view,
                                                   const RegionRole& role, const Tables& tables);
 

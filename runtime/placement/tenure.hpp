@@ -1,6 +1,7 @@
-// Who may act for a thing that runs on one node: the node that the replicated state names, for as
-// long as the epoch there is its own. Every commit checks it, so that whoever was replaced cannot
-// write any more, nor begin anything outside that begins with a commit.
+// Epoch fencing for adapters and services. Only the node in the replicated placement may act, and
+// only while the placement still has that node's epoch. Every commit checks the epoch, so a
+// replaced owner can no longer write. It also cannot start an external action that requires a
+// commit first.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +12,9 @@
 
 namespace mainstay::placement {
 
-// Holds while the tenure with this epoch lasts.
+// Returns a write condition that holds while the placement of `name` has this epoch.
 record::RecordCheck check_of(const Tables& tables, std::string_view name, std::uint64_t epoch);
-// The commit was refused because another tenure began.
+// Returns whether the command was rejected because the placement's epoch has changed.
 bool is_over(const Tables& tables, const record::Outcome& outcome, const record::Command& command);
 
 }  // namespace mainstay::placement

@@ -1,5 +1,6 @@
-// What a command asks of the tables, one function each: checks first, then actions, which only
-// stage what they would change. Private to the apply step.
+// Evaluates the parts of a command, with one function for each kind of check or action. Checks run
+// first. Actions only stage their changes in the Draft. This header is private to the state
+// machine's apply step.
 #pragma once
 
 #include "runtime/base/result.hpp"
@@ -9,46 +10,51 @@
 
 namespace mainstay::record {
 
-// Nothing: the condition holds. Else the refusal, without its place in the command.
+// Each function returns nullopt if the condition holds. Otherwise it returns the rejection, in
+// which the caller must still set the condition's position in the command.
 std::optional<Outcome> check_record(Draft& draft, const RecordCheck& check);
 std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check);
 std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check);
 
-// Errors are refusals of the whole command.
+// Stages one action. An error rejects the entire command.
 Result<ActionResult> run_action(Draft& draft, const Action& action, std::size_t position);
 
-// documents.cpp
+// Defined in documents.cpp.
 Result<ActionResult> put_document(Draft& draft, const Action& action);
 Result<ActionResult> patch_document(Draft& draft, const Action& action);
 Result<ActionResult> remove_document(Draft& draft, const Action& action);
-// postings.cpp
+// Defined in postings.cpp.
 Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t position);
-// `position` is that of the action. Errors: conflict, invalid_argument.
+// Stages the entry's changes to its two balances. `position` is the index of the action in its
+// command. Errors: conflict, invalid_argument.
 Result<void> move_quantity(Draft& draft, Place& place, const LedgerEntry& entry,
                            std::size_t position);
-// Whether the balance was lowered to less than its ledger allows.
+// Returns whether the balance was lowered below its ledger's `never_below` bound.
 bool breaks_bound(const Draft::StagedBalance& balance);
-// The balances that the command leaves; the position of the action that is to blame.
+// A violation of a ledger's `never_below` bound, which check_guards() finds in the staged balances.
+// `position` is the index of the last action that lowered the balance.
 struct GuardBroken {
   std::size_t position = 0;
   std::string detail;
 };
 std::optional<GuardBroken> check_guards(const Draft& draft);
-// declaring.cpp
+// Defined in declaring.cpp.
 Result<ActionResult> declare(Draft& draft, const Action& action);
 Result<ActionResult> undeclare(Draft& draft, const Action& action);
 // Stages the collection's row, but not the record of the declaration. Errors: conflict.
 Result<void> stage_declaration(Draft& draft, Place& place, Declaration declaration);
 
-// The collection, declared and of this kind. Errors: not_found, conflict.
+// Returns the action's collection, which must be declared and have this kind. Errors: not_found,
+// conflict, forbidden.
 Result<Place*> place_of(Draft& draft, const Action& action, Kind kind);
-// The collection's rules for a live record's value. Errors: too_large, invalid_argument, conflict.
+// These functions check a record write against the collection's value size limit, record count
+// limit and schema. Errors: too_large, conflict and invalid_argument, respectively.
 Result<void> check_size(const Declaration& declaration, std::size_t bytes);
 Result<void> check_room(Draft& draft, const Place& place, const std::optional<Record>& before);
 Result<void> check_schema(const Declaration& declaration, const json::Value& value,
                           std::string_view under);
 
-// "item=A, location=R1"
+// Formats dimensions for messages, as in "item=A, location=R1".
 std::string text_of(const Dimensions& dimensions);
 
 }  // namespace mainstay::record

@@ -28,7 +28,7 @@ const TimeState& time_state_of(const ApplyContext& context) {
   return context.declarations.time(context.state);
 }
 
-// The time by which rows expire. Recent stops and jumps of the clocks are left out of it.
+// Returns the time that expiry compares with. It excludes recent cluster outages and clock jumps.
 std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
   const std::uint64_t now = context.counters.stamp.millis;
   return now - time_state_of(context).retention_delay(now, window_ms);
@@ -51,7 +51,7 @@ void forget_operation(ApplyContext& context, const std::string& operation, const
   context.counters.operations -= 1;
 }
 
-// How many rows may still leave.
+// The number of rows that this log entry may still remove.
 class Budget {
  public:
   explicit Budget(const ApplyContext& context)
@@ -66,7 +66,8 @@ class Budget {
   std::size_t left_;
 };
 
-// The next to go. With the planted bug, what is held of a record gets a gap.
+// Returns the next version to remove, which is the oldest. The mutant (a bug injected for tests)
+// returns the newest instead, which leaves a gap in the record's history.
 OldVersion next_version(const ApplyContext& context, std::string_view collection,
                         std::string_view key, OldVersion until) {
   if (!MUTANT(history_forgotten_newest_first))
@@ -79,8 +80,9 @@ OldVersion next_version(const ApplyContext& context, std::string_view collection
   return newest;
 }
 
-// A superseded version, and any older one, since a rule may have been longer once. Oldest first:
-// whoever asks for a moment in a gap would get the version before it. False: some had to stay.
+// Removes the superseded version `until` and all older versions, which can remain from a longer
+// history period. The oldest is removed first, because a read at a revision in a gap would wrongly
+// return the version before the gap. Returns false if the budget ran out first.
 bool forget_history(ApplyContext& context, Budget& budget, std::string_view collection,
                     std::string_view key, OldVersion until) {
   while (true) {
@@ -96,18 +98,21 @@ bool forget_history(ApplyContext& context, Budget& budget, std::string_view coll
   }
 }
 
-// A record that was written again since then is no longer what was to be removed.
+// Removes the tombstone that was written at `revision`. Does nothing if the record has been written
+// again since.
 void forget_tombstone(ApplyContext& context, std::string_view collection, std::string_view key,
                       Revision revision) {
   const auto record = context.state.find_record(collection, key);
   if (!record || !record->tombstone || record->revision != revision) return;
-  // A new version must be greater than the deletion, which the other region may still hold.
+  // A later version must get a greater timestamp than the deletion, which the other region may
+  // still hold. The tombstone therefore stays until the cluster time has passed its timestamp.
   if (context.is_paired() && record->stamp.millis >= context.counters.stamp.millis) {
     context.state.put_expiry({record->stamp.millis + 1, Expiry::Kind::tombstone,
                               std::string{collection}, std::string{key}, revision});
     return;
   }
-  // After the hold, only the tombstone lets `region unsent` list a deletion.
+  // The other region has not acknowledged this deletion, and its commit is expiring. Only the
+  // tombstone still lets `region unsent` list it.
   if (keeps_for_peer(context) && record->origin_region == context.regions->pairing.self &&
       revision > context.regions->pairing.acknowledged) {
     context.state.put_expiry({context.counters.stamp.millis + context.long_window_ms(),
@@ -124,9 +129,10 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
   place.changed = true;
 }
 
-// With a change go the version it took the place of and the tombstone it made, or both wait: longer
-// than the window, or for the next entry. In the queue the version comes before the tombstone,
-// which must not go as long as the versions that it covers are there.
+// Expires one change of a commit by removing the version that it replaced and, for a deletion, its
+// tombstone. Both go to the expiry queue instead if the collection keeps history for longer than
+// the retention window, or if the budget runs out. The queue orders the version before the
+// tombstone, because a tombstone must outlive the versions that it hides.
 void age_change(ApplyContext& context, Budget& budget, const Commit& commit, const Change& change) {
   const Place& place = context.collections.find(change.collection);
   std::uint64_t history_ms = place.declaration() == nullptr ? 0 : place.declaration()->history_ms;
@@ -150,7 +156,8 @@ void age_change(ApplyContext& context, Budget& budget, const Commit& commit, con
     forget_tombstone(context, change.collection, change.key, commit.revision);
 }
 
-// What exceeds the budget stays until the next erasure, which finds it again.
+// Removes the old versions of the record that a write to the erasures collection names. Versions
+// beyond the budget stay until the next erasure of that record.
 void forget_erased_history(ApplyContext& context, const Commit& commit, const Change& change) {
   const auto row = find_value(context.state, change.collection, change.key).value_or(json::Value{});
   const std::string collection = text_of(row, "collection"), key = text_of(row, "key");
@@ -172,7 +179,8 @@ void age_commit(ApplyContext& context, Budget& budget, const Commit& commit) {
   context.counters.floor = commit.revision;
 }
 
-// A commit from before the time was set back can be due although its stamp is in the future.
+// Removes and returns the oldest commit if it has expired. If the cluster time was set back, an
+// earlier commit can have expired although its timestamp is in the future.
 std::optional<Commit> take_due_commit(ApplyContext& context, std::uint64_t until_millis) {
   if (auto commit = context.state.take_commit(until_millis)) return commit;
   const TimeState& state = time_state_of(context);
@@ -188,7 +196,7 @@ std::optional<Commit> take_due_commit(ApplyContext& context, std::uint64_t until
   return is_due ? context.state.take_commit(UINT64_MAX) : std::nullopt;
 }
 
-// Only with the planted bug.
+// Used only by a mutant (a bug injected for tests).
 void forget_held_tombstones(ApplyContext& context, std::uint64_t until_millis) {
   std::vector<Commit> due;
   context.state.scan_commits(context.counters.floor, [&](const Commit& commit) {
@@ -200,8 +208,9 @@ void forget_held_tombstones(ApplyContext& context, std::uint64_t until_millis) {
       forget_tombstone(context, change.collection, change.key, commit.revision);
 }
 
-// Up to which time the oldest commit may leave. One that the other region has not acknowledged
-// stays for the hold. Its tombstones stay with it, until no older version can arrive.
+// Returns the time up to which the oldest commit may be removed. A commit that the other region has
+// not acknowledged is kept for the pairing's hold period. Its tombstones are kept with it, until no
+// older version can arrive.
 std::uint64_t held_until(ApplyContext& context, std::uint64_t until_millis) {
   if (!context.is_paired() || MUTANT(region_timeline_not_held)) return until_millis;
   const Pairing& pairing = context.regions->pairing;
@@ -211,7 +220,7 @@ std::uint64_t held_until(ApplyContext& context, std::uint64_t until_millis) {
   return std::min(until_millis, now - std::min(now, pairing.times.hold_ms));
 }
 
-// Returns false if more may be due.
+// Removes expired commits. Returns false if the budget ran out, so that more may be due.
 bool age_timeline(ApplyContext& context, ExpiredChanges& expired) {
   const std::uint64_t now = aging_time(context, context.window_ms);
   const std::uint64_t window = MUTANT(timeline_trimmed_early) ? 0 : context.window_ms;
@@ -227,7 +236,8 @@ bool age_timeline(ApplyContext& context, ExpiredChanges& expired) {
   return false;
 }
 
-// The write that a fence was meant to stop can arrive from the peer until the hold ends.
+// Returns when a deduplication row expires. A fence is kept for the hold period in addition,
+// because the write that it must stop can arrive from the other region until then.
 std::uint64_t operation_due(const ApplyContext& context, const Operation& row) {
   const bool is_held = keeps_for_peer(context) && row.outcome.refused == Errc::operation_fenced;
   return row.recorded_millis + context.long_window_ms() +
@@ -239,7 +249,8 @@ void queue_operation(ApplyContext& context, const std::string& operation, const 
       {operation_due(context, row), Expiry::Kind::operation, "", operation, 0});
 }
 
-// A row that is not due yet was queued before the window was lengthened.
+// Removes a queued deduplication row. If the row is not due yet, the retention window was
+// lengthened after it was queued, so it is queued again.
 void expire_operation(ApplyContext& context, const std::string& operation) {
   const auto row = context.state.find_operation(operation);
   if (!row || row->outcome.revision != 0) return;
@@ -249,8 +260,9 @@ void expire_operation(ApplyContext& context, const std::string& operation) {
     queue_operation(context, operation, *row);
 }
 
-// The history period may have changed since the row was queued. The rows of one record can then be
-// out of order, so a tombstone takes the versions that it covers with it.
+// Expires a queued version or tombstone by the current history period, which may have changed since
+// it was queued. The queue entries of one record can then be out of order, so removing a tombstone
+// also removes the older versions.
 void expire_by_current_period(ApplyContext& context, Budget& budget, Expiry expiry) {
   if (expiry.kind == history_review) return budget.take(continue_history_review(context, expiry));
   const KeptUntil kept = kept_until(context, expiry);
@@ -275,21 +287,22 @@ void expire_one(ApplyContext& context, Budget& budget, const Expiry& expiry) {
       return expire_operation(context, expiry.key);
     case Expiry::Kind::history:
       if (!forget_history(context, budget, expiry.collection, expiry.key, {expiry.revision}))
-        context.state.put_expiry(expiry);  // goes on with the next entry
+        context.state.put_expiry(expiry);  // The next log entry continues.
       return;
     case Expiry::Kind::tombstone:
       return forget_tombstone(context, expiry.collection, expiry.key, expiry.revision);
   }
 }
 
-// Returns false if more may be due.
+// Processes the due entries of the expiry queue. Returns false if the budget ran out, so that more
+// may be due.
 bool age_queue(ApplyContext& context) {
   const std::uint64_t now = aging_time(context, context.long_window_ms());
   for (Budget budget{context}; !budget.is_spent();) {
     const auto expiry = context.state.take_expiry(now);
     if (!expiry) return true;
     expire_one(context, budget, *expiry);
-    budget.take(1);  // behind it: each gets somewhere
+    budget.take(1);  // Charged afterwards, so that each queue entry has budget to make progress.
   }
   return false;
 }

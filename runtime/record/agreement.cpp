@@ -8,7 +8,7 @@ namespace {
 
 using Reports = std::map<NodeId, Hash128>;
 
-// The hash that a majority of the voters reported.
+// Returns the hash that a majority of the voters reported, if there is one.
 std::optional<Hash128> majority_hash(const Reports& reports, const std::vector<NodeId>& voters) {
   std::map<Hash128, std::size_t> counts;
   for (const NodeId voter : voters) {

@@ -1,6 +1,6 @@
-// Who differs: collects the state hashes that replicas report for one index and names the minority
-// (promise P6). Pure. The majority decides, not the leader: a leader's state can be the damaged
-// one.
+// Detects diverged replicas (P6 in docs/guarantees.md). It collects the state hashes that the
+// replicas report for a log index, and identifies the nodes that differ from the majority. The
+// majority decides, not the leader, because the leader's state may be corrupted too. Does no I/O.
 #pragma once
 
 #include <map>
@@ -14,20 +14,20 @@ namespace mainstay::record {
 struct Verdict {
   std::uint64_t index = 0;
   std::vector<NodeId> agreeing;
-  std::vector<NodeId> differing;  // empty: all reports so far agree
-  bool no_majority = false;       // reports of all voters are in and none is shared by a majority
+  std::vector<NodeId> differing;  // Empty if all reports so far agree.
+  bool no_majority = false;       // True if all voters have reported and no hash has a majority.
 
   bool operator==(const Verdict&) const = default;
 };
 
 class Agreement {
  public:
-  // `voters` are counted for the majority; others are only compared. Keeps the newest `kept_max`
-  // indexes.
+  // Keeps the reports of the newest `kept_max` log indexes.
   explicit Agreement(std::size_t kept_max = 64) : kept_max_{kept_max} {}
 
-  // A verdict as soon as a majority of voters reported the same hash for this index; again when a
-  // later report changes it.
+  // Records one node's hash. Returns a verdict as soon as a majority of the voters has reported the
+  // same hash for this index, and again whenever a later report changes the verdict. Only `voters`
+  // count towards the majority, but all nodes are compared with it.
   std::optional<Verdict> report(std::uint64_t index, NodeId node, const Hash128& hash,
                                 const std::vector<NodeId>& voters);
 

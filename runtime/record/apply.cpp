@@ -1,3 +1,6 @@
+// Implements apply() of state_machine.hpp, which runs the commands of one committed log entry. Each
+// command is deduplicated by its idempotency key, staged in a Draft, and then either committed or
+// rejected. All of this must be deterministic.
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
@@ -36,7 +39,7 @@ bool writes_time(const Action& action) {
   return action.collection == system_collection::time;
 }
 
-// Each record once, and a declaration alone.
+// Requires valid names and at most one action per record. A declaration must be the only action.
 bool are_good_actions(std::span<const Action> actions) {
   for (const Action& action : actions) {
     if (!is_good_record(action.collection, action.key)) return false;
@@ -53,9 +56,10 @@ bool are_good_actions(std::span<const Action> actions) {
   return std::adjacent_find(names.begin(), names.end()) == names.end();
 }
 
-// What the tables cannot hold, and what would cost too much. A proposer has refused such a command
-// with validate() before; this keeps one that did not from stopping every replica. Unlike
-// validate() it can never change: all replicas of all releases must agree on it.
+// Returns false for a command that the tables cannot store or that would be too expensive.
+// Proposers reject such commands with validate(). This second check ensures that a command which
+// bypassed validate() cannot crash every replica. Unlike validate(), it must never change, because
+// replicas of all releases must agree on the result.
 bool is_storable(const Command& command) {
   if (!is_good_name(command.operation, limits::operation_id_bytes_max)) return false;
   if (command.kind == CommandKind::fence) return true;
@@ -72,7 +76,8 @@ bool is_storable(const Command& command) {
   return true;
 }
 
-// A detail goes into every replica's deduplication table: short, and whole characters only.
+// Truncates a rejection's detail at a UTF-8 character boundary. The detail must be short, because
+// every replica stores it in its deduplication table.
 std::string cut(std::string text) {
   if (text.size() <= limits::refusal_bytes_max) return text;
   std::size_t end = limits::refusal_bytes_max;
@@ -108,8 +113,8 @@ class CommandRunner {
       context_.regions = context_.declarations.regions(context_.state);
   }
 
-  // Replicated time follows the time of the entries. It goes back only to recover from wrong
-  // clocks.
+  // Advances the replicated time to the time of the log entry. The time moves backwards only to
+  // recover from wrong clocks.
   void advance_time(const LogBatch& batch) {
     const std::uint64_t stored = context_.counters.stamp.millis;
     const bool is_irregular =
@@ -124,8 +129,9 @@ class CommandRunner {
     choose_version_range(draft_);
   }
 
-  // Nothing of a batch that was made for another version counts, and nothing is recorded: it would
-  // be read otherwise than it was meant. The gateway makes it again, under the same operation ids.
+  // Returns false if the batch was built for another cluster version, because its commands could be
+  // misinterpreted. Such a batch is neither applied nor recorded. The gateway rebuilds it with the
+  // same idempotency keys.
   bool begin(const Batch& batch) {
     context_.origin = batch.origin;
     return batch.version == context_.options.version || MUTANT(batch_version_ignored);
@@ -134,9 +140,9 @@ class CommandRunner {
     return refusal(Errc::busy, "the cluster has changed its version since the batch was made");
   }
 
-  // At most once (promise P3): an operation that was recorded answers as it did, whatever the state
-  // is by now. This holds for the retention window only: a repetition that comes later than that
-  // finds no trace of the first one and runs again.
+  // Applies a command at most once (P3 in docs/guarantees.md). A retry of a recorded command gets
+  // the original outcome, regardless of the current state. This holds only within the retention
+  // window. A later retry finds no record of the first attempt and runs again.
   Outcome apply(const Command& command) {
     if (!is_storable(command))
       return refusal(Errc::invalid_argument, "the command is not one that can be stored");
@@ -144,12 +150,14 @@ class CommandRunner {
       return refusal(Errc::conflict,
                      "regions need cluster version 3. Run `mainstay upgrade finalize` first");
     const auto known = context_.state.find_operation(command.operation);
-    // The other region must not apply a rejected write either.
+    // The fence marks replicate the fence, because the other region must not apply a rejected write
+    // either.
     if (command.kind == CommandKind::fence && (!known || known->outcome.refused))
       commit_fence_marks(draft_, command);
     if (known && !MUTANT(dedup_ignored) && !runs_again(command, *known))
       return repeated(command, *known);
-    // Not recorded: it is to be asked again, with another entry, which the gateway does by itself.
+    // This rejection is not recorded. The gateway automatically retries the command in a later log
+    // entry.
     if (command.kind != CommandKind::fence && context_.bytes_read >= limits::entry_read_bytes_max)
       return refusal(Errc::busy, "the commands before it have read too much for one entry");
     if (known) drop_row(command.operation, *known);
@@ -167,13 +175,13 @@ class CommandRunner {
     context_.state.set_counters(context_.counters);
   }
 
-  // After the commands: a jump of the replicated time must not take away the trace of an operation
-  // whose repetition is in this very entry.
+  // Must run after the commands. Otherwise, a jump of the replicated time could expire an
+  // idempotency key whose retry is in this same entry.
   void expire_rows() { expire(context_); }
 
  private:
-  // An ordinary commit, so that the state hash, snapshots and backups cover the row. The tables
-  // still hold the counters from before this entry.
+  // Writes the time state as an ordinary commit, so that the state hash, snapshots and backups
+  // cover it. At this point, the tables still hold the counters from before this entry.
   void write_time_state(const LogBatch& batch) {
     const TimeState after =
         time_state_after(batch, context_.state, context_.declarations.time(context_.state),
@@ -188,7 +196,8 @@ class CommandRunner {
   static bool is_fenced(const Operation& known) {
     return known.outcome.refused == Errc::operation_fenced;
   }
-  // The rejection `wrong_region` invites a retry in the other region, so a fence replaces it.
+  // Returns whether the command must run although its idempotency key has a row. The rejection
+  // `wrong_region` invites a retry in the other region, so a fence must replace it.
   bool runs_again(const Command& command, const Operation& known) const {
     if (context_.options.version >= fence_marks_version && is_limited_fence(known))
       return command.kind == CommandKind::fence ||
@@ -260,7 +269,8 @@ class CommandRunner {
     return outcome;
   }
 
-  // Before the conditions, which the wrong region would check against stale records.
+  // Rejects writes for which this region does not hold the home (the right to write). This runs
+  // before the conditions, because the wrong region would check them against stale records.
   std::optional<Outcome> check_homes(const Command& command) {
     if (context_.regions == nullptr) return std::nullopt;
     for (std::size_t i = 0; i < command.actions.size(); ++i)
@@ -285,7 +295,7 @@ class CommandRunner {
     return std::nullopt;
   }
 
-  // Everything but the writing.
+  // Checks the command and stages the actions of its first step, without writing to the tables.
   Outcome draft(const Command& command) {
     if (auto refused = check_homes(command)) return *std::move(refused);
     if (auto refused = check_conditions(command)) return *std::move(refused);
@@ -311,7 +321,8 @@ class CommandRunner {
     return outcome;
   }
 
-  // However small a command is, what it asks to be read and parsed is bounded, too.
+  // Even a small command can read and parse large stored values, so the bytes read have their own
+  // limit.
   bool reads_too_much() const { return draft_.bytes_read() > limits::command_read_bytes_max; }
   static Outcome too_large(Part part, std::size_t position) {
     return refusal(Errc::too_large,

@@ -1,4 +1,4 @@
-// An author as responses and archives show it. Pure.
+// Formats the author of a record version as JSON, for API responses and archives.
 #pragma once
 
 #include <string>
@@ -10,9 +10,9 @@ namespace mainstay::record {
 
 void append_author_object(std::string& out, const Author& author);
 
-// Appends `,"author":{…}`, or nothing if the author is unknown. Lists of records and entries have
-// it only on request, because earlier releases of the tool export their items as they come, and
-// recognize them on import by their number of fields.
+// Appends `,"author":{…}`, or nothing if the author is unknown. Lists of records and ledger entries
+// include the author only on request. The reason is that earlier releases of the command-line tool
+// export list items unchanged, and recognize them on import by their number of fields.
 void append_author(std::string& out, const Record& version);
 
 }  // namespace mainstay::record

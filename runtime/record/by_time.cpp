@@ -31,7 +31,8 @@ Result<std::optional<Record>> record_at_time(const StateReader& view, std::strin
                                              std::string_view key, std::uint64_t millis) {
   if (const auto revision = revision_at_time(view, millis))
     return *revision == 0 ? std::optional<Record>{} : record_at(view, collection, key, *revision);
-  // A version can be older than the retained changes.
+  // The commits of that time have expired, but the record's version from that time may still be
+  // stored.
   const TimeState times = read_time_state(view);
   std::optional<Record> found = view.find_record(collection, key);
   if (found && times.time_of(*found) <= millis) return found;

@@ -9,11 +9,12 @@
 
 namespace mainstay::record {
 
-// The newest revision that was committed at or before `millis`, or 0 if the first commit is later.
-// Empty if the retained changes do not reach back that far.
+// Returns the newest revision that was committed at or before `millis`, or 0 if the first commit is
+// later. Returns nullopt if the retained commits do not reach back that far.
 std::optional<Revision> revision_at_time(const StateReader& view, std::uint64_t millis);
 
-// The record as it was at `millis`, like record_at(). Errors: compacted.
+// Returns the record as it was at the time `millis`, like record_at() does for a revision. Errors:
+// compacted.
 Result<std::optional<Record>> record_at_time(const StateReader& view, std::string_view collection,
                                              std::string_view key, std::uint64_t millis);
 

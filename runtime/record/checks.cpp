@@ -1,3 +1,5 @@
+// Evaluates a command's conditions on records, balances and ranges, and dispatches its actions. The
+// functions are declared in actions.hpp.
 #include <algorithm>
 
 #include "runtime/base/mutant.hpp"
@@ -17,10 +19,11 @@ Outcome not_held(Errc code, std::string detail, Version found = 0) {
   return outcome;
 }
 
-// Finding a member passes over those before it, which costs about this part of parsing them.
+// A field lookup scans the preceding fields, so it is charged as this fraction (1/8) of the value's
+// size.
 constexpr std::size_t lookup_part = 8;
 
-// Nothing: holds.
+// Returns the reason why a field condition fails, or nullopt if all of them hold.
 std::optional<std::string> check_fields(Draft& draft, const RecordCheck& check) {
   const auto& fields = check.condition.fields;
   if (fields.empty() || MUTANT(field_condition_ignored)) return std::nullopt;
@@ -36,7 +39,8 @@ std::optional<std::string> check_fields(Draft& draft, const RecordCheck& check) 
   return std::nullopt;
 }
 
-// What is wrong with the record, to follow its name.
+// Returns the reason why the condition fails, worded to follow the record's name. Returns nullopt
+// if the condition holds.
 std::optional<std::string> wrong_with(Draft& draft, const RecordCheck& check) {
   const Condition& condition = check.condition;
   const auto& record = draft.found(check.collection, check.key);
@@ -82,7 +86,8 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
   if (place.declaration() == nullptr || !place.declaration()->ledger)
     return not_held(Errc::not_found, "there is no ledger '" + check.collection + "'");
   const LedgerDeclaration& ledger = *place.declaration()->ledger;
-  // Here and not where the request came in: there, another declaration may be in force.
+  // The dimensions are sorted here and not on the node that received the request, because that node
+  // may have seen a different declaration.
   const Dimensions dimensions =
       MUTANT(balance_position_as_given) ? check.dimensions : in_order(ledger, check.dimensions);
   const auto position = position_of(ledger, dimensions);
@@ -95,7 +100,8 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
                                                  check.at_least.to_string() + " is needed");
 }
 
-// A range that can no longer be read has changed too. Its reader then gets the reason.
+// A range that can no longer be read counts as changed. The client gets the actual error when it
+// reads the range again.
 std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check) {
   const Place& place = draft.context().collections.find(check.range.collection);
   if (place.declaration() != nullptr) {

@@ -73,7 +73,7 @@ Place& Collections::find(std::string_view name) {
   const auto made = places_.emplace(std::string{name}, Place{}).first;
   Place& place = made->second;
   place.name = made->first;
-  // Release 0.5 does not know this collection, and all replicas must answer alike.
+  // Release 0.5 does not have this collection, and all replicas must produce the same outcome.
   if (name == system_collection::time && version_ < majority_time_version) return place;
   if (is_region_collection(name) && version_ < regions_version) return place;
   if (const Declaration* system = system_declaration(name); system != nullptr) {

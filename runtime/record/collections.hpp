@@ -1,5 +1,5 @@
-// The collections that one applied entry touches: their rows and declarations, looked up once and
-// written back once. Private to the apply step.
+// Caches the rows and declarations of the collections that one log entry touches. Each row is read
+// once and written back once. This header is private to the state machine's apply step.
 #pragma once
 
 #include <map>
@@ -10,13 +10,14 @@
 
 namespace mainstay::record {
 
-// A collection as one entry sees it. System collections have a declaration and no row.
+// The state of one collection while a log entry is applied. A system collection has a declaration
+// but no row.
 struct Place {
   std::string_view name;
   Collection row;
   bool has_row = false;
   bool changed = false;
-  InForce in_force;  // without a declaration: there is no such collection
+  InForce in_force;  // Its declaration is null if the collection does not exist.
 
   const Declaration* declaration() const { return in_force.declaration.get(); }
 };
@@ -26,7 +27,7 @@ class Collections {
   Collections(StateWriter& state, Declarations& declarations, ClusterVersion version = 1)
       : state_{state}, declarations_{declarations}, version_{version} {}
 
-  // Stays where it is until the entry ends.
+  // Returns the collection's state. The reference stays valid until the log entry has been applied.
   Place& find(std::string_view name);
   // Writes the rows that changed.
   void finish();

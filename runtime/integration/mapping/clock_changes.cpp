@@ -11,7 +11,8 @@ namespace mainstay::integration {
 
 namespace {
 
-// One zone for each rule and offset. The dates come from the tz database.
+// Returns one representative zone for each combination of daylight saving rule and UTC offset. The
+// dates of the changes come from the tz database.
 const std::vector<ZonePtr>& changing_zones() {
   static const std::vector<ZonePtr> zones = [] {
     std::vector<ZonePtr> found;
@@ -29,6 +30,7 @@ const std::vector<ZonePtr>& changing_zones() {
   return zones;
 }
 
+// Returns whether the zone sets its clocks back within an hour after `moment`.
 bool repeats_later(const Zone& zone, std::chrono::sys_seconds moment) {
   return zone.offset_at(moment + std::chrono::hours{1}) < zone.offset_at(moment);
 }

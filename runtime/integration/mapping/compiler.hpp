@@ -1,4 +1,6 @@
-// Makes rules of the text of a mapping. Private to the mapping's sources.
+// Compiles the JSON text of a mapping into rules and conditions. A `place` parameter is a location
+// in the mapping, such as "records[0].key", and is used in error messages. This header is private
+// to the mapping's sources.
 #pragma once
 
 #include <map>
@@ -16,40 +18,47 @@ using Table = std::map<std::string, Value, std::less<>>;
 
 class Compiler;
 
-// A rule {"$name": argument, option: …}. `build` sees the whole object.
+// Describes one kind of rule of the form {"$name": argument, option: …}. `build` receives the
+// entire JSON object.
 struct Operator {
   std::string_view name;
   std::vector<std::string_view> options;
   Result<RulePtr> (*build)(Compiler& compiler, const Value& text, const std::string& place);
 };
-// In alphabetical order within each file.
-const std::vector<Operator>& shape_operators();   // mapping_shape.cpp
-const std::vector<Operator>& text_operators();    // mapping_text.cpp
-const std::vector<Operator>& number_operators();  // mapping_number.cpp
+// Each function returns the operators of one source file, in alphabetical order.
+const std::vector<Operator>& shape_operators();   // Defined in shape.cpp.
+const std::vector<Operator>& text_operators();    // Defined in text.cpp.
+const std::vector<Operator>& number_operators();  // Defined in number.cpp.
 
 class Compiler {
  public:
-  // Errors of all: invalid_argument, with the place in the mapping and what is expected.
+  // All functions of this class that can fail return invalid_argument. The message names the
+  // location in the mapping and the expected input.
 
   Result<void> read_tables(const Value& tables);
-  // Adds rows, which replace those with the same key.
+  // Adds rows to a lookup table, which is created if necessary. A row replaces an existing row with
+  // the same key.
   void extend_table(const std::string& name, const Value& rows);
 
   Result<RulePtr> rule(const Value& text, const std::string& place);
   Result<ConditionPtr> condition(const Value& text, const std::string& place);
-  // "lines", {"path":"lines","single":true}, or an array of such: lists in lists.
+  // Compiles the list paths of an iteration. `text` is a path such as "lines", an object such as
+  // {"path":"lines","single":true}, or an array of these for nested lists.
   Result<std::vector<EachPath>> lists(const Value& text, const std::string& place);
 
-  // For operators: the rules in an argument that is an array, and options by name.
+  // Helpers for operators. rules() compiles an array of rules. flag(), word() and count() read a
+  // boolean, string or integer option by name.
   Result<std::vector<RulePtr>> rules(const Value& text, const std::string& place);
   Result<bool> flag(const Value& text, std::string_view option, const std::string& place);
-  // "": not given.
+  // Returns an empty string if the option is absent.
   Result<std::string> word(const Value& text, std::string_view option, const std::string& place);
   Result<std::optional<std::uint64_t>> count(const Value& text, std::string_view option,
                                              std::uint64_t most, const std::string& place);
-  std::shared_ptr<const Table> table(std::string_view name) const;  // null: there is none
+  // Returns null if there is no lookup table with this name.
+  std::shared_ptr<const Table> table(std::string_view name) const;
 
-  // The mapping is tried without its definition, so a missing table "symbols" changes no unit.
+  // True if the mapping is compiled without an adapter definition. A lookup in a missing "symbols"
+  // table then returns the unit unchanged instead of failing.
   bool is_alone = false;
 
  private:
@@ -59,6 +68,8 @@ class Compiler {
   Result<Rule::Common> common(const Value& text, const std::string& place);
   Result<ConditionPtr> condition_parts(const Value& text, const std::string& place);
   Result<ConditionPtr> comparison(const Value& text, const std::string& place);
+  // Counts one more rule and one more nesting level, and checks both limits. After a success, the
+  // caller must decrement `depth_`.
   Result<void> enter(const std::string& place);
 
   std::map<std::string, std::shared_ptr<const Table>, std::less<>> tables_;
@@ -66,9 +77,11 @@ class Compiler {
   std::size_t depth_ = 0;
 };
 
+// Returns an invalid_argument error for a location in the mapping.
 Failure wrong(const std::string& place, std::string_view what);
 
-// A template: an object or an array of rules, a path, a constant. Made in mapping_shape.cpp.
+// These functions compile the rules that have no operator: an object of rules, an array of rules, a
+// path and a constant. They are defined in shape.cpp.
 Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::string& place);
 Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& place);
 Result<RulePtr> make_path(const Value& text, const std::string& place);

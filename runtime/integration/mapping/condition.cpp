@@ -1,5 +1,7 @@
-// Conditions: {"value": rule, "equals" | "in" | "same" | "exists" | "above" | "below": …},
-// {"all": […]}, {"any": […]}, {"not": …}.
+// Compiles and evaluates the conditions of the mapping language. A condition has one of these
+// forms:
+//   {"value": rule, "equals" | "in" | "same" | "exists" | "above" | "below": …}
+//   {"all": […]}, {"any": […]}, {"not": …}
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -29,7 +31,7 @@ class Group final : public Condition {
   }
 
  private:
-  const bool all_;  // else: any of them
+  const bool all_;  // True for an "all" group, and false for an "any" group.
   const std::vector<ConditionPtr> parts_;
 };
 
@@ -48,11 +50,11 @@ class Not final : public Condition {
   const ConditionPtr part_;
 };
 
-// What a value is compared with; nothing there is equal to nothing, and neither above nor below.
+// The tests that a value must pass. A missing value fails every test except "exists": false.
 struct Test {
-  std::vector<Value> among;  // equals, in
+  std::vector<Value> among;  // The constants of "equals" or "in".
   bool has_among = false;
-  RulePtr same;  // null: no such test
+  RulePtr same;  // Null if the condition has no "same" test.
   std::optional<bool> exists;
   std::optional<json::Number> above;
   std::optional<json::Number> below;

@@ -20,7 +20,7 @@ constexpr std::array<std::string_view, 12> month_names = {"Jan", "Feb", "Mar", "
 constexpr std::size_t fraction_digits_max = 9;
 constexpr std::string_view digit_signs = "YymdHIMSfsQE";
 
-// `low` to `high` digits from the front of the text.
+// Consumes between `low` and `high` digits from the front of `text`, and returns their value.
 std::optional<std::uint64_t> take_digits(std::string_view& text, std::size_t low,
                                          std::size_t high) {
   std::uint64_t value = 0;
@@ -32,7 +32,7 @@ std::optional<std::uint64_t> take_digits(std::string_view& text, std::size_t low
   return value;
 }
 
-// One of the words, in any case of its letters.
+// Consumes one of `words` from the front of `text`, ignoring case, and returns its index.
 template <std::size_t count>
 std::optional<unsigned> take_word(std::string_view& text,
                                   const std::array<std::string_view, count>& words) {
@@ -69,7 +69,8 @@ std::optional<seconds> take_offset(std::string_view& text) {
   return west ? -all : all;
 }
 
-// The text in front of each sign of the pattern, and what it gave so far.
+// Parses a text one pattern piece at a time. It holds the unread rest of the text and the fields
+// parsed so far.
 class Reading {
  public:
   explicit Reading(std::string_view text) : rest_{text} {}
@@ -80,7 +81,8 @@ class Reading {
     return true;
   }
 
-  // `digits_min`: of a sign for two.
+  // Consumes the text for one specifier. `digits_min` is the minimum number of digits of a
+  // two-digit field, such as the month.
   bool sign(char sign, std::size_t digits_min) {
     switch (sign) {
       case 'Y':
@@ -160,7 +162,7 @@ class Reading {
   }
 
   bool epoch(bool millis) {
-    // So few milliseconds are seconds that somebody took for them.
+    // A smaller nonzero value is rejected, because it is probably in seconds, not milliseconds.
     constexpr std::uint64_t millis_min = 100'000'000'000;
     const auto count = take_digits(rest_, 1, millis ? 14 : 11);
     if (!count || (millis && *count > 0 && *count < millis_min)) return false;
@@ -171,11 +173,13 @@ class Reading {
     return true;
   }
 
-  // Days since 30 December 1899, which is right from March 1900 on: spreadsheets count a 29
-  // February that year did not have.
+  // Parses a spreadsheet date, which is the number of days since 30 December 1899. That origin is
+  // correct only from March 1900 (day 61), because spreadsheets count a nonexistent 29 February
+  // 1900.
   bool spreadsheet_day() {
     constexpr std::uint64_t first_right = 61;
-    constexpr std::size_t digits_most = 14;  // times a day's seconds they fit 64 bits
+    // A fraction with this many digits, multiplied by 86,400, still fits in 64 bits.
+    constexpr std::size_t digits_most = 14;
     const auto day = take_digits(rest_, 1, 7);
     if (!day || *day < first_right) return false;
     seconds time{0};
@@ -199,7 +203,7 @@ class Reading {
   std::optional<bool> afternoon_;
 };
 
-// Seconds since 1970 of a clock that is so far ahead of UTC.
+// Returns the Unix time of `parts` in seconds. A missing offset means UTC.
 std::int64_t epoch_of(const DateParts& parts) {
   const std::chrono::sys_days day =
       std::chrono::year{parts.year} / std::chrono::month{parts.month} / std::chrono::day{parts.day};
@@ -306,7 +310,9 @@ Result<DateParts> DatePattern::read(std::string_view text) const {
 }
 
 std::string DatePattern::why_not(std::string_view text) const {
-  std::size_t digits = 0;  // of a text that is nothing else
+  // The length of a matching text, if the pattern has only fixed-width numeric fields. Any other
+  // piece sets it to 1000, to suppress the hint about a lost zero.
+  std::size_t digits = 0;
   for (const Piece& piece : pieces_) {
     const bool fixed =
         !piece.literal && std::string_view{"YymdHMS"}.find(piece.sign) != std::string_view::npos;

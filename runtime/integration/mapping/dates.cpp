@@ -16,7 +16,8 @@ namespace {
 using std::chrono::local_seconds;
 using std::chrono::seconds;
 
-constexpr std::string_view needs_offset = "zsQ";  // signs that say when it was, wherever
+// The specifiers that identify an instant regardless of the time zone.
+constexpr std::string_view needs_offset = "zsQ";
 
 Failure bad_date(std::string what) {
   return fail(Errc::invalid_argument, std::move(what));
@@ -28,7 +29,7 @@ DatePattern known_pattern(std::string_view text) {
   return *std::move(pattern);
 }
 
-// RFC 3339, with a space or no offset where people leave them so.
+// Parses RFC 3339. It also accepts a space instead of the "T", and a missing offset.
 std::optional<DateParts> by_standard(std::string_view text, bool date_is_enough) {
   static const DatePattern date = known_pattern("%Y-%m-%d");
   static const DatePattern time = known_pattern("%Y-%m-%d %H:%M:%S");
@@ -70,7 +71,7 @@ local_seconds shown_by(const DateParts& parts) {
   return day + seconds{(parts.hour * 60 + parts.minute) * 60 + parts.second};
 }
 
-// What clocks show that are so far ahead of UTC.
+// Returns the local date and time at `moment` for the given UTC offset.
 DateParts parts_at(std::chrono::sys_seconds moment, seconds offset) {
   const auto local = moment + offset;
   const auto day = std::chrono::floor<std::chrono::days>(local);
@@ -87,7 +88,7 @@ DateParts parts_at(std::chrono::sys_seconds moment, seconds offset) {
           true};
 }
 
-// A number with an optional sign, which is removed from the front of the text.
+// Consumes an integer with an optional sign from the front of `text`.
 std::optional<std::int64_t> take_signed(std::string_view& text) {
   if (text.starts_with('+')) text.remove_prefix(1);
   std::int64_t number = 0;
@@ -97,8 +98,9 @@ std::optional<std::int64_t> take_signed(std::string_view& text) {
   return number;
 }
 
-// The number after the milliseconds in /Date(...)/, read as .NET's HHMM, if a time zone has that
-// offset. Those with a fraction of an hour are listed, because others are common as minutes.
+// Interprets the number after the milliseconds in /Date(...)/ as a .NET offset (HHMM). Offsets with
+// a fraction of an hour are accepted only if a time zone uses them, because other such numbers are
+// common as OData minutes.
 std::optional<seconds> dotnet_offset(std::int64_t number) {
   constexpr std::int64_t fractional[] = {-930, -430, -330, -230, 330,  430,  530,
                                          545,  630,  845,  930,  1030, 1245, 1345};
@@ -108,16 +110,18 @@ std::optional<seconds> dotnet_offset(std::int64_t number) {
   return seconds{(number / 100 * 60 + number % 100) * 60};
 }
 
-// The same number as OData's minutes. No time zone is 330 minutes behind UTC.
+// Interprets the number after the milliseconds in /Date(...)/ as an OData offset in minutes. -330
+// is excluded, because no time zone is 330 minutes west of UTC.
 std::optional<seconds> odata_offset(std::int64_t number) {
   if (number % 15 != 0 || std::abs(number) > 14 * 60 || number == -330) return std::nullopt;
   return seconds{60 * number};
 }
 
-// /Date(MILLISECONDS)/ or /Date(MILLISECONDS+OFFSET)/. In OData 2, the offset counts minutes, and
-// the milliseconds count from 1970 on a clock with that offset. In .NET, the offset is HHMM, and
-// the milliseconds are UTC. If both fit, the rule's zone decides. A value without an offset is read
-// in the rule's zone if `is_local`, or else as UTC. Returns nothing for a text of another form.
+// Parses /Date(MILLISECONDS)/ or /Date(MILLISECONDS+OFFSET)/. In OData 2, the offset is in minutes,
+// and the milliseconds count from 1970 on a clock with that offset. In .NET, the offset is HHMM,
+// and the milliseconds are UTC. If both interpretations are possible, `zone` selects one. A value
+// without an offset is local time in `zone` if `is_local` is set, and UTC otherwise. Returns
+// nullopt if the text has another format.
 Result<std::optional<DateParts>> by_odata(std::string_view text, const ZonePtr& zone,
                                           bool is_local) {
   constexpr std::int64_t year_0 = -62'167'219'200'000, year_10000 = 253'402'300'800'000;
@@ -170,8 +174,9 @@ Result<DateParts> parts_read(std::string_view text, const DateForm& form) {
   return *std::move(parts);
 }
 
-// Whether it does not matter where the clocks hang: those that are written are those of the text,
-// or it is a date alone, which is the same everywhere.
+// Returns whether the date can be reformatted without a time zone conversion. The output pattern
+// must not need an offset. In addition, either no output zone is set, or the input is a date
+// without a time.
 bool stays_as_it_is(const DateForm& form, bool has_time) {
   return form.as && !form.as->has(needs_offset) && (!form.as_zone || !has_time);
 }

@@ -1,5 +1,6 @@
-// Dates and times of counterparts as records have them, RFC 3339 in UTC or a plain date, and back
-// as a counterpart wants them: by patterns, in the time of a place. Pure.
+// Converts dates and times between the formats of external systems and the format of records.
+// Records hold RFC 3339 times in UTC, or plain dates. An external format consists of a pattern and
+// a time zone. All functions are pure.
 #pragma once
 
 #include <optional>
@@ -13,17 +14,21 @@
 namespace mainstay::integration {
 
 struct DateForm {
-  std::optional<DatePattern> pattern;  // of what is read; none: RFC 3339, or a date alone
-  ZonePtr zone;                        // whose clocks a text shows that has no offset
-  std::optional<DatePattern> as;       // of what is written; none: RFC 3339 in UTC
-  ZonePtr as_zone;                     // whose clocks `as` writes; null: those of the text
+  // The input pattern. By default, the input is RFC 3339 or a plain date.
+  std::optional<DatePattern> pattern;
+  ZonePtr zone;                   // The time zone of an input that has no UTC offset.
+  std::optional<DatePattern> as;  // The output pattern. By default, the output is RFC 3339 in UTC.
+  // The time zone of the output of `as`. If null, the output keeps the input's offset.
+  ZonePtr as_zone;
 };
 
-// Errors: invalid_argument: no whole date is read, or there is no way to know the offset.
+// Validates a form. Errors: invalid_argument if the input pattern has no complete date, if the UTC
+// offset is needed but cannot be determined, or if the output pattern has %E.
 Result<void> check_form(const DateForm& form);
 
-// Sets `is_guess` if the result depends on a local time that was repeated or skipped.
-// Errors: invalid_argument. REQUIRES: the form is good.
+// Converts `text` as `form` specifies. Sets `is_guess` if the result depends on a local time that a
+// clock change repeated or skipped. Errors: invalid_argument. REQUIRES: `form` has passed
+// check_form().
 Result<std::string> date_text(std::string_view text, const DateForm& form,
                               bool* is_guess = nullptr);
 

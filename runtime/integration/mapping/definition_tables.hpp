@@ -1,4 +1,5 @@
-// What a mapping and its adapter's definition tell each other. Pure.
+// The link between a mapping and its adapter's definition: the unit tables that the definition
+// supplies, and the kind of input that the mapping expects. All functions are pure.
 #pragma once
 
 #include <memory>
@@ -7,15 +8,17 @@
 
 namespace mainstay::integration {
 
-// Reverses a [units] table, which has a code for each symbol. The first symbol of a code wins. A
-// code without a symbol gets that of an equal unit, such as C62 for EA. Null stays null.
+// Inverts a [units] table, which maps unit symbols to unit codes. If several symbols have the same
+// code, the first symbol is used. A code without a symbol gets the symbol of an equal unit, so EA
+// can get the symbol of C62. Returns null if `units` is null.
 json::Value unit_symbols(const json::Value& units);
 
-// As Mapping::parse, with the lookup tables "units" and "symbols" unless `units` is null.
+// Works like Mapping::parse, and adds the lookup tables "units" and "symbols" unless `units` is
+// null.
 Result<std::shared_ptr<const Mapping>> parse_mapping(const json::Value& text,
                                                      const json::Value& units);
 
-// Whether the mapping says that it is written for instructions.
+// Returns whether the mapping declares "input": "instruction".
 bool expects_instruction(const Mapping& mapping);
 
 }  // namespace mainstay::integration

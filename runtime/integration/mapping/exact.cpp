@@ -15,17 +15,19 @@ namespace mainstay::integration {
 
 namespace {
 
-// Without expression templates, which hold references to temporaries.
+// Expression templates are turned off, because they hold references to temporaries.
 using Integer = boost::multiprecision::number<boost::multiprecision::cpp_int_backend<>,
                                               boost::multiprecision::et_off>;
 
-// Longer ones are no quantities, but attempts to keep us busy.
+// The maximum number of digits of an input. No real quantity is longer, and longer numbers could be
+// used to waste CPU time.
 constexpr std::int64_t digits_max = 200;
 
+// An exact rational number with the numerator `above` and the denominator `below`.
 struct Fraction {
   Integer above = 0;
-  Integer below = 1;   // greater than 0
-  unsigned scale = 0;  // digits behind the point that it came with
+  Integer below = 1;   // Always positive.
+  unsigned scale = 0;  // The number of decimal places of the input.
 };
 
 Integer power_of_ten(std::int64_t exponent) {
@@ -36,7 +38,7 @@ Failure bad_number(std::string what) {
   return fail(Errc::invalid_argument, std::move(what));
 }
 
-// Digits behind the point of the text, after its exponent has moved it.
+// Returns the number of decimal places of `text` after its exponent is applied.
 std::int64_t scale_of(std::string_view text) {
   const std::size_t e = std::min(text.find_first_of("eE"), text.size());
   const std::size_t point = text.substr(0, e).find('.');
@@ -69,7 +71,8 @@ Result<Fraction> fraction_of(std::string_view text) {
   return fraction;
 }
 
-// Whether the absolute value, cut off, has to be one more.
+// Returns whether rounding increments the truncated absolute value `cut`. The truncated part is
+// `rest` / `below`.
 bool goes_up(const Integer& cut, const Integer& rest, const Integer& below, Rounding rounding) {
   switch (rounding) {
     case Rounding::half_up:
@@ -90,7 +93,8 @@ std::string text_of(const Integer& units, unsigned scale) {
   return units < 0 ? "-" + text : text;
 }
 
-// The fewest digits behind the point that hold all of it; nothing if none do.
+// Returns the fewest decimal places that represent the fraction exactly, or nullopt if
+// Decimal::scale_max places are not enough.
 std::optional<unsigned> whole_scale(const Fraction& fraction) {
   Integer above = fraction.above;
   for (unsigned scale = 0; scale <= Decimal::scale_max; ++scale, above *= 10)
@@ -98,6 +102,8 @@ std::optional<unsigned> whole_scale(const Fraction& fraction) {
   return std::nullopt;
 }
 
+// Formats the fraction as a decimal. If `form` has no scale, `as_it_came` selects the input's
+// number of decimal places instead of the shortest exact form.
 Result<std::string> written(const Fraction& fraction, const DecimalForm& form, bool as_it_came) {
   unsigned scale = form.scale.value_or(fraction.scale);
   if (!form.scale && (!as_it_came || scale > Decimal::scale_max)) {
@@ -144,7 +150,8 @@ Failure no_number() {
   return bad_number("is not a decimal number");
 }
 
-// Digits of the whole part, without the group marks, which must stand before each three.
+// Returns the digits of the integer part without thousands separators. Each separator must be
+// followed by exactly three digits.
 Result<std::string> ungrouped(std::string_view whole, char group) {
   if (group == '\0' || whole.find(group) == std::string_view::npos) return std::string{whole};
   if (whole.front() == '0')
@@ -163,7 +170,7 @@ Result<std::string> ungrouped(std::string_view whole, char group) {
   }
 }
 
-// Why there is something else than digits in a part of the number.
+// Returns the error for a part of a number that contains a character other than a digit.
 Failure strange_sign(std::string_view part, const NumberStyle& style) {
   const auto at =
       std::find_if_not(part.begin(), part.end(), [](char c) { return c >= '0' && c <= '9'; });
@@ -177,7 +184,8 @@ Failure strange_sign(std::string_view part, const NumberStyle& style) {
       ". Use \"point\" to set the decimal separator and \"group\" to set the thousands separator");
 }
 
-// "1.23457E+11" is how spreadsheets and printf shorten what has more digits: they are lost.
+// Returns whether the number has lost digits. Spreadsheets and printf shorten long numbers to a
+// form such as "1.23457E+11", in which the exponent exceeds the number of decimal places.
 bool is_shortened(std::string_view exponent, std::size_t digits_behind) {
   if (exponent.size() < 3 || exponent[1] != '+') return false;
   std::size_t moved = 0;

@@ -1,6 +1,6 @@
-// Exact arithmetic for mappings: decimals of any length in, decimals of at most 38 digits out,
-// never through floating point. A result that does not fit the wanted digits is an error, unless a
-// rounding is asked for by name. Pure.
+// Exact decimal arithmetic for mappings, without floating point. Inputs may be longer than results,
+// which have at most 38 digits. A result that does not fit the requested digits is an error, unless
+// the caller selects a rounding mode. All functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -16,41 +16,44 @@ namespace mainstay::integration {
 struct Unit;
 
 enum class Rounding : std::uint8_t {
-  none,       // what does not fit is an error
-  half_even,  // to the nearest, a half to the even neighbour
-  half_up,    // to the nearest, a half away from zero
-  down,       // towards zero
-  up,         // away from zero
+  none,       // Does not round. Losing digits is an error.
+  half_even,  // Rounds to the nearest value, and a tie to the even neighbour.
+  half_up,    // Rounds to the nearest value, and a tie away from zero.
+  down,       // Rounds towards zero.
+  up,         // Rounds away from zero.
 };
 std::optional<Rounding> rounding_of(std::string_view name);
 
-// How numbers are written at a source: "1.234,50", "12.50-", "+5", ".5", "00012".
+// The separators that an external system uses in numbers, as in "1.234,50".
 struct NumberStyle {
   char point = '.';
-  char group = '\0';  // between groups of three; none
+  char group = '\0';  // The thousands separator, or '\0' if there is none.
 };
-// The number in the form that JSON has. Only what can be read in one way: errors are
-// invalid_argument, in words that go on behind the text: "is not a decimal number".
+// Converts a number such as "1.234,50", "12.50-", "+5", ".5" or "00012" to JSON syntax. Ambiguous
+// input is rejected. Errors: invalid_argument. The message is meant to follow the quoted text, as
+// in "is not a decimal number".
 Result<std::string> plain_number(std::string_view text, const NumberStyle& style = {});
 
-// `scale`: exactly so many digits behind the point; without: as many as the number has.
+// The format of a result. `scale` is the exact number of decimal places. By default, the result has
+// as many decimal places as the number.
 struct DecimalForm {
   std::optional<unsigned> scale;
   Rounding rounding = Rounding::none;
 };
 
-// REQUIRES for all of them: each number is a JSON number. Errors: invalid_argument (digits would be
-// lost, more than 38 digits).
+// All following functions REQUIRE each input number to have JSON syntax. Errors: invalid_argument
+// if digits would be lost, or if the result has more than 38 digits.
 Result<std::string> decimal_text(std::string_view number, const DecimalForm& form);
 Result<std::string> sum_of(const std::vector<std::string>& numbers, const DecimalForm& form);
 Result<std::string> product_of(const std::vector<std::string>& numbers, const DecimalForm& form);
-// The product of `above`, divided by that of `below`. REQUIRES: all of `below` are above 0.
+// The product of the numbers in `above`, divided by the product of the numbers in `below`.
+// REQUIRES: all numbers in `below` are positive.
 struct Quotient {
   std::vector<std::string> above, below;
 };
 Result<std::string> sum_of_quotients(const std::vector<Quotient>& terms, const DecimalForm& form);
-// The same amount in another unit. Errors: also invalid_argument, when they measure different
-// things.
+// Converts an amount to another unit. Also fails with invalid_argument if the units measure
+// different quantities, such as mass and length.
 Result<std::string> convert(std::string_view number, const Unit& from, const Unit& to,
                             const DecimalForm& form);
 

@@ -18,7 +18,7 @@ std::string name_of(const Value& item, const std::string& member) {
   return found == nullptr ? std::string{} : json::canonical_text(*found);
 }
 
-// "" unless the line has a number.
+// Returns the line number without leading zeros, or an empty string if it is not numeric.
 std::string number_of_line(const Value& line) {
   const std::string name = json::text_of(line, "line");
   if (name.empty() || name.find_first_not_of("0123456789") != name.npos) return "";

@@ -1,16 +1,18 @@
-// Merging lists item by item: a change order tells the lines that change, and the others stay.
-// Pure.
+// Merges lists item by item. For example, a change order contains only the changed lines, and the
+// other lines must be kept. All functions are pure.
 #pragma once
 
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
 
-// Gives each changed line the spelling of its number in `stored`: one message has 001, another 1.
+// Rewrites each line number in `mapped` to match its spelling in `stored`. One message may write a
+// line number as 001, and another as 1.
 void respell_lines(const json::Value& stored, MappedRecord& mapped);
 
-// Makes the lists in `mapped.value` that `mapped.lists` names whole: those of `stored`, in which
-// items with the same name are merged with what the record says, and to which the others are added.
+// Replaces each list in `mapped.value` that `mapped.lists` names with the complete list. The
+// complete list starts as the list in `stored`. A mapped item is merged into the stored item with
+// the same identifying field, or appended if there is no such item.
 void merge_lists(const json::Value& stored, MappedRecord& mapped);
 
 }  // namespace mainstay::integration

@@ -28,20 +28,21 @@ using rules::wrong;
 
 using Operation = MappedRecord::Operation;
 
-// One output of the mapping: made once, or once for each item of the innermost `each`.
+// One entry of the mapping's "records" or "effects" (outbound operations). It is evaluated once, or
+// once for each item of the innermost `each` list.
 struct Output {
   std::string place;
-  std::vector<EachPath> each;  // from the outside in
+  std::vector<EachPath> each;  // The nested lists, outermost first.
   ConditionPtr when;
   RulePtr key;
-  RulePtr value;  // of an effect: its document
-  // Of records.
+  RulePtr value;  // The record's value, or the outbound operation's document.
+  // These fields apply only to records.
   std::string collection;
   Operation operation = Operation::put;
   RulePtr sequence;
   std::vector<std::pair<std::string, std::string>> lists;
   RulePtr initial;
-  // Of effects.
+  // These fields apply only to outbound operations.
   std::string type;
   RulePtr subject;
   bool revisions = false;
@@ -55,10 +56,11 @@ struct Content {
   std::vector<Output> records;
   std::vector<Output> effects;
   RulePtr trace;
-  std::vector<std::vector<std::string>> drop;  // steps, "*": any
+  // The JSON pointers in "drop", split into steps. The step "*" matches any field or index.
+  std::vector<std::vector<std::string>> drop;
 };
 
-// --- reading the text ---
+// --- Parsing a mapping ---
 
 bool is_collection(std::string_view name) {
   const auto good = [](char c) {
@@ -76,8 +78,8 @@ Result<Operation> operation_of(const std::string& word, const std::string& place
   return wrong(place + ".operation", "expected \"put\", \"merge\", \"remove\" or \"post\"");
 }
 
-// Whether a rule reads what is another with every write of the record, whatever was written; a key
-// must not read its own number either.
+// Returns whether a rule reads a value that changes with every write of the record, regardless of
+// its content. For a key rule (`is_key`), the outbound operation's own revision number also counts.
 bool reads_write(const Value& rule, bool is_key) {
   constexpr std::string_view about[] = {"_record/version", "_record/revision", "_record/time"};
   if (rule.is(Type::string))
@@ -99,7 +101,7 @@ bool reads_write(const Value& rule, bool is_key) {
 
 class Reader {
  public:
-  // `units` is null if there is no definition.
+  // `units` is null if the mapping is parsed without an adapter definition.
   Result<Content> read(const Value& text, const Value* units) {
     TRY(check_members(text, "the mapping",
                       {"mapping", "version", "description", "when", "records", "effects", "trace",
@@ -263,7 +265,7 @@ Failure too_much() {
           " evaluation steps for this document. Split the document or simplify the mapping");
 }
 
-// How many levels of arrays and objects; no further than `most`.
+// Returns the nesting depth of arrays and objects in `value`, capped at `most`.
 std::size_t depth_of(const Value& value, std::size_t most) {
   std::size_t deepest = 0;
   if (most == 0) return 0;
@@ -275,8 +277,9 @@ std::size_t depth_of(const Value& value, std::size_t most) {
   return value.is(Type::array) || value.is(Type::object) ? deepest + 1 : 0;
 }
 
-// --- a compiled mapping ---
+// --- Applying a compiled mapping ---
 
+// Maps a collection and a key to the record's index in Mapped::records.
 using RecordPlaces = std::map<std::pair<std::string, std::string>, std::size_t>;
 
 class Compiled final : public Mapping {
@@ -304,7 +307,8 @@ class Compiled final : public Mapping {
     if (content_.trace) {
       TRY_ASSIGN(mapped.trace, text(*content_.trace, scope, true));
     }
-    // An instruction says most things in several ways, of which a mapping reads one.
+    // An instruction document offers most values in several forms, and a mapping reads only one
+    // form. Its unread values are therefore not reported.
     if (!content_.expects_instruction) {
       TRY_ASSIGN(mapped.unmapped, unread(scope));
     }
@@ -394,7 +398,8 @@ class Compiled final : public Mapping {
     return pointers;
   }
 
-  // "": nothing is made, where that is allowed.
+  // Evaluates a rule as text. Returns an empty string if the rule produces no value and `optional`
+  // is set.
   static Result<std::string> text(const rules::Rule& rule, const Scope& scope, bool optional) {
     TRY_ASSIGN(const std::optional<Value> value, rule.eval(scope));
     if (!value && optional) return std::string{};

@@ -1,6 +1,7 @@
-// Mappings: what a document of a counterpart means as records, and what a record means to a
-// counterpart, as data in a file and not as code. Versioned, pure, exact: the same document gives
-// the same result, numbers keep their digits. The language: docs/integration/mapping.md.
+// A mapping converts an external system's documents to records, or records to outbound operations.
+// It is defined in a versioned JSON file, not in code. Mappings are pure and exact: the same
+// document always gives the same result, and numbers keep their digits. The language is described
+// in docs/integration/mapping.md.
 #pragma once
 
 #include <cstdint>
@@ -16,61 +17,74 @@
 
 namespace mainstay::integration {
 
-// What a mapping may refer to beside the document.
+// The values outside the document that a mapping can refer to.
 struct MapContext {
-  std::string adapter;     // the instance: "erp"
-  std::string message_id;  // of the raw message, or of the record's change
+  std::string adapter;     // The name of the adapter instance, such as "erp".
+  std::string message_id;  // The ID of the raw message or of the record change.
   std::string version;
-  std::string time;           // RFC 3339, UTC: of the message
-  std::string revision = {};  // of an effect with revisions; "": not known yet
-  std::string topic = {};     // on which the message arrived; "": the adapter names none
+  std::string time;  // The time of the message, in RFC 3339 and UTC.
+  // The revision number of an outbound operation that has `revisions` set. Empty if it is not known
+  // yet.
+  std::string revision = {};
+  // The topic on which the message arrived. Empty if the adapter reports no topic.
+  std::string topic = {};
 };
 
-// One record that a document means.
+// One record write that a mapping produces from a document.
 struct MappedRecord {
   enum class Operation : std::uint8_t {
-    put,    // a whole document; one with a lower `sequence` than the stored one is left alone
-    merge,  // a merge patch; makes the document if there is none
+    put,    // Replaces the record, unless `sequence` is lower than the stored sequence.
+    merge,  // Applies a JSON merge patch, and creates the record if it does not exist.
     remove,
-    post,  // an immutable ledger entry, or a fact: same key and content again is nothing new
+    // Writes an immutable record, such as a ledger entry. Posting the same key and content again
+    // has no effect.
+    post,
   };
   Operation operation = Operation::put;
   std::string collection;
   std::string key;
   json::Value value;
-  // Orders the versions of one record, whatever order they come in: compared as a number when both
-  // are, else as text. "": the last one wins.
+  // Orders the versions of one record, regardless of their order of arrival. Two sequences are
+  // compared as numbers if both are numeric, and otherwise as text. If the sequence is empty, the
+  // last write wins.
   std::string sequence;
-  // Of a merge: lists whose items are merged by a member, not replaced: {"lines", "line"}.
+  // For a merge, the lists that are merged item by item instead of being replaced. Each pair names
+  // a list and the field that identifies its items, such as {"lines", "line"}.
   std::vector<std::pair<std::string, std::string>> lists = {};
-  json::Value initial = {};  // of a merge: what only a record that is made by it gets
+  // For a merge, the fields that are set only if the merge creates the record.
+  json::Value initial = {};
 };
 
-// One thing to be done outside that a record's change means. `key` names it for good.
+// One outbound operation (an effect) that a mapping produces from a record change. `key` identifies
+// it permanently, and `subject` is its ordering key.
 struct MappedEffect {
   std::string type;
   std::string key;
   std::string subject;
   json::Value document;
-  // The document is the state of what `key` names: each other document is an effect of its own,
-  // "<key>/1", "<key>/2"…
+  // If true, the document is the current state of the object that `key` identifies. Each changed
+  // document then becomes a separate outbound operation, with the keys "<key>/1", "<key>/2" and so
+  // on.
   bool revisions = false;
 };
 
 struct Mapped {
-  std::vector<MappedRecord> records;  // of a mapping in
-  std::vector<MappedEffect> effects;  // of a mapping out
-  std::string trace;                  // what people follow it by: the order's number
-  // Pointers to scalars of the document that no rule read and none drops on purpose (R9: kept in
-  // the raw message, and reported).
+  std::vector<MappedRecord> records;  // The output of an inbound mapping.
+  std::vector<MappedEffect> effects;  // The output of an outbound mapping.
+  // The trace ID by which people look up the document, such as the order number.
+  std::string trace;
+  // JSON pointers to the document's scalar values that no rule read and that the mapping does not
+  // drop explicitly. These values remain in the raw message and are reported.
   std::vector<std::string> unmapped;
-  std::vector<std::string> guesses = {};  // What the document left ambiguous, for people.
+  // Human-readable notes about ambiguous values in the document.
+  std::vector<std::string> guesses = {};
 };
 
-// Immutable, thread-safe.
+// A compiled mapping. It is immutable and thread-safe.
 class Mapping {
  public:
-  // Errors: invalid_argument, with the place in the mapping and what is expected there.
+  // Compiles a mapping. Errors: invalid_argument, with the location in the mapping and the expected
+  // input.
   static Result<std::shared_ptr<const Mapping>> parse(const json::Value& text);
   virtual ~Mapping() = default;
 
@@ -78,11 +92,13 @@ class Mapping {
   virtual std::uint64_t version() const = 0;
   std::string label() const { return name() + "@" + std::to_string(version()); }
 
-  // A document that its `when` does not want gives nothing. Errors: invalid_argument, with the
-  // pointer into the document and the rule: the message is parked.
+  // Maps one document. The result is empty if the document does not satisfy the mapping's `when`
+  // condition. Errors: invalid_argument, with a JSON pointer into the document and the failing
+  // rule. The message then becomes a dead letter.
   virtual Result<Mapped> apply(const json::Value& document, const MapContext& context) const = 0;
 
-  // The collections that it can write to, and the types of effects that it can make. Sorted.
+  // Return the sorted names of the collections that the mapping can write to, and of the types of
+  // outbound operations that it can produce.
   virtual std::vector<std::string> collections() const { return {}; }
   virtual std::vector<std::string> effect_types() const { return {}; }
 };

@@ -1,4 +1,4 @@
-// How the hub names its collections, and the keys in them. Pure.
+// The naming rules for the integration hub's collections and their keys.
 #pragma once
 
 #include <string>
@@ -6,11 +6,12 @@
 
 namespace mainstay::integration {
 
-// Collections that only Mainstay itself writes.
+// The prefix of the collections that only Mainstay itself writes.
 inline constexpr std::string_view hub_prefix = "hub-";
 
-// A part of a record key: '/' and '%' and control characters become %XX, so that parts can be
-// joined with '/'. Parts that would make a key too long end in a hash of the rest.
+// Escapes one part of a record key, so that parts can be joined with '/'. The characters '/' and
+// '%' and control characters become %XX. A part that would make the key too long is truncated and
+// ends in a hash.
 std::string key_part(std::string_view text);
 
 }  // namespace mainstay::integration

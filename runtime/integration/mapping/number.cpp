@@ -1,4 +1,4 @@
-// Rules for numbers, exact: decimals, sums, products, units.
+// The mapping language's exact numeric rules: $decimal, $sum, $product and $unit.
 #include <algorithm>
 
 #include "runtime/base/decimal.hpp"
@@ -13,7 +13,7 @@ namespace {
 
 using json::Type;
 
-// How a result is written.
+// The output format of a numeric rule.
 struct Form {
   DecimalForm digits;
   bool as_number = false;
@@ -36,7 +36,7 @@ struct Form {
   }
 };
 
-// A number as a string or a number of JSON.
+// Converts a JSON string or number to the text of a number in JSON syntax.
 Result<std::string> number_text(const Value& value, const NumberStyle& style = {}) {
   if (value.is(Type::number)) return value.text();
   auto number = plain_number(value.is(Type::string) ? value.text() : "", style);
@@ -75,10 +75,11 @@ class DecimalOf final : public Rule {
   const Form form_;
 };
 
-// The sum or the product of everything that its rules make; what is an array counts by its items.
+// Implements $sum and $product over the array that `parts` produces. A nested array contributes
+// each of its items.
 class Total final : public Rule {
  public:
-  // `factors`: how many a product must find.
+  // `factors` is the number of operands that a product requires. It is 0 if any number will do.
   Total(bool sum, RulePtr parts, std::size_t factors, Form form)
       : sum_{sum}, parts_{std::move(parts)}, factors_{factors}, form_{form} {}
 
@@ -88,7 +89,8 @@ class Total final : public Rule {
     if (!parts) return std::nullopt;
     std::vector<std::string> numbers;
     if (!parts->is(Type::array)) return refuse(scope, "the rule requires an array as its input");
-    // A price that is not there is no 1.
+    // If a factor such as a price is missing, the product has no value. Skipping the factor would
+    // treat it as 1.
     if (parts->items().size() < factors_) return std::nullopt;
     for (const Value& part : parts->items()) {
       const auto& list = part.is(Type::array) ? part.items() : json::Array{part};
@@ -114,7 +116,8 @@ class Total final : public Rule {
 
 class UnitOf final : public Rule {
  public:
-  // `item` may be null: then the table of units says all.
+  // `item` produces the record with the item's own conversion factors. If it is null, only the
+  // standard unit table is used.
   UnitOf(RulePtr value, RulePtr from, RulePtr to, RulePtr item, Form form)
       : value_{std::move(value)},
         from_{std::move(from)},
@@ -159,7 +162,7 @@ class UnitOf final : public Rule {
   const Form form_;
 };
 
-// --- from their texts ---
+// --- Compiling the rules ---
 
 Result<Form> form_of(Compiler& compiler, const Value& text, const std::string& place) {
   Form form;

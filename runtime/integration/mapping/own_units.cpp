@@ -13,12 +13,14 @@ namespace {
 using json::Type;
 using json::Value;
 
-// An amount of a unit is above / below of the one that the item is counted in.
+// One of some unit equals `above` / `below` of the item's base unit.
 struct Factor {
   std::string above, below;
 };
 
-// Grams of what the item's record counts in kilograms. Not for degrees, which do not start at 0.
+// Derives the factor of `unit` from the standard unit `same`, which equals `quantity` base units.
+// For example, it derives grams for an item that lists kilograms. Returns nullopt for units with an
+// offset, such as degrees Celsius.
 std::optional<Factor> factor_by(const Unit& unit, const Unit& same, const std::string& quantity) {
   if (unit.measures != same.measures || unit.offset != "0" || same.offset != "0")
     return std::nullopt;
@@ -39,7 +41,7 @@ std::optional<Factor> factor_of(std::string_view code, const std::vector<OwnUnit
   return std::nullopt;
 }
 
-// "" where there is none.
+// Returns the quantity of a conversion, or an empty string if it is not a positive number.
 std::string amount_of(const Value& conversion) {
   const Value* quantity = conversion.is(Type::object) ? conversion.find("quantity") : nullptr;
   if (quantity == nullptr || !(quantity->is(Type::string) || quantity->is(Type::number))) return "";
@@ -57,7 +59,7 @@ std::vector<OwnUnit> own_units(const Value& item) {
     own.push_back({std::move(unit), "1"});
   const Value* conversions = item.find("conversions");
   if (own.empty() || conversions == nullptr || !conversions->is(Type::array)) return own;
-  // A unit that is listed with two sizes has no factor.
+  // A unit that is listed with two different sizes is ambiguous, so it is omitted.
   std::map<std::string, std::set<json::Number>> sizes;
   for (const Value& one : conversions->items())
     if (const std::string amount = amount_of(one); !amount.empty())

@@ -9,11 +9,13 @@
 
 namespace mainstay::integration {
 
-// Returns a test of whether a rule or a condition reads a value within `document` as a whole.
+// Returns a predicate for values within `document`. It is true if a rule or a condition reads the
+// entire value.
 std::function<bool(const json::Value&)> values_read_by(const Mapping& mapping,
                                                        const json::Value& document);
 
-// Adds each path that the mapping copies, and whether it has found a value in any document so far.
+// Adds each path that the mapping copies to `found`. A path's entry becomes true once the path has
+// matched a value in any document.
 void note_paths(const Mapping& mapping, const json::Value& document,
                 std::map<std::string, bool>& found);
 
@@ -24,8 +26,8 @@ std::unordered_map<const json::Value*, char> decimal_points_of(const Mapping& ma
 // Whether `drop` lists a field or one of its parents. In `field`, "*" stands for all items.
 bool is_dropped(const Mapping& mapping, std::string_view field);
 
-// Evaluates only the trace and the records' keys and sequences, so it also works for a document
-// whose values are rejected. If any key cannot be read, the result has no records.
+// Evaluates only the trace ID and the records' keys and sequences, so it also works for a document
+// whose values the mapping rejects. If any key cannot be read, the result has no records.
 Mapped names_in(const Mapping& mapping, const json::Value& document, const MapContext& context);
 
 }  // namespace mainstay::integration

@@ -11,7 +11,7 @@ namespace {
 
 using json::Type;
 
-// How many members a look at them may cost nothing for.
+// A field lookup costs one budget step for every this many fields of the object.
 constexpr std::size_t members_a_step = 16;
 
 bool search(const Value& at, const Value* wanted, std::string& pointer) {
@@ -163,7 +163,7 @@ const Value* Path::find(const Scope& scope) const {
       value = there ? &value->items()[*step.index] : nullptr;
       continue;
     }
-    // Members are looked at one by one.
+    // The lookup is a linear search, so its cost grows with the number of fields.
     if (value->is(Type::object)) scope.budget.spend(value->members().size() / members_a_step);
     value = value->find(step.name);
   }

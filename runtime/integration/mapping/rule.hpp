@@ -1,5 +1,5 @@
-// A compiled rule of a mapping: given a place in a document, it makes a JSON value, or nothing.
-// Private to the mapping's sources. Immutable.
+// The compiled rules of a mapping. A rule is evaluated at a position in a document, and produces a
+// JSON value or no value. Rules are immutable. This header is private to the mapping's sources.
 #pragma once
 
 #include <algorithm>
@@ -24,34 +24,36 @@ namespace mainstay::integration::rules {
 
 using json::Value;
 
-// What one document may cost. Used up: the document is refused.
+// The remaining work and output size allowed for one document. The document is rejected when either
+// is used up.
 struct Budget {
   std::size_t steps = limits::mapping_steps_max;
   std::size_t bytes = limits::mapping_output_bytes_max;
-  std::vector<std::string> guesses = {};  // See Mapped.
+  std::vector<std::string> guesses = {};  // Becomes Mapped::guesses.
 
   void spend(std::size_t more) { steps -= std::min(steps, more); }
 };
 
-// Where a rule stands in the document.
+// The position in the document at which a rule is evaluated.
 struct Scope {
   const Value& root;
   const MapContext& context;
   Budget& budget;
-  const Value* item;             // what relative paths start from
-  std::size_t index = 0;         // of the item, among those of its `each`
-  const Scope* outer = nullptr;  // around it: "../"
+  const Value* item;             // The value at which relative paths start.
+  std::size_t index = 0;         // The index of `item` in its `each` list.
+  const Scope* outer = nullptr;  // The enclosing scope, which "../" refers to.
 };
 
-// Which values of the document any rule could have read.
+// Collects the values of a document that any rule could read.
 class Coverage {
  public:
   void add(const Value* value) {
     if (value != nullptr) read_.insert(value);
   }
   bool has(const Value* value) const { return read_.count(value) != 0; }
-  std::map<std::string, bool>* paths = nullptr;  // If set, see note_paths().
-  // False: looking has cost enough.
+  // If set, it receives each copied path and whether the path matched a value. See note_paths().
+  std::map<std::string, bool>* paths = nullptr;
+  // Counts one step of the traversal. Returns false when the step limit is reached.
   bool step() {
     if (steps_ > 0) --steps_;
     return steps_ > 0;
@@ -66,7 +68,8 @@ class Coverage {
   std::size_t steps_ = limits::mapping_steps_max;
 };
 
-// The pointers to the scalars that are neither covered nor dropped. A dropped step "*" is any.
+// Returns JSON pointers to the scalar values that are neither in `coverage` nor in `dropped`. In
+// `dropped`, the step "*" matches any field or index.
 std::vector<std::string> unread_in(const Value& root,
                                    const std::vector<std::vector<std::string>>& dropped,
                                    Coverage& coverage);
@@ -88,18 +91,19 @@ class Rule {
  public:
   virtual ~Rule() = default;
 
-  // Nothing: what it asks for is not there. Errors: invalid_argument, with the pointer into the
-  // document and the rule's place in the mapping.
+  // Evaluates the rule. Returns nullopt if the rule's input is missing. Errors: invalid_argument,
+  // with a JSON pointer into the document and the rule's location in the mapping.
   Outcome eval(const Scope& scope) const;
+  // Adds the document values that the rule could read to `coverage`.
   void cover(const Scope& scope, Coverage& coverage) const;
 
-  // The pointer to what it is about, for messages.
+  // Returns the JSON pointer to the rule's input, for error messages.
   virtual std::string where(const Scope& scope) const;
   Failure refuse(const Scope& scope, std::string_view what) const;
 
-  // What every rule may carry beside its own.
+  // The options that every rule accepts in addition to its own.
   struct Common {
-    std::string place;  // in the mapping
+    std::string place;  // The rule's location in the mapping.
     ConditionPtr when;
     RulePtr fallback;
     bool required = false;
@@ -116,13 +120,14 @@ class Rule {
   Common common_;
 };
 
-// "/a/b" from the document, "a/b" from the item, "." the item, "../a" from the item around it.
+// A path into the document. "/a/b" starts at the document root, "a/b" at the current item, and
+// "../a" at the enclosing item. "." is the current item.
 class Path {
  public:
   // Errors: invalid_argument.
   static Result<Path> parse(std::string_view text);
 
-  const Value* find(const Scope& scope) const;  // null: not there
+  const Value* find(const Scope& scope) const;  // Returns null if the path matches no value.
   std::string pointer(const Scope& scope) const;
   const std::string& text() const { return text_; }
 
@@ -135,33 +140,37 @@ class Path {
     std::string name;
     std::optional<std::size_t> index;
   };
-  std::vector<Step> steps_;  // of the pointer
+  std::vector<Step> steps_;  // The steps of `pointer_`.
 };
 
-// A list to go through. `single`: something that is no list counts as a list of one.
+// The path of a list to iterate over. If `single` is set, a value that is not an array counts as a
+// list with one item.
 struct EachPath {
   Path path;
   bool single = false;
 
-  // Empty: not there, or null. Errors: invalid_argument: it is no list.
+  // Returns the list's items, or no items if the value is missing or null. Errors: invalid_argument
+  // if the value is not an array and `single` is not set.
   Result<std::vector<const Value*>> items(const Scope& scope) const;
 };
 
-// Lists in lists, from the outside in: `visit` stands at each item of the innermost, or with no
-// list at the scope itself, until it fails. Errors: also those of the lists.
+// go_through() iterates over nested `lists`, outermost first, and calls `visit` for each item of
+// the innermost list. If `lists` is empty, it calls `visit` once with `scope`. It stops at the
+// first error from `visit` or from a list.
 using Visit = std::function<Result<void>(const Scope&)>;
 Result<void> go_through(const std::vector<EachPath>& lists, const Scope& scope, const Visit& visit,
                         std::size_t level = 0);
 
-// A scalar as text: a string as it is, a number by its digits, true, false. Nothing: another type.
+// Returns the text of a string, number or boolean, or nullopt for any other type.
 std::optional<std::string> text_of(const Value& value);
-// Its beginning as JSON, for messages.
+// Returns the beginning of the value's JSON text, for error messages.
 std::string shown(const Value& value);
-// Roughly what a copy takes.
+// Returns the approximate size of a copy of the value, in bytes.
 std::size_t bytes_of(const Value& value);
-// The names in a pointer. REQUIRES: it is one.
+// Splits a JSON pointer into its unescaped steps. REQUIRES: the pointer is valid.
 std::vector<std::string> steps_of(std::string_view pointer);
-// Pointer to `wanted` within `root`; "" if it is the root, or not in it.
+// Returns the JSON pointer to `wanted` within `root`. Returns an empty string if `wanted` is the
+// root or is not found.
 std::string pointer_of(const Value& root, const Value* wanted);
 
 }  // namespace mainstay::integration::rules

@@ -1,4 +1,5 @@
-// Rules that give a result its shape: templates, paths, constants, lists, choices.
+// The mapping language's structural rules: objects, arrays, paths and constants, and the operators
+// $const, $context, $each, $first, $if, $index, $path and $pick.
 #include <algorithm>
 #include <array>
 
@@ -102,7 +103,8 @@ class Loop final : public Rule {
   std::string where(const Scope& scope) const override { return lists_[0].path.pointer(scope); }
 
  private:
-  // The items of all lists in a row count as one list.
+  // Visits the items of the innermost lists. The item index keeps counting across these lists, as
+  // if they were one list.
   Result<void> visit(const Scope& scope, const Visit& each) const {
     std::size_t index = 0;
     return go_through(lists_, scope, [&](const Scope& at) {
@@ -139,10 +141,12 @@ class Loop final : public Rule {
   const RulePtr value_;
 };
 
-// The item of a list that its qualifiers choose: the ship-to among the parties.
+// Implements $pick, which selects a list item by the values of its fields. For example, it selects
+// the ship-to address from a list of parties.
 class Pick final : public Rule {
  public:
-  // A member of the item, and the values that it may have, best first; null: it has none.
+  // A field of the item and its accepted values, in order of preference. A JSON null in `wanted`
+  // accepts an item that lacks the field.
   struct Qualifier {
     Path member;
     std::vector<Value> wanted;
@@ -153,16 +157,18 @@ class Pick final : public Rule {
   std::string where(const Scope& scope) const override { return lists_[0].path.pointer(scope); }
 
  private:
-  // Which of the wanted values each qualifier has: the less, the better.
+  // For each qualifier, the index of the item's value in `wanted`. The item with the lowest rank is
+  // selected.
   using Rank = std::vector<std::size_t>;
 
-  // 2 is "2": EDI, XML and CSV have texts alone, whatever somebody writes in the mapping.
+  // Scalars are also compared as text, so 2 equals "2". EDI, XML and CSV documents contain only
+  // text, but the mapping's author may write a number.
   static bool is_same(const Value& given, const Value& wanted) {
     const auto text = text_of(given);
     return given == wanted || (text && text == text_of(wanted));
   }
 
-  // Nothing: the item does not fit.
+  // Returns nullopt if the item does not match all qualifiers.
   std::optional<Rank> rank_of(const Scope& item) const {
     Rank rank;
     for (const Qualifier& one : by_) {
@@ -203,7 +209,8 @@ class Pick final : public Rule {
     return chosen;
   }
 
-  // What no qualifier can choose counts as not read: somebody should know of it.
+  // The values of items that do not match the qualifiers count as unread, so that they are reported
+  // as unmapped.
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     (void)go_through(lists_, scope, [&](const Scope& at) -> Result<void> {
       if (!coverage.step())
@@ -288,7 +295,7 @@ class FromContext final : public Rule {
   std::string MapContext::*const member_;
 };
 
-// --- from their texts ---
+// --- Compiling the rules ---
 
 Result<RulePtr> build_const(Compiler&, const Value& text, const std::string&) {
   return make_constant(*text.find("$const"));
@@ -309,7 +316,8 @@ Result<RulePtr> build_context(Compiler&, const Value& text, const std::string& p
                "expected \"adapter\", \"id\", \"version\", \"time\", \"topic\" or \"revision\"");
 }
 
-// Of an operation on lists, which may say "single" for all of them.
+// Compiles the list paths of $each or $pick. The rule's option "single" applies to all of these
+// lists.
 Result<std::vector<EachPath>> lists_of(Compiler& compiler, const Value& text, std::string_view name,
                                        const std::string& place) {
   TRY_ASSIGN(std::vector<EachPath> lists,

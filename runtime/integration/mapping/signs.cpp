@@ -9,19 +9,19 @@ namespace mainstay::integration {
 namespace {
 
 struct Signs {
-  std::uint32_t first, last;  // code points
-  char plain;                 // '\0': each has its own, in the order of ASCII
+  std::uint32_t first, last;  // An inclusive range of code points.
+  char plain;  // The replacement, or '\0' to subtract `full_width_above` from the code point.
 };
 
 constexpr Signs typeset_signs[] = {
     {0x00a0, 0x00a0, ' '},   // no-break space
-    {0x2000, 0x200a, ' '},   // of a stated width: figure, thin, hair…
+    {0x2000, 0x200a, ' '},   // fixed-width spaces, such as figure, thin and hair space
     {0x2010, 0x2013, '-'},   // hyphen to en dash
-    {0x2019, 0x2019, '\''},  // as Swiss spreadsheets group thousands
+    {0x2019, 0x2019, '\''},  // curved apostrophe, the Swiss thousands separator
     {0x202f, 0x202f, ' '},   // narrow no-break space
     {0x2212, 0x2212, '-'},   // minus
-    {0x3000, 0x3000, ' '},   // as wide as a letter of Chinese
-    {0xff01, 0xff5e, '\0'},  // full width
+    {0x3000, 0x3000, ' '},   // ideographic space
+    {0xff01, 0xff5e, '\0'},  // full-width forms of ASCII characters
 };
 constexpr std::uint32_t full_width_above = 0xfee0;
 

@@ -1,6 +1,7 @@
-// The plain signs of ASCII for those that spreadsheets, typesetting and East Asian input put in
-// their place: no-break and thin spaces, the long minus, the curved apostrophe, full-width digits.
-// For numbers and dates, where they mean the same; never for names and notes. Pure.
+// Replaces typographic and full-width characters with their ASCII equivalents. Spreadsheets,
+// typesetting and East Asian input methods produce such characters: no-break and thin spaces, the
+// Unicode minus, the curved apostrophe and full-width digits. Use this only for numbers and dates,
+// where the meaning is unchanged, and never for names or notes. The function is pure.
 #pragma once
 
 #include <string>

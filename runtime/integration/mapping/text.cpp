@@ -1,4 +1,5 @@
-// Rules for texts: joined, formatted, looked up, cut, hashed, keys, dates.
+// The mapping language's text rules: $concat, $date, $format, $hash, $key, $lookup, $split, $text
+// and $uuid.
 #include <algorithm>
 
 #include "runtime/base/ascii.hpp"
@@ -16,7 +17,7 @@ namespace {
 
 using json::Type;
 
-// The text that a rule makes; nothing if it makes nothing.
+// Evaluates a rule and converts its value to text. Returns nullopt if the rule produces no value.
 Result<std::optional<std::string>> text_made(const Rule& rule, const Scope& scope) {
   TRY_ASSIGN(const std::optional<Value> value, rule.eval(scope));
   if (!value) return std::nullopt;
@@ -27,6 +28,7 @@ Result<std::optional<std::string>> text_made(const Rule& rule, const Scope& scop
   return text;
 }
 
+// Charges `text` to the document's output budget, and returns it as a JSON string.
 Outcome made(const Rule& rule, const Scope& scope, std::string text) {
   if (scope.budget.bytes < text.size())
     return rule.refuse(scope, "the output of the mapping exceeds the size limit of " +
@@ -35,7 +37,7 @@ Outcome made(const Rule& rule, const Scope& scope, std::string text) {
   return Value::string(std::move(text));
 }
 
-// A rule over one other that makes a text.
+// The base class of rules that transform the text of one input rule.
 class OfText : public Rule {
  public:
   explicit OfText(RulePtr value) : value_{std::move(value)} {}
@@ -72,7 +74,7 @@ class TextOf final : public OfText {
       text.resize(text.find_last_not_of(spaces) + 1);
       if (text.empty()) return std::nullopt;
     }
-    for (char& c : text) {  // of ASCII alone
+    for (char& c : text) {  // Only ASCII letters change case.
       if (letters_ == Case::upper && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
       if (letters_ == Case::lower && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     }
@@ -85,7 +87,8 @@ class TextOf final : public OfText {
 
   const bool trim_;
   const Case letters_;
-  const std::size_t width_;  // of what is digits alone, with zeros in front; 0: as it is
+  // The width to which an all-digit text is padded with leading zeros. 0 disables padding.
+  const std::size_t width_;
 };
 
 class Lookup final : public OfText {
@@ -168,7 +171,7 @@ class Hash final : public Rule {
   const RulePtr value_;
 };
 
-// Several texts made into one. If one of them is not there, nothing is made.
+// Combines the texts of several rules into one. It produces no value if any part is missing.
 class Joined final : public Rule {
  public:
   enum class How { concat, key, id };
@@ -198,7 +201,7 @@ class Joined final : public Rule {
   const std::vector<RulePtr> parts_;
 };
 
-// --- from their texts ---
+// --- Compiling the rules ---
 
 Result<RulePtr> argument(Compiler& compiler, const Value& text, std::string_view name,
                          const std::string& place) {
@@ -246,7 +249,7 @@ Result<RulePtr> build_split(Compiler& compiler, const Value& text, const std::st
   return std::make_unique<Split>(std::move(value), std::move(by), *part);
 }
 
-// The clocks of an option; null: it is not given.
+// Returns the time zone that `option` names, or null if the option is absent.
 Result<ZonePtr> zone_of(Compiler& compiler, const Value& text, std::string_view option,
                         const std::string& place) {
   TRY_ASSIGN(const std::string name, compiler.word(text, option, place));
@@ -313,7 +316,8 @@ Result<RulePtr> build_id(Compiler& compiler, const Value& text, const std::strin
   return std::make_unique<Joined>(Joined::How::id, "", std::move(parts));
 }
 
-// "SO-{/number}-{line}": texts and paths in turn.
+// Compiles a template such as "SO-{/number}-{line}" into a concatenation of literal texts and
+// paths.
 Result<RulePtr> build_format(Compiler& compiler, const Value& text, const std::string& place) {
   const std::string at = place + ".$format";
   const Value& form = *text.find("$format");

@@ -1,5 +1,6 @@
-// Units of measure by their UN/ECE Recommendation 20 codes, with exact factors. Units without one
-// (a month, a set, pounds a square inch) are not here: they are never converted. Constant.
+// The table of units of measure, with their UN/ECE Recommendation 20 codes and exact conversion
+// factors. Units without an exact factor, such as month, set or pounds per square inch, are not
+// listed and are never converted. The table is constant.
 #pragma once
 
 #include <string_view>
@@ -7,17 +8,19 @@
 
 namespace mainstay::integration {
 
-// An amount x is (x + offset) * above / below of the base unit of what it measures.
+// An amount x of this unit equals (x + offset) * above / below in the base unit of its physical
+// quantity, such as kilograms for mass.
 struct Unit {
-  std::string_view code;      // "KGM"
-  std::string_view name;      // "kilogram"
-  std::string_view measures;  // "mass": only units of the same are converted
+  std::string_view code;  // For example, "KGM".
+  std::string_view name;  // For example, "kilogram".
+  // The physical quantity, such as "mass". Only units of the same quantity can be converted.
+  std::string_view measures;
   std::string_view above = "1";
   std::string_view below = "1";
   std::string_view offset = "0";
 };
 
-const Unit* find_unit(std::string_view code);  // null: not known
+const Unit* find_unit(std::string_view code);  // Returns null for an unknown code.
 const std::vector<Unit>& units();
 
 }  // namespace mainstay::integration

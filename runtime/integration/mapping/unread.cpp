@@ -1,4 +1,5 @@
-// Finds the fields of a document that no rule has read.
+// Finds the fields of a document that no mapping rule has read, so that they can be reported as
+// unmapped.
 #include <charconv>
 
 #include "runtime/base/json_pointer.hpp"
@@ -23,6 +24,8 @@ class Unread {
   }
 
  private:
+  // Adds the values that match the path `steps`, from step `next` on, to the coverage. Dropped
+  // values thus count as read.
   void mark(const Value& at, const std::vector<std::string>& steps, std::size_t next) {
     if (!coverage_.step()) return;
     if (next == steps.size()) return coverage_.add(&at);

@@ -28,8 +28,9 @@ class DatabaseZone final : public Zone {
   const absl::TimeZone zone_;
 };
 
-// Beside the zones, the database's folder has files that mean something else on each machine
-// ("localtime") or count leap seconds ("right/…"): in small letters, which no zone begins with.
+// Requires an initial capital letter, which all zone names have. This excludes the other files in
+// the database's directory, which differ between machines ("localtime") or count leap seconds
+// ("right/…").
 bool is_zone_name(std::string_view name) {
   const auto good = [](char c) {
     return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||

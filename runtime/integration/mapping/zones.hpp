@@ -1,6 +1,6 @@
-// The clocks of places, by their names in the tz database ("Europe/Berlin"), with every change of
-// the law that it knows. The database is the system's (Debian's package tzdata), read once by each
-// process: nodes with the same package read the same times.
+// Time zones by their names in the tz database, such as "Europe/Berlin", including all rule changes
+// that the database records. Each process reads the system's database (Debian's package tzdata)
+// once. Nodes with the same package version therefore compute the same times.
 #pragma once
 
 #include <chrono>
@@ -11,20 +11,22 @@
 
 namespace mainstay::integration {
 
-// Immutable, thread-safe.
+// A time zone. It is immutable and thread-safe.
 class Zone {
  public:
   virtual ~Zone() = default;
 
-  // How far the clocks are ahead of UTC.
+  // Returns the UTC offset at `moment`, which is positive east of UTC.
   virtual std::chrono::seconds offset_at(std::chrono::sys_seconds moment) const = 0;
-  // When the clocks show this. Of an hour that comes twice it is the first; a time that they skip
-  // counts on from before: 02:30 on the day when 02:00 becomes 03:00 is half past three.
+  // Converts a local time to UTC. In a repeated hour, it returns the first occurrence. For a
+  // skipped time, it uses the offset from before the change: if 02:00 jumps to 03:00, then 02:30
+  // means 03:30.
   virtual std::chrono::sys_seconds moment_of(std::chrono::local_seconds shown) const = 0;
 };
 using ZonePtr = std::shared_ptr<const Zone>;
 
-// "Europe/Berlin", or an offset for good: "+08:00", "Z". Errors: invalid_argument: neither.
+// Returns the zone for a name such as "Europe/Berlin", or for a fixed offset such as "+08:00" or
+// "Z". Errors: invalid_argument for any other text.
 Result<ZonePtr> find_zone(std::string_view name);
 
 }  // namespace mainstay::integration

@@ -22,14 +22,18 @@ namespace mainstay::integration {
 namespace {
 
 constexpr std::size_t traced_letters_max = 1'000;
-constexpr std::size_t searched_letters_max = 20;  // that the search adds to one trace
-// The search runs on an HTTP thread. Its cost is counted in bytes scanned.
+// The maximum number of dead letters that the text search adds to one trace.
+constexpr std::size_t searched_letters_max = 20;
+// The text search of dead letters runs on an HTTP thread, so its cost is limited. The cost is
+// counted in bytes scanned.
 constexpr std::size_t search_cost_max = 32U << 20U;
-constexpr std::size_t lookup_cost = 1U << 10U;  // of one letter
-constexpr std::size_t parse_cost = 4;           // of one byte
+constexpr std::size_t lookup_cost = 1U << 10U;  // The cost of looking up one dead letter.
+constexpr std::size_t parse_cost = 4;           // The cost of parsing one byte.
 constexpr std::size_t searched_effects_max = 5'000;
-constexpr std::size_t traced_versions_max = 100;  // of one record
-// A shorter key would match quantities and line numbers in a body.
+// The maximum number of versions that a trace shows for one record.
+constexpr std::size_t traced_versions_max = 100;
+// Message bodies are searched only for keys of at least this length. A shorter key would match
+// quantities and line numbers.
 constexpr std::size_t mention_size_min = 4;
 
 bool contains_word(std::string_view text, std::string_view word) {
@@ -61,12 +65,15 @@ InboxRow traced_message_of(const json::Value& value) {
   return row;
 }
 
+// Collects the steps of the trace of one document. In this file, a letter is a dead letter, an
+// effect is an outbound operation, and a subject is an ordering key.
 class TraceReader {
  public:
   TraceReader(const HubSnapshot& hub, const MaySee& may_see, const std::string& key)
       : hub_{hub}, may_see_{may_see}, key_{key}, times_{record::read_time_state(hub.view)} {}
 
-  // One step for each message, operation, dead letter and other write.
+  // Returns one step for each inbound message, outbound operation and dead letter, and for each
+  // record version that no message of the trace wrote.
   std::vector<TraceStep> read() {
     const StoryParts parts = story_parts(hub_.view, may_see_, key_);
     complete_ = parts.complete;
@@ -81,9 +88,10 @@ class TraceReader {
     return std::move(steps_);
   }
   bool is_complete() const { return complete_; }
-  // Names an input that could not be searched, and that may be about the document.
+  // Returns a verdict that names an input which could not be searched and may concern the document.
   const std::optional<TraceVerdict>& unsearched() const { return unsearched_; }
-  // Says why an acknowledged operation does not prove that the document has arrived.
+  // Returns a verdict that explains why an acknowledged operation does not prove that the document
+  // has arrived.
   const std::optional<TraceVerdict>& undelivered() const { return undelivered_; }
 
  private:
@@ -108,8 +116,9 @@ class TraceReader {
     }
   }
 
-  // A message that could not be mapped has no trace ID. It is found by the ordering key of an
-  // earlier message about the same document, or else by its text.
+  // A message that could not be mapped has no trace ID. This function finds its dead letter by the
+  // ordering key of an earlier message about the same document. search_letters() finds the
+  // remaining dead letters by their text.
   void add_letters_about(const std::string& adapter, const std::string& subject) {
     scan_by(hub_.view, hub::letters, "subject", subject, adapter + "/",
             [&](std::string_view key, const json::Value& value, const record::Record&) {
@@ -168,7 +177,8 @@ class TraceReader {
     return steps_.emplace_back(TraceStep{kind, State::done, adapter, type, {std::move(item)}});
   }
 
-  // `otherwise` applies if the adapter itself is no explanation.
+  // Marks the step as pending. The reason is the adapter's state if that state explains the wait,
+  // and `otherwise` in all other cases.
   void set_waiting(TraceStep& step, const char* otherwise) const {
     step.state = State::pending;
     step.why = otherwise;
@@ -183,7 +193,8 @@ class TraceReader {
     if (step.detail.empty()) step.detail = health.detail;
   }
 
-  // A message that failed has an inbox row too. Its dead letter stands for it.
+  // A message that failed has both an inbox row and a dead letter. If it wrote no records, only the
+  // dead letter becomes a step.
   void add_message(const InboxRow& message) {
     const bool has_failed = has_letter(message.adapter, "in", [&](const LetterRow& letter) {
       return letter.id == message.id && letter.version == message.version &&
@@ -224,7 +235,8 @@ class TraceReader {
     }
   }
 
-  // Releases before 0.7.0 dropped a change under a used key without a dead letter.
+  // Checks whether the record has changed since it was sent. Releases before 0.7.0 dropped a change
+  // whose operation key had already been used, and created no dead letter for it.
   void compare_with_sent(const AdapterDefinition& exporter, const RecordVersion& version) {
     std::vector<record::Action> none;
     for (const ExportDefinition& exported : exporter.exports) {
@@ -251,8 +263,9 @@ class TraceReader {
     });
   }
 
-  // The story finds operations by trace ID and subject, but a mapping may choose both freely. Only
-  // a search by the source record proves that nothing is waiting or was discarded.
+  // `story_parts` finds outbound operations by trace ID and ordering key, but a mapping may choose
+  // both freely. Only a search by the source record proves that no operation is waiting or was
+  // discarded.
   void search_exports(const std::string& adapter, const RecordNames& records) {
     const auto search = [&](const json::Value& value) {
       const json::Value* source = value.find("source");
@@ -278,7 +291,7 @@ class TraceReader {
           prefix);
     };
     search_by("state", std::string{to_string(EffectState::refused)});
-    // A later operation with the same subject may have replaced a discarded one.
+    // A later operation with the same ordering key may have replaced a discarded operation.
     for (const std::string& subject : discarded_subjects(adapter)) search_by("subject", subject);
     constexpr std::string_view outbound = "out/";
     for (const auto& letter : hub_.letters.open_letters(hub_.view, adapter)) {
@@ -326,7 +339,8 @@ class TraceReader {
     effects_.push_back(std::move(effect));
   }
 
-  // An adapter that does not run creates no outbound operations, so there is no row that waits.
+  // Returns whether the exporter has processed this change of the record. A missing outbound
+  // operation does not prove that, because an adapter that is not running creates none.
   bool has_exported(const AdapterDefinition& exporter, const TraceStep::Item& change,
                     record::Revision revision) {
     for (const ExportDefinition* added : added_exports(hub_.view, exporter))
@@ -413,18 +427,23 @@ class TraceReader {
   bool complete_ = true;
   std::optional<TraceVerdict> unsearched_, undelivered_;
   std::vector<InboxRow> messages_;
-  std::set<std::pair<std::string, std::string>> subjects_;  // adapter and subject of each message
+  // The adapter and ordering key of each message.
+  std::set<std::pair<std::string, std::string>> subjects_;
   std::set<record::Revision> message_commits_;
   std::vector<EffectRow> effects_;
-  std::map<std::string, LetterRow> letters_;  // by key
-  std::set<std::string> mentioning_;          // keys of letters
+  std::map<std::string, LetterRow> letters_;  // The trace's dead letters, by row key.
+  // The row keys of the dead letters that the text search found.
+  std::set<std::string> mentioning_;
   std::size_t search_cost_ = 0, effects_searched_ = 0;
-  std::map<std::string, RecordNames> exported_;        // by the adapter that exports them
-  std::map<std::string, record::Revision> positions_;  // of each adapter's export
+  // The trace's records, by the name of the adapter that exports them.
+  std::map<std::string, RecordNames> exported_;
+  // The last exported revision, by adapter name.
+  std::map<std::string, record::Revision> positions_;
   std::vector<TraceStep> steps_;
 };
 
-// Open dead letters stay apart, because each needs a decision.
+// Returns whether two steps can be shown as one. Open dead letters remain separate steps, because
+// each needs an operator's decision.
 bool can_fold(const TraceStep& a, const TraceStep& b) {
   const auto identity = [](const TraceStep& step) {
     return std::tie(step.kind, step.state, step.adapter, step.type, step.why, step.detail);
@@ -432,8 +451,8 @@ bool can_fold(const TraceStep& a, const TraceStep& b) {
   return identity(a) == identity(b) && a.state != TraceStep::State::failed;
 }
 
-// Whether a collection that is exported, or that links documents, is hidden from the reader. This
-// does not depend on any record, so the answer reveals nothing about hidden ones.
+// Returns whether the caller is denied access to a collection that is exported or that links
+// documents. The result does not depend on any record, so it reveals nothing about hidden records.
 bool has_hidden_collection(const HubSnapshot& hub, const MaySee& may_see) {
   const auto is_hidden = [&](const std::string& collection) {
     return !may_see(collection) && hub.view.find_collection(collection).has_value();

@@ -1,4 +1,5 @@
-// The verdict of a trace, and its steps as sentences.
+// Derives the verdict of a document's trace (such as "blocked" or "done") from its steps, and
+// describes each step in a sentence.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -71,7 +72,8 @@ cluster::CodedText verdict_about(const char* code, const TraceStep& step) {
   return {code, std::move(params), lead + sentence_of(step)};
 }
 
-// 0 for a step that holds nothing up. The step with the highest urgency decides.
+// Ranks a step. The step with the highest urgency determines the verdict. Returns 0 for a step that
+// does not delay the document.
 int urgency_of(const TraceStep& step) {
   if (step.state == StepState::failed) {
     if (step.is_mention) return 4;
@@ -91,7 +93,8 @@ TraceVerdict verdict_of_open(const TraceStep& step) {
   return {step.is_stalled ? "blocked" : "in_progress", verdict_about(code, step)};
 }
 
-// Whether a later message or operation about the same thing got through.
+// Returns whether a later message or operation with the same adapter, type and ordering key
+// succeeded.
 bool is_superseded(const TraceStep& discarded, const std::vector<TraceStep>& steps) {
   const StepKind kind = discarded.direction == "in" ? StepKind::received : StepKind::sent;
   const TraceStep::Item& lost = discarded.items.front();
