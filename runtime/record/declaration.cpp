@@ -25,7 +25,7 @@ Failure wrong(std::string_view place, std::string_view what) {
   return fail(Errc::invalid_argument, std::string{place} + ": " + std::string{what});
 }
 
-// A whole number from `low` to `high`.
+// Parses an integer from `low` to `high`, inclusive.
 Result<std::uint64_t> count_of(const Value& value, std::string_view place, std::uint64_t low,
                                std::uint64_t high) {
   std::uint64_t count = 0;
@@ -53,7 +53,7 @@ bool is_name(std::string_view text, std::size_t most) {
   return !text.empty() && text.size() <= most && std::all_of(text.begin(), text.end(), good);
 }
 
-// --- the members ---
+// --- Parsing the fields of a declaration ---
 
 Result<Kind> kind_of(const Value& value) {
   for (const Kind kind : {Kind::document, Kind::ledger})
@@ -188,7 +188,7 @@ Result<void> read_retention(const Value& value, Declaration& declaration) {
   if (hours == nullptr) return {};
   TRY_ASSIGN(const std::uint64_t count,
              count_of(*hours, "retention.history_hours", window_hours, history_hours_max));
-  // The window itself needs no rule of its own.
+  // 0 stands for the retention window, which is the default history period.
   declaration.history_ms = count == window_hours ? 0 : count * hour_ms;
   return {};
 }

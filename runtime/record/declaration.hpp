@@ -1,5 +1,5 @@
-// The declaration of a collection: what it holds and which rules its records obey. JSON on the
-// outside (docs/data-model.md), this inside.
+// The declaration of a collection, which defines its kind and the rules for its records. These
+// structs are the parsed form of the JSON that docs/data-model.md describes.
 #pragma once
 
 #include <cstdint>
@@ -20,49 +20,57 @@ namespace mainstay::record {
 enum class Kind : std::uint8_t { document, ledger };
 std::string_view to_string(Kind kind);
 
-// Which of two versions made in two regions at the same time stays. Stored; used between regions.
+// Selects which version is kept when two regions write the same record concurrently. The rule is
+// always stored, but matters only in a pair of regions.
 enum class ConflictRule : std::uint8_t { last_writer_wins, home_region, keep_both };
 std::string_view to_string(ConflictRule rule);
 
 struct IndexDeclaration {
-  std::string name;     // a-z, 0-9, '_', '-'; at most limits::index_name_bytes_max
-  std::string pointer;  // RFC 6901; records without a scalar there are not in the index
+  std::string name;  // Up to limits::index_name_bytes_max characters from a-z, 0-9, '_' and '-'.
+  // A JSON pointer (RFC 6901). Records without a scalar value there are not indexed.
+  std::string pointer;
 
   bool operator==(const IndexDeclaration&) const = default;
 };
 
-// "ledger": {"dimensions":["item","lot","location","unit"], "scale":3,
-//            "never_below":"0", "except":[{"location":"SUPPLIER"}]}
+// The settings of a ledger, for example:
+//   "ledger": {"dimensions":["item","lot","location","unit"], "scale":3,
+//              "never_below":"0", "except":[{"location":"SUPPLIER"}]}
 struct LedgerDeclaration {
   std::vector<std::string> dimensions;  // 1 to limits::ledger_dimensions_max names
-  unsigned scale = 0;                   // digits behind the point of every quantity
-  std::optional<Decimal> never_below;   // no entry may bring a balance below this
-  std::vector<Dimensions> except;       // balances with all of these values are not guarded
+  unsigned scale = 0;                   // The number of decimal places of every quantity.
+  std::optional<Decimal> never_below;   // No entry may lower a balance below this bound.
+  // A balance that matches all values of one of these items is exempt from `never_below`.
+  std::vector<Dimensions> except;
 
   bool operator==(const LedgerDeclaration&) const = default;
 };
 
 struct Declaration {
   Kind kind = Kind::document;
-  std::shared_ptr<const Schema> schema;  // null: any JSON value. Of a ledger: of an entry's `data`
+  // The schema of a document, or of a ledger entry's `data`. Null allows any JSON value.
+  std::shared_ptr<const Schema> schema;
   std::vector<IndexDeclaration> indexes;
-  std::uint64_t value_bytes_max = 0;  // of one record; 0: the general limit
-  std::uint64_t records_max = 0;      // live ones; 0: no bound
-  std::uint64_t history_ms = 0;       // how long superseded versions stay; at least the window
+  std::uint64_t value_bytes_max = 0;  // The size limit of one record. 0 selects the general limit.
+  std::uint64_t records_max = 0;      // The maximum number of live records. 0 means no limit.
+  // How long superseded versions are kept. The retention window is the minimum.
+  std::uint64_t history_ms = 0;
   ConflictRule conflict = ConflictRule::last_writer_wins;
-  std::optional<LedgerDeclaration> ledger;  // with kind ledger
+  std::optional<LedgerDeclaration> ledger;  // Set only if `kind` is ledger.
   std::string description;
 };
 
-// Errors: invalid_argument, naming the member (unknown members too) and what is expected.
+// Errors: invalid_argument, with the name of the invalid or unknown field and the expected value.
 Result<Declaration> parse_declaration(std::string_view json);
-// The declaration as it is stored and shown: every member, defaults filled in, schema as it came.
+// Returns the JSON that is stored and shown. It has every field, with defaults filled in, and the
+// schema as it was submitted.
 std::string to_json(const Declaration& declaration);
 
-// What may not change once there are records: kind, dimensions and scale. Errors: conflict.
+// Checks a change to the declaration of a collection that has records. The kind, dimensions and
+// scale must stay the same. Errors: conflict.
 Result<void> check_change(const Declaration& from, const Declaration& to);
 
-// Declarations of the system collections; null for any other name.
+// Returns the declaration of a system collection, or null for any other name.
 const Declaration* system_declaration(std::string_view collection);
 
 }  // namespace mainstay::record

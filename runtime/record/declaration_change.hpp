@@ -1,4 +1,5 @@
-// Changes to a declaration that keep the settings which they do not mention. Pure.
+// Applies partial changes to a collection's declaration, keeping the settings that a change does
+// not mention. All functions are pure.
 #pragma once
 
 #include <optional>
@@ -10,22 +11,24 @@
 
 namespace mainstay::record {
 
-// From this version on, the state machine reads the value of a declare action as a change. Before,
-// the value replaces everything, so the proposer must call changed_declaration() itself.
+// From this cluster version on, the state machine treats the value of a declare action as a change.
+// In earlier versions, the value replaces the entire declaration, so the proposer must call
+// changed_declaration() itself.
 inline constexpr ClusterVersion declaration_change_version = 4;
 
-// Only operators usually set these, so a declaration that omits them keeps their stored values.
+// These two settings are usually made by operators, so a declaration that omits them keeps their
+// stored values.
 inline constexpr const char* history_pointer = "/retention/history_hours";
 inline constexpr const char* conflict_pointer = "/conflict";
 
-// The change that applies a JSON merge patch. The patch's `indexes` may also be an object that maps
-// index names to pointers or to null, which leaves the other indexes alone.
+// Returns a change that applies a JSON merge patch. The patch's `indexes` may also be an object
+// that maps index names to pointers or to null. The other indexes then remain unchanged.
 std::string declaration_patch(json::Value patch);
 bool is_declaration_patch(std::string_view change);
 
-// The result of a change, which is a declaration or a declaration_patch(). `stored` is the
-// collection's record in system_collection::collections.
-// Errors: invalid_argument, too_large, not_found (there is nothing to patch).
+// Returns the declaration after `change`, which is either a declaration or the result of
+// declaration_patch(). `stored` is the collection's record in system_collection::collections.
+// Errors: invalid_argument, too_large, not_found (a patch of a collection that does not exist).
 Result<Declaration> changed_declaration(const std::optional<Record>& stored,
                                         std::string_view change);
 

@@ -1,3 +1,5 @@
+// Implements the actions that declare and delete collections. The functions are declared in
+// actions.hpp.
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
@@ -54,7 +56,8 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   if (!place.has_row || !is_live(before))
     return fail(Errc::not_found, "there is no collection '" + action.key + "'");
   TRY(check_may_declare(context, place, nullptr));
-  // The text of a refusal is part of the state hash.
+  // The text of a rejection is part of the state hash, so earlier cluster versions must keep the
+  // general message below.
   if (place.row.live > 0 && place.declaration()->ledger &&
       context.options.version >= declaration_change_version)
     return fail(Errc::conflict,

@@ -1,3 +1,5 @@
+// Implements the put, patch and remove actions on documents, and the checks of a collection's
+// limits and schema. The functions are declared in actions.hpp.
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
@@ -17,7 +19,7 @@ Failure no_record(const Action& action) {
               "collection '" + action.collection + "' holds no record '" + action.key + "'");
 }
 
-// The last steps of every new value.
+// Checks a put or patched value against the collection's limits and schema, and stages it.
 Result<ActionResult> write(Draft& draft, Place& place, const Action& action,
                            const std::optional<Record>& before, Bytes value,
                            std::optional<json::Value> parsed) {

@@ -138,7 +138,7 @@ bool Draft::is_reversed(const Place& place, std::string_view reversed) {
   context_.state.scan_index(
       place.row.id, reversal_index, value, "", [&](std::string_view at, std::string_view key) {
         if (at != value) return false;
-        // Two ids may share a hash: the entry itself tells.
+        // Two IDs may have the same hash, so check the entry itself.
         const auto record = context_.state.find_record(place.name, key);
         if (!record) return true;
         charge(record->value.size());
@@ -149,7 +149,7 @@ bool Draft::is_reversed(const Place& place, std::string_view reversed) {
   return found;
 }
 
-// --- writing ---
+// --- Committing ---
 
 Revision Draft::commit(const std::string& operation) {
   ASSERT(!is_empty());
@@ -192,7 +192,8 @@ Revision Draft::commit_system_rows(const std::vector<Action>& actions,
   return revision;
 }
 
-// With regions, a version is greater than the one that it replaces, whatever the clocks say.
+// Sets the timestamp and origin of a staged version. With regions, the timestamp is always greater
+// than that of the replaced version, even if the clocks are wrong.
 void Draft::stamp(StagedRecord& staged) const {
   if (staged.is_merged) return;
   Record& after = staged.after;
@@ -216,7 +217,8 @@ Change Draft::write_record(StagedRecord& staged) {
   for (const RecordForm& form : context_.options.forms.first(context_.options.version - 1))
     form.take(after, context_.origin);
   after.author = context_.author;
-  // Release 0.6.0 drops the author when it moves a version to the history, and replicas stay equal.
+  // Release 0.6.0 drops the author when it moves a version to the history. This does the same, so
+  // that all replicas stay equal.
   if (staged.before && context_.options.version < authors_version) staged.before->author = {};
   if (staged.before) keep_history(staged);
   context_.state.put_record(action.collection, action.key, after);
@@ -228,7 +230,7 @@ Change Draft::write_record(StagedRecord& staged) {
           staged.before ? staged.before->revision : 0};
 }
 
-// Values are parsed for indexes only.
+// Updates the record's index rows. The values are parsed only if an index covers the record.
 void Draft::write_index_rows(const StagedRecord& staged) {
   const Action& action = *staged.action;
   if (!has_index_rows(*staged.place, action.key)) return;
@@ -242,9 +244,11 @@ void Draft::write_index_rows(const StagedRecord& staged) {
   update_index_rows(context_.state, *staged.place, {action.key, before, after});
 }
 
-// In order, a version is written to the last page of its table and forgotten from the first one.
-// It is found by a walk from a later version, which every few that are kept by key make short. What
-// stays longer than the window leaves in another order.
+// Returns whether the replaced version is stored in commit order instead of by record key. Commit
+// order is cheaper, because rows are added to the table's last page and expire from its first page.
+// A read must then step back from a later version, so every `history_by_key_every`-th version is
+// stored by key to keep that walk short. Versions that are kept longer than the retention window
+// expire in a different order, so they are stored by key too.
 bool Draft::is_kept_in_order(const StagedRecord& staged) const {
   const Declaration* declaration = staged.place->declaration();
   return context_.options.version >= history_in_order_version &&
@@ -276,7 +280,7 @@ void Draft::count(const StagedRecord& staged) {
     row.bytes -= staged.before->value.size();
   } else if (staged.before) {
     counters.tombstones -= 1;
-    // Those from before the collection was declared again are not in its row.
+    // The row does not count tombstones from before the collection was deleted and declared again.
     if (staged.before->revision > place.in_force.created) row.tombstones -= 1;
   }
   if (staged.after.tombstone) {

@@ -1,5 +1,6 @@
-// What a command would change, kept beside the tables until the whole command holds: a refused one
-// is simply dropped. Private to the apply step.
+// A Draft stages the changes of one command in memory until the entire command has succeeded. A
+// rejected command is undone by clearing the draft. This header is private to the state machine's
+// apply step.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +17,8 @@
 
 namespace mainstay::record {
 
-// What the commands of one log entry are applied with: the tables and what goes with them.
+// The state that the commands of one log entry share: the tables, counters, declarations and
+// options.
 struct ApplyContext {
   ApplyContext(StateWriter& tables, Declarations& parsed, const ApplyOptions& how)
       : state{tables},
@@ -31,18 +33,20 @@ struct ApplyContext {
   ApplyOptions options;
   Counters counters;
   Collections collections;
-  std::uint64_t window_ms;  // the retention window of this entry
+  std::uint64_t window_ms;  // The retention window for this log entry.
   std::uint64_t wall_millis = 0;
   bool is_time_confirmed = true;
-  std::shared_ptr<const RegionState> regions;  // null unless the cluster is or was paired
-  NodeId origin;                               // of the batch
-  Bytes author;                                // of the next commit
-  std::size_t bytes_read = 0;  // what its commands have read, see Draft::bytes_read()
-  std::size_t rows_added = 0;  // rows that will have to leave some day, as expire() counts them
+  std::shared_ptr<const RegionState> regions;  // Null unless the cluster is or was paired.
+  NodeId origin;                               // The node that sent the current batch.
+  Bytes author;                                // The author of the next commit.
+  // The bytes that this entry's commands have read. See Draft::bytes_read().
+  std::size_t bytes_read = 0;
+  // The number of added rows that will expire later, as expire() counts them.
+  std::size_t rows_added = 0;
 
-  // A short window does not shorten the protection against wrong clocks, nor the life of the keys
-  // of rejected writes. An earlier cluster version can therefore take over the expiry queue as it
-  // is.
+  // Returns the retention window, but at least the default window. A short window must not weaken
+  // the protection against wrong clocks, or expire the idempotency keys of rejected writes sooner.
+  // An earlier cluster version can therefore use the expiry queue unchanged.
   std::uint64_t long_window_ms() const { return std::max(window_ms, options.window_ms); }
 
   bool is_paired() const;
@@ -63,32 +67,36 @@ class Draft {
   ApplyContext& context() { return context_; }
   const ApplyContext& context() const { return context_; }
 
-  // As before the command; looked up once. Valid until clear(), `name` and `key` must live as long.
+  // Returns the record as it was before the command, and caches it. The result is valid until
+  // clear(). `collection` and `key` must stay valid as long.
   const std::optional<Record>& found(std::string_view collection, std::string_view key);
-  // Its value, parsed once; null: not live, or not JSON.
+  // Returns the parsed value of that record, and caches it. Returns null if the record is not live
+  // or its value is not JSON.
   const json::Value* found_value(std::string_view collection, std::string_view key);
 
-  // Stored bytes that the command has read or made so far: however small it is itself, it must not
-  // make every replica work without bound.
+  // The bytes of stored values that the command has read or produced so far. This total is limited,
+  // so that a small command cannot cause unbounded work on every replica.
   std::size_t bytes_read() const { return bytes_read_; }
   void charge(std::size_t bytes) { bytes_read_ += bytes; }
 
-  // The record's next version, given its value; `parsed` when it is known. A record is staged once.
+  // Stages the record's next version. Pass `parsed` if the value has already been parsed. Each
+  // record may be staged only once.
   ActionResult stage(Place& place, const Action& action, const std::optional<Record>& before,
                      Bytes value, std::optional<json::Value> parsed);
   void stage_removal(Place& place, const Action& action, const Record& before);
-  // A version that the other region wrote. An empty value is a deletion.
+  // The timestamp and origin of a version that the other region wrote. stage_merged() stages such a
+  // version, and treats an empty value as a deletion.
   struct Original {
     HlcStamp stamp;
     std::uint32_t region = 0;
   };
   Version stage_merged(Place& place, const Action& action, const std::optional<Record>& before,
                        Original original);
-  // Of all staged values.
+  // Returns the total size of all staged values.
   std::size_t staged_bytes() const;
-  // Records that staged put into the collection, less those it removed.
+  // Returns the net change in the collection's number of live records that has been staged.
   std::int64_t staged_live(const Place& place) const;
-  // The value that the command itself gives the record; null if it gives none.
+  // Returns the value that this command has staged for the record, or null if there is none.
   const Bytes* staged_value(const Place& place, std::string_view key) const;
 
   struct StagedBalance {
@@ -96,31 +104,32 @@ class Draft {
     std::string position;
     std::optional<Balance> before;
     Decimal now;
-    std::size_t lowered_by = 0;  // the last action that took from it
+    std::size_t lowered_by = 0;  // The index of the last action that lowered the balance.
   };
-  // As the command has left it so far; made from the tables.
+  // Returns the staged balance, which is loaded from the tables on first use.
   StagedBalance& balance(Place& place, std::string position);
   const std::deque<StagedBalance>& balances() const { return balances_; }
 
-  // Entry `id` undoes entry `reversed`.
+  // Records that the ledger entry `id` reverses the entry `reversed`.
   void stage_reversal(Place& place, std::string reversed, std::string_view id);
-  // Entry `id` is replaced by a version that does not undo `reversed`.
+  // Records that the ledger entry `id` is replaced by a version that no longer reverses `reversed`.
   void stage_withdrawn_reversal(Place& place, std::string reversed, std::string_view id);
   bool is_reversed(const Place& place, std::string_view reversed);
 
-  // What a declaration makes of its collection; the revision is filled in.
+  // The collection's state after a declare or undeclare action. commit() fills in the revision.
   struct StagedCollection {
     Place* place = nullptr;
     Collection row;
-    std::shared_ptr<const Declaration> declaration;  // null: undeclared
+    std::shared_ptr<const Declaration> declaration;  // Null if the collection is deleted.
     bool is_new = false;
   };
   void stage_collection(StagedCollection change) { collection_ = std::move(change); }
 
   bool is_empty() const { return records_.empty(); }
-  // Writes everything, under the next revision. REQUIRES: not empty.
+  // Writes all staged changes to the tables under the next revision. REQUIRES: !is_empty().
   Revision commit(const std::string& operation);
-  // Drops what is staged, and commits puts and removals in system collections without any check.
+  // Discards the staged changes, and commits puts and removals in system collections without any
+  // checks.
   Revision commit_system_rows(const std::vector<Action>& actions, const std::string& operation);
 
  private:
@@ -130,7 +139,8 @@ class Draft {
     std::optional<Record> before;
     Record after;
     std::optional<json::Value> parsed;
-    bool is_merged = false;  // `after` has its timestamp and origin already
+    // True if `after` already has its timestamp and origin from the other region.
+    bool is_merged = false;
   };
   struct Found {
     std::string_view collection;
@@ -159,15 +169,16 @@ class Draft {
 
   ApplyContext& context_;
   std::size_t bytes_read_ = 0;
-  std::deque<Found> found_;  // stay where they are
+  std::deque<Found> found_;  // A deque keeps references to its elements valid.
   std::vector<StagedRecord> records_;
   std::deque<StagedBalance> balances_;
   std::vector<Reversal> reversals_;
   std::optional<StagedCollection> collection_;
 };
 
-// The value of the hidden index 0 of a ledger, whose rows lead from a reversed entry to the one
-// that reverses it: a hash, since ids can be longer than an index value.
+// Each ledger has a hidden index 0, which maps a reversed entry to the entry that reverses it.
+// reversal_value() returns the indexed value. It is a hash of the entry's ID, because an ID can be
+// longer than an index value.
 inline constexpr std::uint16_t reversal_index = 0;
 std::string reversal_value(std::string_view reversed);
 

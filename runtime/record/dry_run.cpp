@@ -8,7 +8,8 @@ namespace mainstay::record {
 
 namespace {
 
-// A draft needs a writer, although it writes only when it is committed.
+// Wraps a read view as a StateWriter that ignores writes. A Draft requires a writer, although it
+// writes only when it is committed.
 class ReadOnlyTables final : public StateWriter {
  public:
   explicit ReadOnlyTables(const StateReader& view) : view_{view} {}

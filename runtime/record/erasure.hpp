@@ -1,11 +1,12 @@
-// The rows that make personal data erasable. Pure.
+// Makes personal data erasable, using two collections:
 //
 //   hub-people/TOKEN     {"name"} of the person who has signed in with this token
-//   hub-erasures/HASH    {"collection", "key"} of a record whose history ends early
+//   hub-erasures/HASH    {"collection", "key"} of a record whose history is to be erased
 //
-// Ledger entries keep their author forever, so the author of a listed person has only the token's
-// ID. When a write to hub-erasures leaves the timeline, the record loses the versions that had been
-// replaced before it, whatever its collection's history period is.
+// Ledger entries keep their author forever. For a person in hub-people, the stored author therefore
+// has only the token's ID and not the name. When a commit to hub-erasures expires, the named record
+// loses all versions that were replaced before that commit, regardless of its collection's history
+// period.
 #pragma once
 
 #include <optional>
@@ -19,11 +20,13 @@ inline constexpr std::uint32_t erasure_version = 5;
 inline constexpr const char* people_collection = "hub-people";
 inline constexpr const char* erasures_collection = "hub-erasures";
 
-// The author to store, given the row of its token in hub-people.
+// Returns the author to store. The name is removed if `person`, the token's row in hub-people,
+// exists.
 Bytes without_name(const Bytes& author, const std::optional<Record>& person);
-// The key of the row that has the name of a stored author, or "" if the author has it itself.
+// Returns the key of the hub-people row that holds the author's name, or an empty string if the
+// name is stored in the author itself.
 std::string person_key(const Bytes& author);
-// Puts the name back into the version's author, unless it was erased.
+// Restores the name in the version's author, unless the name has been erased.
 Record with_name(const StateReader& view, Record version);
 
 }  // namespace mainstay::record

@@ -13,7 +13,7 @@ namespace mainstay::record {
 
 namespace {
 
-// No collection has this ID, and none has this name.
+// The summary rows use a collection ID and a name that no real collection can have.
 constexpr std::uint32_t expired_rows_id = 0;
 constexpr std::string_view expired_span_name = "%";
 
@@ -32,7 +32,8 @@ void replace_expired_row(StateWriter& state, std::string_view name, const std::s
   state.put_index_row(expired_rows_id, 0, name, row);
 }
 
-// Numbers are inverted, so that a scan meets the current row before its erased predecessors.
+// Reads the number at index `place` of a row. Numbers are stored bit-inverted, so that a scan finds
+// the current row before its erased predecessors.
 std::uint64_t expired_number(std::string_view row, std::size_t place) {
   constexpr std::size_t digits = 16;
   std::uint64_t inverted = UINT64_MAX;
@@ -41,13 +42,15 @@ std::uint64_t expired_number(std::string_view row, std::size_t place) {
   return ~inverted;
 }
 
-// The rows cover the commits after `since`. The last of them had the time `millis`.
+// The summary covers the expired commits after `since`. `millis` is the time of the last of these
+// commits.
 struct ExpiredSpan {
   Revision since;
   std::uint64_t millis;
 };
 
-// An earlier cluster version moves the floor without the rows, which makes them void.
+// Returns nullopt if the summary is outdated. This happens when an earlier cluster version has
+// expired commits without updating it.
 std::optional<ExpiredSpan> expired_span(const StateReader& view, Revision floor) {
   const std::string row = expired_row(view, expired_span_name);
   if (expired_number(row, 0) != floor) return std::nullopt;
@@ -75,7 +78,7 @@ void ExpiredChanges::write(StateWriter& state) const {
 bool holds_changes_after(const StateReader& view, std::string_view collection, Revision after) {
   const Revision floor = view.counters().floor;
   if (after >= floor) return true;
-  // The reader may know changes that a restore has lost.
+  // If a restore lies in between, the reader may have seen changes that the restore discarded.
   if (last_restore(after) != last_restore(floor)) return false;
   const auto span = expired_span(view, floor);
   return span && after >= std::max(span->since, expired_number(expired_row(view, collection), 0));

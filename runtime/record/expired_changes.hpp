@@ -1,5 +1,7 @@
-// What remains known about the commits that have left the timeline. The rows are in the index table
-// (docs/formats/records.md). Pure and deterministic.
+// Stores a summary of the commits that have expired from the timeline (the table of recent
+// commits). It holds the last expired revision of each collection, so that a reader can determine
+// whether it has missed a change. The rows are in the index table (docs/formats/records.md).
+// Deterministic.
 #pragma once
 
 #include <cstdint>
@@ -26,13 +28,14 @@ class ExpiredChanges {
  private:
   Revision before_, through_;
   std::uint64_t millis_ = 0;
-  std::map<std::string, Revision> last_;  // By collection.
+  std::map<std::string, Revision> last_;  // The revision of each collection's last expired change.
 };
 
-// Whether the timeline certainly has all of the collection's changes after this revision.
+// Returns true if the timeline certainly holds all of the collection's changes after the revision
+// `after`.
 bool holds_changes_after(const StateReader& view, std::string_view collection, Revision after);
 
-// The time up to which commits and their idempotency keys may have expired, or 0.
+// Returns the time up to which commits and their idempotency keys may have expired, or 0.
 std::uint64_t expired_until_millis(const StateReader& view);
 
 }  // namespace mainstay::record

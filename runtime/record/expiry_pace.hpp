@@ -1,4 +1,5 @@
-// How expiry shares the log with clients, from cluster version 4 on.
+// Constants that pace the removal of expired rows, so that it does not delay client writes. They
+// apply from cluster version 4 on.
 #pragma once
 
 #include <cstddef>
@@ -10,12 +11,12 @@ namespace mainstay::record {
 
 inline constexpr ClusterVersion spread_expiry_version = 4;
 
-// An entry with writes expires this many rows, or twice as many as it adds. This decides what
-// replicas store, so only a new cluster version may change it.
+// A log entry with writes expires up to this many rows, or twice as many as it adds if that is
+// more. This number affects the replicated state, so only a new cluster version may change it.
 inline constexpr std::size_t expire_rows_with_writes = 32;
 
-// Rows expire by the time of the log entries. After so long without a write, the leader adds an
-// entry that carries only the time.
+// Expiry is driven by the time in the log entries. After this long without a write, the leader
+// appends an entry that carries only the time.
 inline constexpr std::uint64_t idle_time_entry_ms = 600'000;
 
 }  // namespace mainstay::record

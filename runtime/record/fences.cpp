@@ -19,10 +19,11 @@ namespace mainstay::record {
 
 namespace {
 
-// Scans of the conflicts end before this key.
+// This prefix sorts after all conflict keys, so scans of the conflicts stop before the marks.
 constexpr std::string_view fence_mark_start = "void/";
 constexpr std::size_t fence_pattern_bytes_max = 128;
-// No other fence has a position. Earlier cluster versions ignore it, and stop every write.
+// This value of Outcome::position marks a limited fence. Earlier cluster versions ignore it, and
+// stop every write.
 constexpr std::uint32_t limited_fence_position = 1;
 
 std::string fence_mark_prefix(std::string_view operation) {
@@ -30,7 +31,8 @@ std::string fence_mark_prefix(std::string_view operation) {
          std::string{operation} + "/";
 }
 
-// Reads a key of the form START + "N/OPERATION/REST". The result is empty for any other key.
+// Returns OPERATION from a key of the form `start` + "N/OPERATION/REST", where N is the length of
+// OPERATION. Returns an empty view for any other key.
 std::string_view operation_in_key(std::string_view key, std::string_view start) {
   const std::size_t slash = key.find('/', start.size());
   if (!key.starts_with(start) || slash == std::string_view::npos) return {};
@@ -93,8 +95,8 @@ FenceScope fenced_scope(const StateReader& view, std::string_view operation) {
   return scope;
 }
 
-// A request can also change Mainstay's own rows, as a purge does. They count only if they are
-// alone.
+// A request such as a purge also writes internal collections. These need not match the scope, as
+// long as at least one written collection does.
 bool covers_collections(const FenceScope& scope, const std::vector<std::string_view>& written) {
   bool covers_one = false;
   for (const std::string_view collection : written) {
@@ -112,7 +114,8 @@ std::optional<std::string> fenced_call(const StateReader& view, std::string_view
   const std::string_view operation = operation_in_key(key, "c/");
   const FenceScope scope = operation.empty() ? FenceScope{} : fenced_scope(view, operation);
   if (scope.empty()) return std::nullopt;
-  // A message that was accepted before the fence goes on. A call that has crashed had no effect.
+  // A message that was accepted before the fence is still processed. A call that has crashed had no
+  // effect, so it can be fenced.
   const auto stored = find_value(view, collection, key);
   if (stored && stored->find("crashed_code") == nullptr) return std::nullopt;
   const std::string kind{collection.substr(mail.size())};
@@ -152,7 +155,8 @@ void merge_fence_mark(ApplyContext& context, std::string_view collection, std::s
   if (context.options.version < fence_marks_version || !is_fence_mark(collection, key)) return;
   const Command fence = fence_command(std::string{operation_in_key(key, fence_mark_start)});
   if (const auto known = context.state.find_operation(fence.operation)) {
-    // If the write has been applied here, the other region raises a conflict when it arrives there.
+    // Keep the existing outcome. If the write was applied here, the other region records a conflict
+    // when it receives the write.
     if (!is_limited_fence(*known) && answered_form(known->outcome).refused != Errc::wrong_region)
       return;
     context.subtract_hash(hash_of(fence.operation, *known));

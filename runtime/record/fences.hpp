@@ -1,10 +1,12 @@
-// What the fence of an idempotency key stops, from cluster version 5 on. Pure.
+// Defines which writes a fence stops, from cluster version 5 on. A fence cancels a pending write by
+// blocking its idempotency key. A limited fence blocks only writes within its scope, which is a
+// list of name patterns.
 //
-// A fence is a row of the deduplication table, so a write without a fence pays nothing for these
-// rules. That table is not replicated between regions, and a row has no room for a list of
-// collections. A limited fence, and each fence in a pair, therefore also commits one mark for each
-// pattern of its scope. A mark is a tombstone in _conflicts, which expires by itself, and which
-// every release that knows regions merges and ignores.
+// A fence is a row of the deduplication table, so these rules cost nothing for a write without a
+// fence. That table is not replicated between regions, and its rows cannot hold a scope. A limited
+// fence, and every fence in a pair of regions, therefore also commits one mark for each pattern of
+// its scope. A mark is a tombstone in _conflicts. It expires automatically, and every release that
+// supports regions can merge it without side effects.
 #pragma once
 
 #include <optional>
@@ -22,25 +24,29 @@ struct ApplyContext;
 
 inline constexpr ClusterVersion fence_marks_version = 5;
 
-// Names of collections, and methods of actors as KIND/METHOD. A final '*' stands for any ending.
+// A list of patterns. Each is a collection name, or a durable actor's method as KIND/METHOD. A
+// trailing '*' matches any suffix.
 using FenceScope = std::vector<std::string>;
 bool fits_any(const std::vector<std::string>& patterns, std::string_view name);
 
-// With an empty scope, or below cluster version 5, the fence stops every write.
+// Returns the command that fences an idempotency key. With an empty scope, or before cluster
+// version 5, the fence stops every write with that key.
 Command fence_command(std::string operation, const FenceScope& scope = {});
-// Whether a condition of a fence command carries one pattern of its scope.
+// Returns whether a condition of a fence command encodes one pattern of the fence's scope.
 bool is_fence_pattern(const RecordCheck& check);
 bool is_fence_mark(std::string_view collection, std::string_view key);
 
-// A write outside the scope of such a fence runs, and its outcome replaces the row.
+// Returns whether the row is a limited fence. A write outside such a fence's scope still runs, and
+// its outcome replaces the row.
 bool is_limited_fence(const Operation& row);
-// The row that answers any request with this key, which a limited fence does not.
+// Returns the deduplication row that determines the response to any request with this key. A
+// limited fence does not, so the result is then nullopt.
 std::optional<Operation> find_outcome(const StateReader& view, std::string_view operation);
-// What all fences of the key cover together.
+// Returns the combined scope of all fences of this idempotency key.
 FenceScope fenced_scope(const StateReader& view, std::string_view operation);
 
 bool covers_collections(const FenceScope& scope, const std::vector<std::string_view>& written);
-// Whether a token with this scope could have sent these actions or changes.
+// Returns whether a token with this scope could have sent these actions or changes.
 template <class Writes>
 bool covers_writes(const FenceScope& scope, const Writes& writes) {
   std::vector<std::string_view> written;
@@ -51,16 +57,18 @@ bool covers_writes(const FenceScope& scope, const Writes& writes) {
   return covers_collections(scope, written);
 }
 
-// A call of an actor takes effect with its row in the kind's mail (docs/formats/actors.md). If this
-// write would accept a fenced call, the result is the call's idempotency key.
+// A call to a durable actor is accepted by writing its row to the actor's mail collection
+// (docs/formats/actors.md). If this write would accept a call that has been fenced, returns the
+// call's idempotency key.
 std::optional<std::string> fenced_call(const StateReader& view, std::string_view collection,
                                        std::string_view key, std::string_view value);
 
-// --- for the apply step ---
+// --- Used by the state machine's apply step ---
 
 Outcome fence_outcome(const Command& fence, ClusterVersion version);
 void commit_fence_marks(Draft& draft, const Command& fence);
-// Gives the mark of the other region its row here. It ignores all other records.
+// Creates the local deduplication row for a fence mark that arrived from the other region. Does
+// nothing for any other record.
 void merge_fence_mark(ApplyContext& context, std::string_view collection, std::string_view key);
 
 }  // namespace mainstay::record

@@ -9,10 +9,10 @@ namespace mainstay::record {
 
 namespace {
 
-// This number decides what replicas store, so only a new cluster version may change it.
+// This number affects the replicated state, so only a new cluster version may change it.
 constexpr std::size_t review_step_rows = 32;
 
-// The period of an old version begins when its successor is written.
+// Returns when an old version expires. Its history period begins when its successor is written.
 std::uint64_t period_end(ApplyContext& context, std::string_view collection,
                          const Record& successor) {
   const Declaration* declaration = context.collections.find(collection).declaration();
@@ -30,8 +30,9 @@ std::optional<Record> old_version_at(const StateReader& state, const Expiry& exp
   return found;
 }
 
-// Returns the revision at which the next step continues, or 0 if the record is done. Changes that
-// are still in the timeline are left out, because the timeline queues them when they leave it.
+// Queues some old versions of one record again. Returns the revision at which the next step
+// continues, or 0 if the record is finished. Changes whose commits have not expired yet are
+// skipped, because they are queued when their commits expire.
 Revision review_versions(ApplyContext& context, const Expiry& review, std::size_t& rows) {
   std::vector<Record> versions;  // newest first
   const auto take = [&](const Record& version) {
@@ -94,7 +95,8 @@ KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
   const auto own = old_version_at(context.state, expiry, expiry.revision);
   if (!own) return until(0);
   bytes += own->value.size();
-  // History can only be read backwards and may be long, so bisect for the successor.
+  // The history can only be read backwards and may be long, so the successor is found by binary
+  // search.
   for (Revision low = own->revision;
        later->version != own->version + 1 && low + 1 < later->revision;) {
     const Revision middle = low + (later->revision - low) / 2;

@@ -1,10 +1,13 @@
-// docs/formats/records.md has the same grammar. No encoded value contains a zero byte, so that one
-// can end it in a key without changing the order.
+// The encoding of index values, which docs/formats/records.md also describes. Bytes are in hex. No
+// encoded value contains a zero byte, so a zero can end the value in a table key without changing
+// the order.
+//
 //   null 01   false 02   true 03   number 04 sign …   string 05 bytes
-//   sign 01: negative, 02: zero (nothing follows), 03: positive
-//   positive := 5 bytes, 80 + 7 bits each: the place of the point plus 2^34; then digits, '0'-'9'
-//   negative := the same with each digit and each 7 bits turned round, then ff
-//   bytes: 00 is written 01 01, and 01 is 01 02
+//   sign     := 01 negative, 02 zero (nothing follows), 03 positive
+//   positive := the decimal point's position plus 2^34, in 5 bytes of 80 + 7 bits each,
+//               then the digits '0' to '9'
+//   negative := the same with each 7-bit group and each digit complemented, then ff
+//   bytes    := the string, with 00 written as 01 01, and 01 written as 01 02
 #include "runtime/record/index_key.hpp"
 
 #include <algorithm>

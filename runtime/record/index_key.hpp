@@ -1,5 +1,6 @@
-// Values of indexes as byte strings whose order is that of the values: null < false < true <
-// numbers by size < strings by code point. docs/formats/records.md has the grammar. Pure.
+// Encodes index values as byte strings that sort in the same order as the values. The order is
+// null, false, true, numbers by value, and strings by code point. docs/formats/records.md defines
+// the encoding. All functions are pure.
 #pragma once
 
 #include <optional>
@@ -10,17 +11,17 @@
 
 namespace mainstay::record {
 
-// Strings longer than this (encoded) are cut: the reader compares the record itself again.
+// Longer encoded values are truncated, so a query must compare the record's actual value again.
 inline constexpr std::size_t index_value_bytes_max = 80;
 
-// Nothing for an array or object, which no index holds.
+// Returns nullopt for an array or an object, because these cannot be indexed.
 std::optional<std::string> index_key(const json::Value& value);
 
-// The encoded value that sorts right behind every value with this encoding.
+// Returns the smallest encoded value that sorts after `key`.
 std::string after_index_key(std::string_view key);
 
-// The order that index keys have, on whole values: for the second look at cut strings. Scalars
-// only.
+// Compares two complete values in index order. It is used to recheck values whose keys were
+// truncated. REQUIRES: both values are scalars.
 std::strong_ordering compare_scalars(const json::Value& a, const json::Value& b);
 
 }  // namespace mainstay::record

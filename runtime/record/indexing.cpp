@@ -10,7 +10,7 @@ namespace mainstay::record {
 
 namespace {
 
-// Declared and dropped ones together, while rows of dropped ones are still there.
+// The maximum number of declared indexes plus dropped indexes whose rows are still being removed.
 constexpr std::size_t index_states_max = 4 * limits::indexes_max;
 
 const std::string* pointer_of(const Declaration& declaration, std::string_view name) {
@@ -24,7 +24,8 @@ std::optional<std::string> value_at(const json::Value* root, std::string_view po
   return found == nullptr ? std::nullopt : index_key(*found);
 }
 
-// What one entry may still do. By records and by bytes: 256 records can be 256 MiB to parse.
+// The index work that one log entry may still do. Bytes are limited as well as records, because 256
+// records can be 256 MiB to parse.
 struct Budget {
   std::size_t records = limits::index_build_records;
   std::size_t bytes = limits::index_build_bytes;
@@ -36,7 +37,8 @@ struct Budget {
   }
 };
 
-// Whether a record may have a row: it is in the part that is built, or not yet removed.
+// Returns whether the record may have a row in this index. While an index is being built, only
+// records up to `built_to` can have one.
 bool covers(const IndexState& index, std::string_view key) {
   return is_dropped(index) || index.ready || key <= index.built_to;
 }
@@ -53,10 +55,10 @@ struct Row {
   std::string key;
 };
 
-// Takes the next records into an index.
+// Adds the next records to an index that is being built.
 void build(ApplyContext& context, Place& place, IndexState& index, Budget& budget) {
   const std::string& pointer = pointer_of(*place.declaration(), index);
-  std::vector<Row> rows;  // written after the scan, which must not see its own writes
+  std::vector<Row> rows;  // Written after the scan, because a scan must not see its own writes.
   bool is_end = true;
   std::string last = index.built_to;
   context.state.scan_records(place.name, "", index.built_to,
@@ -76,14 +78,14 @@ void build(ApplyContext& context, Place& place, IndexState& index, Budget& budge
   index.ready = is_end;
 }
 
-// One collection.
+// Builds and removes the indexes of one collection, as far as the budget allows.
 void work_on(ApplyContext& context, Place& place, Budget& budget) {
   for (IndexState& index : place.row.indexes) {
     if (index.ready || budget.is_spent()) continue;
     if (is_dropped(index)) {
       const std::size_t most = budget.records;
       const std::size_t erased = context.state.erase_index_rows(place.row.id, index.id, most);
-      index.ready = erased < most;  // nothing left: goes below
+      index.ready = erased < most;  // If no rows are left, the index state is erased below.
       budget.take(erased, 0);
     } else {
       build(context, place, index, budget);
@@ -137,7 +139,7 @@ Result<void> redeclare_indexes(Collection& row, const Declaration* from, const D
     const bool stays = old != nullptr && now != nullptr && *old == *now;
     if (!stays) index = {index.id, "", false, old == nullptr ? "" : *old};
   }
-  // Without records there are no rows to remove.
+  // An empty collection has no index rows to remove.
   if (row.live == 0) std::erase_if(row.indexes, is_dropped);
   for (const IndexDeclaration& declared : to.indexes) {
     const bool there =

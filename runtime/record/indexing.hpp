@@ -1,5 +1,6 @@
-// Rows of declared indexes: kept with each change of a record, made for a new index a piece at a
-// time, removed for a dropped one the same way. Private to the apply step.
+// Maintains the rows of secondary indexes. Each record change updates them. An added index is
+// built, and a dropped index is removed, in small steps over several log entries. This header is
+// private to the state machine's apply step.
 #pragma once
 
 #include <string_view>
@@ -10,10 +11,11 @@
 
 namespace mainstay::record {
 
-// Whether a change of the record may change rows.
+// Returns whether a change to this record may affect any index row.
 bool has_index_rows(const Place& place, std::string_view key);
 
-// A record's values before and after a change; null: not live, or not JSON, which no index holds.
+// A record's values before and after a change. A value is null if the record is not live or not
+// JSON, and therefore not indexed.
 struct RecordVersions {
   std::string_view key;
   const json::Value* before = nullptr;
@@ -22,17 +24,19 @@ struct RecordVersions {
 
 void update_index_rows(StateWriter& state, const Place& place, const RecordVersions& versions);
 
-// The next piece of work on indexes: at most limits::index_build_records rows and, but for the last
-// record, limits::index_build_bytes.
+// Runs the next step of building and removing indexes. A step handles at most
+// limits::index_build_records records. It also stops after the record that reaches
+// limits::index_build_bytes.
 void work_on_indexes(ApplyContext& context);
 
-// What the rows' indexes become under a changed declaration: those with the same name and pointer
-// go on, others start to be built, or to be removed. `from`: null for a new collection. Errors:
-// conflict (too many at once).
+// Updates the index states in `row` for a changed declaration. An index with an unchanged name and
+// pointer is kept. Other indexes are marked to be built or removed. `from` is null for a new
+// collection. Errors: conflict if there are too many indexes.
 Result<void> redeclare_indexes(Collection& row, const Declaration* from, const Declaration& to);
 
-// An index that is being removed has lost its name, and keeps its pointer in `built_to`: changes of
-// records go on to remove rows, so that a collection without records has none.
+// An index that is being removed has an empty name, and `built_to` holds its JSON pointer. Record
+// changes need that pointer to keep removing the index's rows, so that an empty collection never
+// has index rows.
 inline bool is_dropped(const IndexState& index) {
   return index.name.empty();
 }

@@ -2,9 +2,9 @@
 
 namespace mainstay::record {
 
-// The first matching row counts. The scope and the last column decide what replicas store, so only
-// a new cluster version may change them. A row of `_collections` has the scope of the collection
-// that it declares.
+// The first matching row of the table applies. The scope and `keeps_losers_from` (the last column)
+// affect the replicated state, so only a new cluster version may change them. A record in
+// `_collections` has the scope of the collection that it declares.
 const InternalCollection* find_internal(std::string_view collection) {
   using Owner = InternalCollection::Owner;
   using Scope = InternalCollection::Scope;

@@ -34,11 +34,12 @@ std::string with_escapes(std::string_view text) {
 }  // namespace
 
 std::string escape_key_part(std::string_view text) {
-  constexpr std::size_t hash_bytes = 2 + 32;  // "%~" never comes from an escape
+  // "%~" and 32 hex digits. Escaping never produces "%~".
+  constexpr std::size_t hash_bytes = 2 + 32;
   std::string part = with_escapes(text);
   if (part.size() <= limits::key_part_bytes_max) return part;
   std::size_t kept = limits::key_part_bytes_max - hash_bytes;
-  // Neither a character nor an escape is cut.
+  // Do not truncate within a UTF-8 character or an escape sequence.
   while ((key_byte_at(part, kept) & 0xc0) == 0x80) --kept;
   for (std::size_t back = 1; back <= 2; ++back)
     if (part[kept - back] == '%') kept -= back;

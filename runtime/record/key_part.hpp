@@ -1,4 +1,4 @@
-// Puts any text between the slashes of a row's key. Pure.
+// Escapes arbitrary text for use as one slash-separated part of a record key.
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace mainstay::record {
 
-// Escapes '/', '%' and what a key cannot hold. A long text ends with its hash.
+// Percent-encodes '/', '%', control characters and invalid UTF-8. A result that would be too long
+// is truncated and ends with a hash of the text.
 std::string escape_key_part(std::string_view text);
 
 }  // namespace mainstay::record

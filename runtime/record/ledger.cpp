@@ -42,7 +42,8 @@ Result<void> check_members(const LedgerDeclaration& ledger, const Value& entry) 
   return {};
 }
 
-// One end of an entry: each dimension from the end itself or from the top.
+// Returns the dimensions of one side ("from" or "to") of an entry. Each comes from that side's
+// object, or else from the top level.
 Result<Dimensions> end_of(const LedgerDeclaration& ledger, const Value& entry,
                           std::string_view end) {
   const Value* side = entry.find(end);

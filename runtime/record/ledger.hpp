@@ -1,5 +1,4 @@
-// Ledger entries: what a posted entry says, in JSON outside and like this inside, and the key of a
-// balance. Pure.
+// Parses and formats ledger entries, and encodes the keys of balances. All functions are pure.
 #pragma once
 
 #include <optional>
@@ -15,41 +14,45 @@
 
 namespace mainstay::record {
 
-// A quantity that goes from one end to another:
+// A ledger entry, which moves a quantity from one balance to another:
+//
 //   {"quantity":"5.000", "item":"A", "unit":"EA", "lot":"L1",
 //    "from":{"location":"R1"}, "to":{"location":"R2"}, "reverses":"<entry id>", "data":{…}}
-// A dimension stands at the top for both ends, or in each of them; each end has them all.
-// `quantity` is a decimal in a string or a number, greater than 0, with no more digits than the
-// scale. The two ends differ. `reverses` names an entry of the same ledger that this one undoes
-// exactly (ends swapped, same quantity); an entry is reversed at most once, a reversal never.
+//
+// Each dimension is given either at the top level, where it applies to both sides, or in both
+// `from` and `to`. The two sides must differ. `quantity` is a positive decimal, as a string or a
+// number, with no more decimal places than the ledger's scale. `reverses` names an entry of the
+// same ledger that this entry undoes exactly, with the same quantity and swapped sides. An entry
+// can be reversed only once, and a reversal cannot be reversed.
 struct LedgerEntry {
   std::string id;
-  Decimal quantity;  // at the ledger's scale
+  Decimal quantity;  // Has the ledger's scale.
   Dimensions from;
   Dimensions to;
   std::optional<std::string> reverses;
-  json::Value data;  // null: none
+  json::Value data;  // JSON null if the entry has no data.
 
   bool operator==(const LedgerEntry&) const = default;
 };
 
-// Errors: invalid_argument, naming the member.
+// Errors: invalid_argument, with the name of the invalid field.
 Result<LedgerEntry> parse_entry(const LedgerDeclaration& ledger, std::string_view id,
                                 std::string_view json);
-// The entry as it is stored: canonical, so that the same content is the same text.
+// Returns the stored form of the entry. It is canonical JSON, so equal entries have equal text.
 std::string to_json(const LedgerEntry& entry);
 
-// In the ledger's order, those that it does not have at the end: clients name them in any order.
+// Sorts dimensions into the ledger's declared order, because clients may give them in any order.
+// Unknown dimensions are sorted last.
 Dimensions in_order(const LedgerDeclaration& ledger, Dimensions dimensions);
 
-// A position (all dimension values in the declared order) as bytes: each value, ended by a zero
-// byte. A prefix of the dimensions makes a prefix of the bytes. At most
-// limits::balance_key_bytes_max. Errors: invalid_argument.
+// Encodes the position, which is the key of a balance. It consists of all dimension values in the
+// declared order, each followed by a zero byte. The first dimensions therefore form a prefix of the
+// key. Errors: invalid_argument, including for a key longer than limits::balance_key_bytes_max.
 Result<std::string> position_of(const LedgerDeclaration& ledger, const Dimensions& dimensions);
-// The reverse. REQUIRES: made by position_of with the same dimensions.
+// Decodes a position. REQUIRES: position_of() made it for a ledger with the same dimensions.
 Dimensions dimensions_of(const LedgerDeclaration& ledger, std::string_view position);
 
-// Whether the ledger's guard applies to this balance.
+// Returns whether the ledger's `never_below` bound applies to this balance.
 bool is_guarded(const LedgerDeclaration& ledger, const Dimensions& dimensions);
 
 }  // namespace mainstay::record

@@ -13,7 +13,8 @@ auto found(const Map& map, const Key& key) -> std::optional<typename Map::mapped
   return at->second;
 }
 
-// Rows of one collection in key order, from a prefix and behind a key.
+// Visits, in key order, the rows of one collection whose keys start with `prefix` and sort after
+// `after`.
 template <class Map, class Visit>
 void scan_part(const Map& map, std::string_view collection, std::string_view prefix,
                std::string_view after, const Visit& visit) {

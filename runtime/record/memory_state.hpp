@@ -1,5 +1,6 @@
-// The state machine's tables in memory: the reference that the LMDB tables are compared with, for
-// models, simulators and tests. One thread. Writes show at once; there are no transactions.
+// An in-memory implementation of the state machine's tables, for models, simulators and tests.
+// Tests use it as the reference for the LMDB tables. It is not thread-safe. It has no transactions,
+// so writes are visible immediately.
 #pragma once
 
 #include <map>
@@ -80,7 +81,8 @@ class MemoryState final : public StateWriter {
   }
 
  private:
-  using Name = std::pair<std::string, std::string>;  // collection, and key or position
+  // A collection, and a record key or balance position.
+  using Name = std::pair<std::string, std::string>;
   using HistoryName = std::tuple<std::string, std::string, Revision>;
   using IndexRow = std::tuple<std::uint32_t, std::uint16_t, std::string, std::string>;
   using ExpiryName = std::tuple<std::uint64_t, Expiry::Kind, std::string, std::string, Revision>;

@@ -1,5 +1,6 @@
-// Which commands are refused while the disks of a majority are nearly full. Removals and fences go
-// through, and so do Mainstay's control and status rows (internal_collections.hpp). Pure.
+// Determines which commands are rejected while the disks of a majority of the nodes are nearly
+// full. Removals and fences are still accepted, as are writes to Mainstay's control and status rows
+// (internal_collections.hpp). All functions are pure.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +10,7 @@
 
 namespace mainstay::record {
 
-// The key of the first action of a region command that merges commits.
+// A region command that merges the other region's commits has this key in its first action.
 inline constexpr const char* merge_verb = "merge";
 
 inline bool needs_space(const Command& command) {
@@ -21,6 +22,7 @@ inline bool needs_space(const Command& command) {
            (internal == nullptr || internal->low_disk == InternalCollection::LowDisk::refused);
   });
 }
+// The rule of releases before 0.7, which exempt only collections whose names start with '_'.
 inline bool needed_space_before_0_7(const Command& command) {
   if (command.kind == CommandKind::region) return needs_space(command);
   return std::ranges::any_of(command.actions, [](const Action& action) {

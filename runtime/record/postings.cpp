@@ -1,3 +1,5 @@
+// Implements posting entries to a ledger, including reversals, balance updates and the
+// `never_below` bound. The functions are declared in actions.hpp.
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/ledger.hpp"
@@ -7,7 +9,8 @@ namespace mainstay::record {
 
 namespace {
 
-// The entry that `entry` reverses is there, its opposite, and not reversed yet.
+// Checks that the entry to be reversed exists, is the exact opposite of `entry`, and has not been
+// reversed yet.
 Result<void> check_reversal(Draft& draft, Place& place, const LedgerEntry& entry) {
   const std::string& id = *entry.reverses;
   const LedgerDeclaration& ledger = *place.declaration()->ledger;
@@ -80,7 +83,7 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
 bool breaks_bound(const Draft::StagedBalance& balance) {
   const LedgerDeclaration& ledger = *balance.place->declaration()->ledger;
   if (!ledger.never_below || balance.now >= *ledger.never_below) return false;
-  // An entry that makes it better is welcome.
+  // A balance that is already below the bound is accepted if the command does not lower it further.
   if (balance.now >= (balance.before ? balance.before->quantity : Decimal{})) return false;
   return is_guarded(ledger, dimensions_of(ledger, balance.position));
 }

@@ -10,8 +10,9 @@ namespace mainstay::record {
 
 namespace {
 
-// These costs and the digest decide what replicas store, so only a new cluster version may change
-// them. A scan passes over deleted records and other balances, and it does not parse values.
+// These costs and the digest affect the replicated state, so only a new cluster version may change
+// them. A scan is also charged for the tombstones and non-matching balances that it skips. It does
+// not parse values, so it pays only a fraction of their size.
 constexpr std::size_t range_row_cost = 32, range_balance_cost = 256, range_bytes_per_cost = 8;
 constexpr std::size_t step_suffix_bytes_max = 4;  // The commit of a step is named OPERATION/STEP.
 
@@ -79,7 +80,8 @@ class RangeScan {
     return {};
   }
 
-  // Only the values of the ledger's first dimensions shorten the scan.
+  // Returns the key prefix for the scan. Only values for the ledger's leading dimensions can be
+  // part of the prefix.
   Result<std::string> position_prefix(const LedgerDeclaration& ledger) const {
     const Dimensions given = in_order(ledger, range_.dimensions);
     LedgerDeclaration part;
@@ -96,7 +98,8 @@ class RangeScan {
     return prefix;
   }
 
-  // The digest covers the pointer, because an index can be declared again with another one.
+  // The digest includes the index's JSON pointer, because the index can be declared again with a
+  // different pointer.
   Result<void> scan_index() {
     const auto named = std::ranges::find(declared_.indexes, range_.index, &IndexDeclaration::name);
     if (named == declared_.indexes.end())

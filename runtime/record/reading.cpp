@@ -1,3 +1,5 @@
+// Reads a record at a past revision, and scans the change feed. The functions are declared in
+// state_machine.hpp and filtered_changes.hpp.
 #include <optional>
 
 #include "runtime/record/filtered_changes.hpp"
@@ -12,7 +14,7 @@ Failure compacted(std::string_view what) {
   return fail(Errc::compacted, std::string{what});
 }
 
-// The newest superseded version at or below a revision.
+// Returns the newest superseded version at or before `revision`.
 std::optional<Record> held_at(const StateReader& state, std::string_view collection,
                               std::string_view key, Revision revision) {
   std::optional<Record> found;
@@ -23,7 +25,7 @@ std::optional<Record> held_at(const StateReader& state, std::string_view collect
   return found;
 }
 
-// The record as the commit of this revision made it.
+// Returns the record version that the commit at `revision` wrote.
 std::optional<Record> made_by(const StateReader& state, const Change& change, Revision revision) {
   auto current = state.find_record(change.collection, change.key);
   if (current && current->revision == revision) return current;
@@ -32,8 +34,9 @@ std::optional<Record> made_by(const StateReader& state, const Change& change, Re
   return std::nullopt;
 }
 
-// Who has come so far knows changes that a restore has lost: revisions have no gaps but the one
-// before each restored_revisions, and neither the commit of this one nor the next one is there.
+// Returns whether the revision `after` was discarded by a restore. Revisions are consecutive,
+// except for the jump to a multiple of `restored_revisions` at each restore. `after` lies in such a
+// gap if neither its commit nor the next commit exists.
 bool is_lost(const StateReader& state, Revision after) {
   const Counters counters = state.counters();
   if (counters.revision < restored_revisions) return false;
@@ -57,9 +60,10 @@ Result<std::optional<Record>> record_at(const StateReader& state, std::string_vi
                                             std::to_string(counters.revision));
   auto current = state.find_record(collection, key);
   if (current && current->revision <= revision) return current;
-  // What is held of a record has no gaps, so that the newest version at or below is the one.
+  // A record's stored history has no gaps, so the newest version at or before the revision is
+  // correct.
   if (auto held = held_at(state, collection, key, revision); held) return held;
-  // Below the floor it may have been, and been forgotten.
+  // Before `counters.floor`, the record may have had a version that has expired since.
   if (revision >= counters.floor) return std::optional<Record>{};
   return compacted("the state of the record at revision " + std::to_string(revision) +
                    " is no longer retained");

@@ -1,6 +1,6 @@
-// From cluster version 4 on, the text of a stored refusal is only a note for people. The state hash
-// leaves it out, so two releases may word it differently. Each row says which rule applies to it,
-// and a change of the version converts nothing. Pure.
+// From cluster version 4 on, the detail text of a stored rejection is only an informational note.
+// The state hash excludes it, so releases may word it differently. Each deduplication row records
+// whether its text is a note, so changing the cluster version requires no conversion.
 #pragma once
 
 #include "runtime/record/versions/version.hpp"
@@ -9,8 +9,9 @@ namespace mainstay::record {
 
 inline constexpr ClusterVersion refusal_note_version = 4;
 
-// Compiled programs depend on the layout of Operation. The mark is therefore kept in `replayed`,
-// which has no other meaning in a stored outcome. answered_form() removes it.
+// The flag is stored in `replayed`, which is otherwise unused in a stored outcome. A separate field
+// would change the layout of Operation, on which compiled programs depend. answered_form() clears
+// the flag.
 inline bool detail_is_note(const Operation& row) {
   return row.outcome.replayed;
 }

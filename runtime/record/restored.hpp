@@ -1,15 +1,16 @@
-// Revisions of a cluster that was restored from a backup.
+// Defines how revisions are numbered after a cluster is restored from a backup.
 #pragma once
 
 #include "runtime/record/types.hpp"
 
 namespace mainstay::record {
 
-// They go on at the next multiple of this, so that no client meets one again that it knows from
-// changes which are lost.
+// After a restore, revisions continue at the next multiple of this number. A revision that a client
+// saw before the restore is therefore never reused for a different change.
 inline constexpr Revision restored_revisions = 1'000'000'000'000;
 
-// Where those of the last restore begin, of a cluster that is at `now`; 0: it was never restored.
+// Returns the revision at which the last restore continued, given the cluster's current revision
+// `now`. Returns 0 if the cluster was never restored.
 constexpr Revision last_restore(Revision now) {
   return now - now % restored_revisions;
 }

@@ -16,27 +16,29 @@ inline constexpr ClusterVersion retention_setting_version = 3;
 // The setting is this record of system_collection::time. It applies from the next log entry on.
 inline constexpr const char* retention_key = "retention";
 
-// These numbers decide what replicas store, so only a new cluster version may change them.
-// Services and adapters save an idle position in the feed once an hour, so a window of one hour
-// would expire the positions of healthy readers.
+// These numbers affect the replicated state, so only a new cluster version may change them. The
+// minimum is two hours, because idle services and adapters save their position in the change feed
+// only once an hour. A window of one hour would expire the positions of healthy readers.
 inline constexpr std::uint64_t retention_hours_min = 2;
 inline constexpr std::uint64_t retention_hours_max = 720;
 inline constexpr std::uint64_t retention_hour_ms = 3'600'000;
-// From retention_setting_version on, this replaces limits::expire_rows_min. Clients wait for each
-// step, and the leader adds log entries while rows are overdue.
+// The maximum number of rows in one expiry step. From retention_setting_version on, it replaces
+// limits::expire_rows_min. The step is small because client writes wait for it. The leader appends
+// extra log entries while rows are overdue.
 inline constexpr std::size_t expire_step_rows = 256;
 
-// Empty if the window was never set.
+// Returns nullopt if the window was never set.
 std::optional<std::uint64_t> stored_window_ms(const StateReader& view);
 
-// The stored window, or else the default.
+// Returns the stored window, or the default if none is stored.
 std::uint64_t retention_window_ms(const StateReader& view);
 
-// The write that sets the window. It is rejected if the setting has changed since `view`.
+// Returns the command that sets the window. The command is rejected if the setting has changed
+// since `view`.
 Command set_retention(const StateReader& view, std::uint64_t hours);
 
-// Earlier cluster versions have a fixed window, so the operator must return to it first.
-// Errors: conflict.
+// Checks whether the cluster can switch to `version`. Cluster versions before 3 have a fixed
+// window, so the operator must first reset the window to the default. Errors: conflict.
 Result<void> check_retention_allows(const StateReader& view, ClusterVersion version);
 
 }  // namespace mainstay::record

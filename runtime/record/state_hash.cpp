@@ -1,22 +1,26 @@
-// docs/formats/state-hash.md has the same grammar; changing it means a new cluster version, since
-// replicas of both releases compare hashes.
+// The bytes that are hashed for each kind of row, which docs/formats/state-hash.md also describes.
+// Any change requires a new cluster version, because replicas of different releases compare their
+// hashes.
 //
 //   text      := u32 length, then the bytes
 //   version   := text(collection) text(key) u64 version  u64 revision  u64 created_revision
 //                u64 stamp.millis  u32 stamp.counter  u32 origin_region  u8 tombstone
 //                u64 size of the value  u64 u64 XXH3-128 of the value
-//                The author is left out, so that a release that cannot see it gets the same hash.
-//   record    := 01 version        history := 03 version
-//   operation := 02 text(operation id) u64 u64 request hash  text(name of the refusal, "" when
-//                done)  u64 revision  text(detail) u8 part  u32 position  u64 found_version
+//   record    := 01 version
+//   history   := 03 version
+//   operation := 02 text(idempotency key) u64 u64 request hash
+//                text(name of the error, "" for a success)  u64 revision  text(detail)
+//                u8 part  u32 position  u64 found_version
 //                u32 results, each: u64 version  u8 created  u8 changed;  u64 recorded_millis
-//                A detail that is a note (refusal_note.hpp) counts as "".
-//   commit    := 04 u64 revision  u64 stamp.millis  u32 stamp.counter  text(operation id)
+//   commit    := 04 u64 revision  u64 stamp.millis  u32 stamp.counter  text(idempotency key)
 //                u32 changes, each: u8 kind (0 put, 1 remove)  text(collection) text(key)
 //                u64 version  u64 previous
 //   balance   := 05 text(collection) text(position) u64 u64 units  u8 scale  u64 revision
-//   hash      := XXH3-128 of that, seed 0; integers are little endian (negative units in two's
-//                complement), 128-bit values their high half first
+//
+// A row's hash is the XXH3-128 of these bytes with seed 0. Integers are little endian, negative
+// units are in two's complement, and 128-bit values have their high half first. A version's author
+// is excluded, so that a release without authors computes the same hash. A detail that is only a
+// note (refusal_note.hpp) is hashed as "".
 #include "runtime/record/state_hash.hpp"
 
 #include "runtime/record/refusal_note.hpp"
@@ -25,7 +29,8 @@ namespace mainstay::record {
 
 namespace {
 
-// Rows are short except for the value, which is hashed by itself so that it is never copied.
+// Collects the bytes of one row for hashing. A record's value is hashed separately, so that it is
+// never copied into this buffer.
 class Fields {
  public:
   explicit Fields(char tag) {

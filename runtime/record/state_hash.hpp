@@ -1,7 +1,8 @@
-// The state hash: a sum modulo 2^128 over all rows, so that one write changes it in O(1): minus the
-// old row, plus the new one. Hashed are the logical fields, never stored bytes: two nodes with
-// different storage formats still agree (docs/formats/state-hash.md). Hashed are records, history,
-// operations, the timeline and balances; what follows from them is not.
+// Computes the state hash, which replicas compare to detect divergence
+// (docs/formats/state-hash.md). It is the sum of all row hashes modulo 2^128, so a write updates it
+// in O(1) by subtracting the old row and adding the new row. It hashes logical fields, not stored
+// bytes, so nodes with different storage formats still agree. It covers records, old versions,
+// deduplication rows, commits and balances, but no data that is derived from them.
 #pragma once
 
 #include <functional>
@@ -19,16 +20,18 @@ Hash128 hash_of(std::string_view operation, const Operation& value);
 Hash128 hash_of(const Commit& commit);
 Hash128 hash_of(std::string_view collection, std::string_view position, const Balance& balance);
 
-// A version that moves from the records to the history: both hashes at the cost of one value.
+// The hashes of one version as a current record and as an old version. moved_hashes() computes both
+// while hashing the value only once.
 struct MovedHashes {
   Hash128 record;
   Hash128 history;
 };
 MovedHashes moved_hashes(std::string_view collection, std::string_view key, const Record& record);
 
-// Recomputed from every row: what the scrub compares with Counters::hash.
+// Recomputes the state hash from all rows. The scrub compares the result with Counters::hash.
 Hash128 full_hash(const StateReader& state);
-// The same, asking before each row whether to go on; nothing when it was told not to.
+// Works like the overload above, but calls `go_on` after each row. Returns nullopt if `go_on`
+// returns false.
 std::optional<Hash128> full_hash(const StateReader& state, const std::function<bool()>& go_on);
 
 }  // namespace mainstay::record

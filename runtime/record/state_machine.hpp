@@ -1,6 +1,7 @@
-// The replicated state machine: one log batch in, outcomes out. Deterministic: every replica that
-// applies the same entries to the same state gets the same state, the same outcomes and the same
-// hash. No clock, no randomness, no I/O of its own.
+// The replicated state machine, which applies committed log entries to the record tables and
+// returns the outcome of each command. It is deterministic: replicas that apply the same entries to
+// the same state get the same state, outcomes and state hash. It uses no clock, no randomness and
+// no I/O of its own.
 #pragma once
 
 #include <cstdint>
@@ -25,17 +26,19 @@ struct RegionState;
 struct TimeState;
 
 struct ApplyOptions {
-  // The retention window, unless another one is stored (retention.hpp): how long dedup entries, the
-  // timeline, superseded versions and tombstones stay. The same on every node:
-  // limits::retention_window_ms.
+  // The retention window that applies if none is stored (retention.hpp). It is how long idempotency
+  // keys, commits, superseded versions and tombstones are kept. It must be the same on every node,
+  // and is limits::retention_window_ms in production.
   std::uint64_t window_ms = 0;
-  // Rows that leave with one entry at least, if so many are due. Another number in tests only.
+  // The number of expired rows that one log entry may remove even if it adds none. Later cluster
+  // versions lower this limit (see aging.hpp). Only tests set another value.
   std::size_t expire_rows_min = limits::expire_rows_min;
   RecordForms forms = known_forms();
-  ClusterVersion version = 1;  // in force
+  ClusterVersion version = 1;  // The active cluster version.
 };
 
-// Outcomes of one batch, in the order of its commands. Busy: to be asked again.
+// The outcomes of one batch, in the order of its commands. A command with the outcome `busy` must
+// be retried.
 struct BatchOutcome {
   NodeId origin;
   BootId origin_boot;
@@ -44,29 +47,32 @@ struct BatchOutcome {
   std::vector<Outcome> outcomes;
 };
 
-// A declaration in force.
+// The current declaration of a collection.
 struct InForce {
-  Revision declared = 0;  // that of the Collection row
-  Revision created = 0;   // when the collection was declared first, or again after an undeclare
+  Revision declared = 0;  // The revision of the declaration, as in Collection::declared.
+  // The revision at which the collection was created, or recreated after a deletion.
+  Revision created = 0;
   std::shared_ptr<const Declaration> declaration;
 };
 
-// Declarations in force, parsed once, how many there are, and which have an index to work on. Holds
-// nothing that is not in the tables: an entry counts only while its revision is that of the
-// Collection row, number and list only while the applied index goes on from where they were made.
+// A cache for the apply step. It holds the parsed declarations, the number of collections, and the
+// collections with unfinished index work. All of its contents can be rebuilt from the tables. A
+// cached declaration is valid while its revision matches the Collection row. The count and the
+// index work are valid while log entries are applied without a gap.
 class Declarations {
  public:
-  // Valid until the collection is declared again, or undeclared.
+  // Returns the collection's declaration. The reference is valid until the collection is declared
+  // again or deleted.
   const InForce& in_force(const StateReader& state, std::string_view collection,
                           const Collection& row);
 
-  // For the apply step. An entry begins: number and list are made again unless they are those of
-  // the one before.
+  // Must be called at the start of each log entry. Rebuilds the collection count and the index work
+  // from the tables, unless `index` directly follows the previous entry.
   void begin(const StateReader& state, std::uint64_t index);
-  // A command of the entry has declared a new collection, or undeclared one.
+  // Must be called when a command creates or deletes a collection.
   void added() { ++count_; }
   void removed(std::string_view collection);
-  // How many there are, with what the entry has done so far.
+  // Returns the number of collections, including the current entry's changes so far.
   std::size_t count() const { return count_; }
   // The collections with an index that is being built or removed.
   std::set<std::string, std::less<>>& index_work() { return index_work_; }
@@ -80,7 +86,7 @@ class Declarations {
   // after writing them.
   std::shared_ptr<const RegionState> regions(const StateReader& state);
   void regions_changed() { regions_ = nullptr; }
-  // Whether the last entry may have left overdue rows, which further entries should remove.
+  // Whether the last log entry may have left expired rows, which further entries should remove.
   bool is_expiry_behind() const { return is_expiry_behind_; }
   void set_expiry_behind(bool is_behind) { is_expiry_behind_ = is_behind; }
 
@@ -88,51 +94,55 @@ class Declarations {
   std::map<std::string, InForce, std::less<>> parsed_;
   std::size_t count_ = 0;
   std::set<std::string, std::less<>> index_work_;
-  std::shared_ptr<const TimeState> time_;  // null: not read yet
+  std::shared_ptr<const TimeState> time_;  // Null until it is first read.
   std::optional<std::uint64_t> window_ms_;
-  std::shared_ptr<const RegionState> regions_;  // null: not read yet
+  std::shared_ptr<const RegionState> regions_;  // Null until it is first read.
   bool is_expiry_behind_ = false;
-  std::uint64_t index_ = 0;  // the entry that number and list belong to; 0: not made yet
+  // The log entry for which `count_` and `index_work_` are valid, or 0 before the first.
+  std::uint64_t index_ = 0;
 };
 
-// Applies one entry. Moves counters, hash, timeline, deduplication table and expiry queue within
-// the same transaction. `declarations` belongs to the thread that applies. REQUIRES: index ==
-// state.counters().applied_index + 1.
+// Applies one log entry. The counters, state hash, commits, deduplication table and expiry queue
+// are updated in the same transaction as the records. Only the applying thread may use
+// `declarations`. REQUIRES: index == state.counters().applied_index + 1.
 std::vector<BatchOutcome> apply(StateWriter& state, Declarations& declarations, std::uint64_t index,
                                 std::uint64_t term, const LogBatch& batch,
                                 const ApplyOptions& options);
 
-// An entry without record commands (no-op, membership, check): the applied index moves, what is due
-// leaves, and indexes under construction go on.
+// Applies a log entry without record commands, such as a no-op, a membership change or a hash
+// check. It advances the applied index, removes expired rows and continues building indexes.
 void apply_nothing(StateWriter& state, Declarations& declarations, std::uint64_t index,
                    std::uint64_t term, const ApplyOptions& options);
 
-// Checks that need no state, done at the edge before a command is proposed: names, sizes,
-// characters, counts, the form of declarations, that patches and conditions are JSON.
+// Runs the checks that need no stored state, before a command is proposed. They cover names, sizes,
+// characters, counts, the form of declarations, and the JSON syntax of values, patches and
+// conditions.
 Result<void> validate(const Command& command);
 
-// Names of what is read, checked as those of a command are. System collections are good names.
+// Validate the names in a read request by the same rules as for a command. The names of system
+// collections are valid.
 Result<void> check_collection_name(std::string_view name);
 Result<void> check_record_key(std::string_view key);
 
-// --- reading what the tables do not hold as such ---
+// --- Reading past versions and changes ---
 
-// The record as it was at a revision: the newest version at or below it; nothing if it did not
-// exist then. A tombstone is returned as such. Errors: compacted (that version is no longer held),
-// invalid_argument (a revision that has not been yet).
+// Returns the newest version of the record at or before `revision`, which may be a tombstone.
+// Returns nullopt if the record did not exist then. Errors: compacted (that version has expired),
+// invalid_argument (the revision does not exist yet).
 Result<std::optional<Record>> record_at(const StateReader& state, std::string_view collection,
                                         std::string_view key, Revision revision);
 
-// A change with the value it made.
+// One change of a commit, together with the record version that it wrote.
 struct ChangeView {
   const Commit* commit = nullptr;
   const Change* change = nullptr;
-  std::size_t position = 0;  // among the changes of the commit
-  Record record;             // as of the commit; a tombstone for a removal
+  std::size_t position = 0;  // The index among the commit's changes.
+  Record record;             // The record as of the commit. It is a tombstone for a removal.
 };
-// Changes behind `after` in order, each once; `visit` returns false to stop (a commit may be cut,
-// and is resumed by `skip`, the number of its changes seen already: position of after+1's first).
-// Errors: compacted (after < floor).
+// Visits each change after the revision `after` once, in order. `visit` returns false to stop,
+// which may happen within a commit. To resume there, set `skip` to the number of changes of commit
+// `after` + 1 that were already visited. Errors: compacted if `after` is older than the retained
+// commits.
 Result<void> scan_changes(const StateReader& state, Revision after, std::size_t skip,
                           const std::function<bool(const ChangeView&)>& visit);
 

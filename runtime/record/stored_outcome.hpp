@@ -1,12 +1,13 @@
-// An outcome as the deduplication table holds it, and as clients get it. Pure.
+// Converts an outcome between its form in the deduplication table and the form that clients
+// receive. Both functions are pure.
 #pragma once
 
 #include "runtime/record/types.hpp"
 
 namespace mainstay::record {
 
-// Release 0.5 stops at a stored error name that it does not know, so the deduplication table holds
-// wrong_region as a marked conflict.
+// A node of release 0.5 stops if it reads a stored error name that it does not support. The
+// deduplication table therefore stores wrong_region as a specially marked conflict.
 Outcome stored_form(Outcome outcome);
 Outcome answered_form(Outcome stored);
 

@@ -15,7 +15,8 @@ namespace {
 using Gap = TimeState::Gap;
 using Uncertain = TimeState::Uncertain;
 
-// Entries of release 0.5, and those that a restore makes, say nothing about their time.
+// Returns whether the entry carries evidence about its time. Entries of release 0.5 and entries
+// that a restore creates have none.
 bool has_proof(const LogBatch& batch) {
   return batch.proof.steady_since != 0;
 }
@@ -41,7 +42,7 @@ bool requests_reset(const LogBatch& batch) {
   return false;
 }
 
-// How many of the newest gaps still delay expiry.
+// Returns how many of the newest gaps still delay expiry.
 std::size_t gaps_in_window(const std::vector<Gap>& gaps, std::uint64_t now, std::uint64_t window) {
   std::size_t count = 0;
   std::uint64_t seen = 0;
@@ -69,8 +70,9 @@ void begin_uncertain(std::vector<Uncertain>& spans, std::uint64_t from) {
   spans.erase(spans.begin());
 }
 
-// If the stored time is a little ahead, the clocks will catch up with it, and the commits that
-// seem to be in the future were misdated. If it is far ahead, then either the clocks are wrong or a
+// Returns the start of an uncertain span that begins with this entry. If the stored time is
+// slightly ahead of the clocks, the commits that seem to be in the future were misdated, so the
+// span includes them. If it is ahead by more than `window`, either the clocks are wrong or a later
 // reset will mark those commits.
 std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, const TimeState& state,
                              std::uint64_t window) {
@@ -82,7 +84,8 @@ std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, con
 void set_back(TimeState& state, const StateReader& view, std::uint64_t now) {
   const Counters counters = view.counters();
   std::uint64_t from = last_commit_by(view, state, now);
-  // A gap that explains how far the stored time is ahead shows since when it has been wrong.
+  // If a gap is long enough to explain how far the stored time is ahead, the time has been wrong
+  // since that gap began.
   const auto cause = std::find_if(state.gaps.rbegin(), state.gaps.rend(), [&](const Gap& gap) {
     return gap.length() + time_tolerance_ms >= counters.stamp.millis - now;
   });
@@ -150,7 +153,7 @@ std::string to_json(const TimeState& state) {
 }
 
 WallTime expiry_time(const StateReader& view, WallTime now) {
-  // No leader has vouched for the time since the last write.
+  // The time since the last write is not counted, because no leader has confirmed it.
   const auto now_ms = std::chrono::duration_cast<Millis>(now.time_since_epoch()).count();
   const std::uint64_t stored =
       std::min(static_cast<std::uint64_t>(now_ms), view.counters().stamp.millis);

@@ -1,4 +1,5 @@
-// Checks of a command that need no state: what the edge refuses before anything is proposed.
+// Implements validate() of state_machine.hpp. It runs the checks that need no stored state, so that
+// a node can reject an invalid command before proposing it.
 #include <algorithm>
 #include <tuple>
 
@@ -144,8 +145,8 @@ Result<void> check_condition(const Condition& condition) {
   return {};
 }
 
-// What the declaration of the ledger says is checked in the apply step; this keeps out what no
-// ledger can have.
+// Rejects only dimensions that are invalid for every ledger. The apply step checks them against the
+// ledger's declaration.
 Result<void> check_balance(const BalanceCheck& check) {
   TRY(check_collection_name(check.collection));
   if (check.dimensions.size() > limits::ledger_dimensions_max)
@@ -184,7 +185,8 @@ Result<void> check_counts(const Command& command) {
   return {};
 }
 
-// So that "the record's version afterwards" means one thing.
+// Requires that each record appears in only one action, so that its version after the commit is
+// unambiguous.
 Result<void> check_named_once(std::span<const Action> actions) {
   if (actions.size() < 2) return {};
   std::vector<const Action*> sorted;
@@ -207,7 +209,7 @@ Result<void> check_named_once(std::span<const Action> actions) {
       "' appears in more than one operation. A transaction can change each record only once");
 }
 
-// The apply step checks what the actions say.
+// Checks only the names and sizes. The apply step checks the contents of the actions.
 Result<void> check_region_actions(const std::vector<Action>& actions) {
   std::size_t bytes = 0;
   for (const Action& action : actions) {

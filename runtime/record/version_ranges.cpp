@@ -12,16 +12,19 @@ namespace mainstay::record {
 namespace {
 
 constexpr const char* version_range_key = "versions";
-// A range begins in the lower half of its cluster's revisions, so the next restore's is higher.
+// A range begins in the lower half of the revision span of its restore, so the range of the next
+// restore is always higher.
 constexpr Version version_range_offset_max = restored_revisions / 2;
 
-// Clients write conditionally only to their own collections and to declarations.
+// Only users' collections and declarations need ranges, because clients make conditional writes
+// only to these.
 bool has_version_ranges(std::string_view collection) {
   return collection == system_collection::collections || !is_internal(collection);
 }
 
-// The first region keeps counting from 1. A peer without ranges does the same, and after a conflict
-// it may be ahead with any record that it has seen change.
+// Returns whether the other region may already have used the record's next version number. The
+// first region keeps counting from 1, and so does a peer without version ranges. After a conflict,
+// such a peer may be ahead for any record that changed while it had no ranges.
 bool peer_may_have_next_version(const ApplyContext& context, const std::optional<Record>& before) {
   if (!context.is_paired()) return false;
   const RegionState& regions = *context.regions;
@@ -31,7 +34,8 @@ bool peer_may_have_next_version(const ApplyContext& context, const std::optional
 
 }  // namespace
 
-// Two restores of one backup have the same revisions, so the time tells their ranges apart.
+// Two restores of the same backup have the same revisions, so the range is derived from the current
+// time.
 void choose_version_range(Draft& draft) {
   const ApplyContext& context = draft.context();
   const Revision restored = last_restore(context.counters.revision);

@@ -1,6 +1,7 @@
-// A record's version is its ETag, so it must not name another value in the other region, or in the
-// history that a restore has discarded. Each of these therefore counts in a range of its own, which
-// a record enters with its first write there. Pure.
+// Keeps record version numbers unique across regions and restores. A record's version is its ETag.
+// The same number must therefore not identify a different value in the other region, or in the
+// history that a restore discarded. Each region and each restored cluster uses its own range of
+// numbers, and a record enters that range with its first write there.
 #pragma once
 
 #include <optional>
@@ -13,22 +14,25 @@ namespace mainstay::record {
 class Draft;
 struct ApplyContext;
 
-// From this version on, record versions have ranges, and a region keeps its fences and deletions
-// for its peer.
+// From this cluster version on, record versions have ranges. A region also keeps its fences and
+// tombstones for as long as the other region may need them.
 inline constexpr ClusterVersion distinct_histories_version = 4;
 
-// Ranges begin at multiples of this, so the remainder of a version still counts the writes.
+// Ranges begin at multiples of this number, so a version modulo this number still counts the
+// record's writes.
 inline constexpr Version version_range_step = 1'000'000;
 
-// Commits the range of a restored cluster or a joined region, unless it has one.
+// Chooses and commits the version range of a restored cluster or a joined region, unless it already
+// has one.
 void choose_version_range(Draft& draft);
 
-// The version of the write that replaces `before`.
+// Returns the version number of the write that replaces `before`.
 Version version_after(const ApplyContext& context, std::string_view collection,
                       const std::optional<Record>& before);
 
-// The revision since which both regions have had `distinct_histories_version`, or 0.
+// Returns the revision since which both regions have had `distinct_histories_version`, or 0.
 Revision read_distinct_since(const StateReader& view);
-inline constexpr const char* distinct_since_field = "distinct_since";  // of the record `progress`
+// A field of the `progress` record.
+inline constexpr const char* distinct_since_field = "distinct_since";
 
 }  // namespace mainstay::record

@@ -1,4 +1,4 @@
-// How a conflict is stored. Private to this folder.
+// Builds the stored rows of a conflict between regions. This header is private to this directory.
 #pragma once
 
 #include <string>
@@ -9,11 +9,13 @@
 
 namespace mainstay::record {
 
-// What a conflict stores as its detail. From cluster version 4 on, that is `facts` as JSON, so the
-// state hash does not depend on the wording. Release 0.6.0 shows the JSON as it is.
+// Returns the text to store as a conflict's detail. From cluster version 4 on, it is `facts` as
+// JSON, so the state hash does not depend on any wording. Release 0.6.0 shows that JSON
+// unformatted.
 std::string stored_detail(ConflictReason reason, json::Object facts, ClusterVersion version);
 
-// The writes that record a conflict, whose id is made here. An empty `value` is a deletion.
+// Returns the writes that store a conflict under a generated ID. `value` is the losing value, and
+// is empty for a deletion.
 std::vector<Action> conflict_actions(const Conflict& conflict, const Bytes& value);
 
 }  // namespace mainstay::record

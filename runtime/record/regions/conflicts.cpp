@@ -17,7 +17,7 @@ namespace {
 
 using json::Value;
 
-// In key order.
+// These prefixes are in key order, which scan_conflicts() relies on.
 constexpr std::string_view expiring_prefix = "auto-";
 constexpr std::string_view open_prefix = "open-";
 constexpr std::string_view losing_value_prefix = "value/";
@@ -28,7 +28,8 @@ std::string losing_value_key(std::string_view id) {
   return std::string{losing_value_prefix}.append(id);
 }
 
-// The time in 12 hexadecimal digits, and 16 digits of a hash of the losing version's identity.
+// Returns the prefix, followed by the time in 12 hexadecimal digits and 16 digits of a hash that
+// identifies the losing version.
 std::string conflict_id(const Conflict& conflict) {
   std::string identity = conflict.collection;
   for (const std::string& part :
@@ -56,7 +57,8 @@ ConflictVersion conflict_version_at(const Value& row, const char* name) {
           json::flag_at(*version, "deleted")};
 }
 
-// Cluster version 3 stores and hashes the first two sentences. To reword one, keep it for that.
+// Cluster version 3 stores the first two sentences, so they are part of its state hash. If one is
+// reworded, the old wording must be kept for that version.
 std::string conflict_sentence(ConflictReason reason, const Value& facts) {
   const auto fact = [&facts](const char* name) { return json::text_of(facts, name); };
   if (reason == ConflictReason::reversed_twice)

@@ -1,5 +1,6 @@
-// Conflicts between regions. Each is a record of system_collection::conflicts, with the losing
-// value in a second record. Both replicate, so either region can settle a conflict. Pure.
+// Reads and resolves conflicts between regions. Each conflict is a record in
+// system_collection::conflicts, with the losing value in a second record. Both records are
+// replicated, so either region can resolve the conflict. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +17,14 @@ namespace mainstay::record {
 inline constexpr std::uint64_t conflict_kept_ms = 30ULL * 24 * 3'600'000;
 
 enum class ConflictReason : std::uint8_t {
-  concurrent_write,  // `loser` was not applied
-  bound_broken,      // the ledger entry `loser` was applied and took a balance below its bound
-  reversed_twice,    // the ledger entry `loser` was applied and reversed an entry a second time
-  fenced_write,      // `loser` was applied, although this region had fenced or rejected its key
-  late_turn,         // an actor of a lost region posted the ledger entry `loser`, which was applied
+  concurrent_write,  // Both regions wrote the record, and `loser` was not applied.
+  bound_broken,      // The ledger entry `loser` was applied and lowered a balance below its bound.
+  reversed_twice,    // The ledger entry `loser` was applied and reversed an entry a second time.
+  // `loser` was applied, although this region had fenced or rejected its idempotency key.
+  fenced_write,
+  // A durable actor posted the ledger entry `loser` before its region was lost. The entry was
+  // applied, but the actor may have posted it again since.
+  late_turn,
 };
 std::string_view to_string(ConflictReason reason);
 
@@ -33,45 +37,50 @@ struct ConflictVersion {
 };
 
 struct Conflict {
-  // Starts with "open-" if a person must decide, and with "auto-" if it expires. Ids with the same
-  // start sort by `found_millis`.
+  // Starts with "open-" if a person must decide, and with "auto-" if the conflict expires
+  // automatically. IDs with the same prefix sort by `found_millis`.
   std::string id;
   ConflictReason reason = ConflictReason::concurrent_write;
   std::string collection;
   std::string key;
-  ConflictRule rule = ConflictRule::last_writer_wins;  // the one that was in effect
+  ConflictRule rule = ConflictRule::last_writer_wins;  // The rule that was in effect.
   ConflictVersion loser;
-  ConflictVersion winner;  // only for concurrent_write
+  ConflictVersion winner;  // Set only for concurrent_write.
   std::uint64_t found_millis = 0;
   RegionNumber found_by = 0;
-  std::string detail;  // a sentence, for the other reasons
+  std::string detail;  // An explanatory sentence, for all reasons except concurrent_write.
 
   bool needs_decision() const { return rule != ConflictRule::last_writer_wins; }
   bool operator==(const Conflict&) const = default;
 };
 
 std::optional<Conflict> find_conflict(const StateReader& view, std::string_view id);
-// Empty if the loser is a deletion, or if there is no such conflict.
+// Returns the losing value. It is empty if the loser is a deletion, or if there is no such
+// conflict.
 Bytes losing_value(const StateReader& view, std::string_view id);
-// In the order of ids, starting after `after`.
+// Visits the conflicts in the order of their IDs, starting after the ID `after`.
 void scan_conflicts(const StateReader& view, std::string_view after,
                     const std::function<bool(const Conflict&)>& visit);
 
 struct ConflictCounts {
-  std::uint64_t open = 0;  // a person must decide
+  std::uint64_t open = 0;  // The conflicts that a person must decide.
   std::uint64_t expiring = 0;
 };
 // Each count stops at `most`.
 ConflictCounts count_conflicts(const StateReader& view, std::uint64_t most = UINT64_MAX);
 
-// The following are ordinary transactions.
+// The following functions return ordinary transactions, which the caller must submit.
+//
+// Returns the command that deletes a conflict. Errors: not_found.
 
 // Errors: not_found.
 Result<Command> drop_conflict(const StateReader& view, std::string_view id);
-// Writes the loser again and drops the conflict, unless the record has changed since `view`.
-// Errors: not_found; conflict (only documents of users' collections can be written again).
+// Returns the command that writes the losing version again and deletes the conflict. It is rejected
+// if the record has changed since `view`. Errors: not_found, or conflict if the record is not a
+// document in a user's collection.
 Result<Command> take_conflict(const StateReader& view, std::string_view id);
-// Drops some conflicts that have been kept for `conflict_kept_ms`. Empty if none is due.
+// Returns a command that deletes some of the expiring conflicts that are older than
+// `conflict_kept_ms`. Returns nullopt if there are none.
 std::optional<Command> drop_expired_conflicts(const StateReader& view, std::uint64_t now_millis);
 
 }  // namespace mainstay::record

@@ -1,5 +1,6 @@
-// Applies the commits of the other region. Each record keeps its greatest version, and a version
-// that loses is stored as a conflict. No schema, limit or bound stops a commit.
+// Applies the commits of the other region. Each record keeps the version with the greatest
+// timestamp, and a losing version is stored as a conflict. A commit is merged even if it violates a
+// schema, a collection's limit or a ledger's bound.
 #include <algorithm>
 #include <deque>
 #include <tuple>
@@ -21,7 +22,8 @@ namespace mainstay::record {
 
 namespace {
 
-// Empty for bookkeeping, whose losing versions mean nothing to a person.
+// Returns the conflict rule for a collection. Returns nullopt for internal collections whose losing
+// versions are not worth reporting.
 std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declaration& declaration,
                                             ClusterVersion version) {
   if (name == system_collection::collections) return ConflictRule::home_region;
@@ -31,7 +33,7 @@ std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declara
     return ConflictRule::last_writer_wins;
   }
   if (follows_home(name, declaration)) return ConflictRule::home_region;
-  // A losing entry leaves the balances, so a person must always see it.
+  // A losing ledger entry does not count in the balances, so a person must always review it.
   return declaration.ledger ? ConflictRule::keep_both : declaration.conflict;
 }
 
@@ -40,7 +42,7 @@ Failure contradiction(std::string_view collection, const std::string& what) {
                                   std::string{collection} + "': " + what);
 }
 
-// Merges one commit. Nothing is written before all of it is staged.
+// Merges one commit of the other region. It stages all changes before it writes any.
 class CommitMerger {
  public:
   CommitMerger(Draft& draft, const PageCommit& commit, RegionNumber sender)
@@ -59,7 +61,8 @@ class CommitMerger {
     return {};
   }
 
-  // The rows of a conflict get the author of the version that caused it.
+  // Commits the staged changes, and then the conflicts. A conflict's rows get the author of the
+  // version that caused it.
   void write() {
     Bytes merging = std::exchange(context_.author, commit_.author);
     const Revision revision = draft_.is_empty() ? 0 : draft_.commit(commit_.operation);
@@ -77,7 +80,7 @@ class CommitMerger {
 
  private:
   using Before = std::optional<Record>;
-  // A change that has lost against the same value.
+  // A change that lost against a local version with an identical value.
   struct Equal {
     const PageChange* change;
     ConflictRule rule;
@@ -94,7 +97,8 @@ class CommitMerger {
     const Action& action =
         actions_.emplace_back(Action{ActionKind::put, change.collection, change.key, change.value});
     const Before& before = draft_.found(action.collection, action.key);
-    // The peer's version numbers mean nothing here.
+    // The other region's version numbers are not valid here. A winning change gets a local number
+    // later.
     set_version(change, 0);
     note_fenced_call(change);
     if (change.collection == system_collection::collections)
@@ -144,7 +148,8 @@ class CommitMerger {
     return {};
   }
 
-  // The same entry in both regions is one entry, and appears in the change feed once.
+  // If both regions posted the same ledger entry, it counts once and appears in the change feed
+  // once.
   Result<void> stage_entry(Place& place, const Action& action, const PageChange& change,
                            const Before& before) {
     const LedgerDeclaration& ledger = *place.declaration()->ledger;
@@ -203,7 +208,8 @@ class CommitMerger {
         stored_detail(reason, std::move(facts), context_.options.version);
   }
 
-  // Only the receiver of the lesser version records it, so each conflict is recorded once.
+  // Only the region that receives the losing version records the conflict, so each conflict is
+  // recorded once.
   void note_loser(const Place& place, const PageChange& change, const Record& winner) {
     auto rule = rule_for_losers(place.name, *place.declaration(), context_.options.version);
     if (!rule || MUTANT(region_loser_not_recorded)) return;
@@ -213,7 +219,8 @@ class CommitMerger {
         equals_.push_back({&change, *rule, kept, winner.revision != winner.created_revision});
       return;
     }
-    // A person must know that a purged record has come back.
+    // A purge that loses means that the purged record still exists, so a person must review the
+    // conflict.
     if (rule == ConflictRule::last_writer_wins && change.value.empty() &&
         !is_internal(place.name) && is_purge())
       rule = ConflictRule::keep_both;
@@ -227,7 +234,9 @@ class CommitMerger {
            });
   }
 
-  // A turn that this region has run too has written the same receipt or removed the same message.
+  // Returns whether this region has also run the actor's handler (turn) that made this commit. In
+  // that case, it has already written the same receipt or removed the same message, so none of the
+  // commit's mail changes wins.
   bool is_repeated_turn() const {
     const auto is_mail = [](const PageChange& one) {
       return one.collection.starts_with("hub-mail-");
@@ -236,8 +245,9 @@ class CommitMerger {
            std::ranges::none_of(winners_, [&](const PageChange* one) { return is_mail(*one); });
   }
 
-  // This region has worked on without the commit. It may have made an actor's posting again under
-  // another ID, and two different increments may have given the same value.
+  // Records conflicts for a commit that a lost region made before this region took over. This
+  // region has continued without the commit. An actor may therefore have posted the same ledger
+  // entry again under another ID, and two independent increments may have produced the same value.
   void note_late_work() {
     if (context_.options.version < region_times_version ||
         !context_.regions->pairing.awaits_return())
@@ -273,8 +283,9 @@ class CommitMerger {
     }
   }
 
-  // Whether this region has told a client that the write would never be applied. Mainstay's own
-  // writers derive their keys from their work, and do not replace a rejected write.
+  // Returns whether this region has reported to a client that the write would never be applied.
+  // Rejected writes to internal collections do not count. Mainstay's own writers derive their
+  // idempotency keys from their work, and do not send a replacement for a rejected write.
   bool was_ruled_out(const Operation& known) const {
     if (context_.options.version < distinct_histories_version) return false;
     if (known.outcome.refused == Errc::operation_fenced) return true;
@@ -284,7 +295,9 @@ class CommitMerger {
            });
   }
 
-  // The client may have sent a replacement. The peer has built on the write, so it must stay.
+  // Records a conflict for each change of a write that this region had ruled out, because the
+  // client may have sent a replacement. The write is still applied, because the other region's
+  // later commits may depend on it.
   void note_fenced_writes() {
     for (const PageChange* change : winners_) note_fenced(*change, commit_.operation);
   }
@@ -307,7 +320,8 @@ class CommitMerger {
            !covers_writes(fenced_scope(context_.state, commit_.operation), commit_.changes);
   }
 
-  // A client that was sent to the other region may have used the same operation id there.
+  // Stores the commit's idempotency key in the deduplication table. The key may already have a row,
+  // for example because the client was redirected from this region to the other.
   void remember(Revision revision) {
     if (results_.empty()) return;
     if (const auto known = context_.state.find_operation(commit_.operation)) {
@@ -333,13 +347,14 @@ class CommitMerger {
   const PageCommit& commit_;
   RegionNumber sender_;
   std::vector<ActionResult> results_;
-  std::deque<Action> actions_;  // the draft points into them
+  std::deque<Action> actions_;  // The draft holds pointers to these actions.
   std::vector<const PageChange*> winners_;
   std::vector<Equal> equals_;
   std::vector<std::pair<Conflict, Bytes>> conflicts_;
 };
 
-// The homes after these changes. Errors: conflict.
+// Applies the winning changes of the homes collection to `homes`. A home is a region's right to
+// write to certain collections. Errors: conflict.
 Result<void> follow_homes(Homes& homes, const std::vector<const PageChange*>& winners,
                           Merged& merged) {
   std::optional<Homes> next;
@@ -360,7 +375,7 @@ Result<void> follow_homes(Homes& homes, const std::vector<const PageChange*>& wi
   return {};
 }
 
-// Returns how many stored bytes it has read.
+// Merges one commit. Returns the number of stored bytes that it read.
 Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommit& commit,
                                  Homes& homes, Merged& merged) {
   CommitMerger merger{draft, commit, page.sender};
@@ -369,7 +384,8 @@ Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommi
   const std::size_t bytes_read = draft.bytes_read();
   merger.write();
   merged.position = commit.revision;
-  // A version from a time when the peer's clock was wrong must not misdate all later ones.
+  // Ignore timestamps from a period when the other region's clock was ahead. They would push the
+  // timestamps of all later versions into the future.
   for (const PageChange& change : commit.changes)
     if (change.stamp.millis <= std::max(page.clock_millis, page.floor_millis))
       merged.newest_stamp = std::max(merged.newest_stamp, change.stamp);

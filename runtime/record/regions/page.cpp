@@ -12,7 +12,7 @@ namespace mainstay::record {
 
 namespace {
 
-// At least what encode_page() adds to the texts and values.
+// Upper bounds on the bytes that encode_page() adds to the strings and values.
 constexpr std::size_t page_commit_overhead = 48;
 constexpr std::size_t page_change_overhead = 32;
 constexpr std::size_t page_result_bytes = 10;
@@ -81,7 +81,8 @@ class PageMaker {
     return own;
   }
 
-  // An action that changed nothing has a result but no change.
+  // Adds the commit's deduplication row, and links each change to its result. The indexes can
+  // differ, because an action that changed nothing has a result but no change.
   void add_operation(PageCommit& own) const {
     auto row = view_.find_operation(own.operation);
     if (!row || row->outcome.revision != own.revision) return;
@@ -114,7 +115,8 @@ class PageMaker {
   std::size_t bytes_read_ = 0;
 };
 
-// The peer does not know where the revisions of a region that joined begin, and asks for 0.
+// Returns the revision after which the page starts. The peer does not know the first revision of a
+// region that joined, so its first request asks for 0.
 Result<Revision> page_start(const Pairing& pairing, const Counters& counters,
                             const PageRequest& request) {
   if (!pairing.is_paired())
@@ -141,7 +143,8 @@ PageRefusal page_refusal(PageFault fault, Errc code, std::string message) {
   return {fault, {code, std::move(message)}};
 }
 
-// What shows that the page is not from the peer, or not for this cluster.
+// Returns the reason why the page is not from the paired region or not meant for this cluster, if
+// there is one.
 std::optional<std::string> stranger_in(const Pairing& pairing, const Counters& counters,
                                        const std::string& cluster, const Page& page) {
   if (page.pairing != pairing.id) return "it belongs to another pairing";
@@ -176,7 +179,8 @@ Result<Page> make_page(const StateReader& view, const RegionFacts& sender,
   page.after = request.after;
   page.newest = counters.revision;
   TRY(PageMaker(view, request, page).add_commits_after(from));
-  // A later position would let the peer forget a deletion while an older version is on its way.
+  // Acknowledge only the position as of the page's end. A later position would let the peer discard
+  // a tombstone while an older version of that record is still in transit.
   const bool is_last = page.end == counters.revision || MUTANT(region_ack_ahead_of_page);
   page.acknowledged =
       is_last ? pairing.position : pairing_at(view, page.end).value_or(Pairing{}).position;
@@ -225,7 +229,7 @@ std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& co
                             " minutes ahead, but the limit is 60. Run `mainstay doctor` in both "
                             "regions, and correct the wrong clocks");
   // A region may join from a backup that is much newer than the pairing. Its acknowledgement is
-  // stored only when a whole page has been merged.
+  // stored only after a complete page has been merged, so until then the page's own value is used.
   const bool is_joining =
       pairing.has_joined() ? !pairing.has_heard_peer() : !pairing.peer_has_merged;
   const Revision first_copy = is_joining ? page.acknowledged : 0;

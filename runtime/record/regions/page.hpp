@@ -1,4 +1,5 @@
-// A page: a range of one region's commits, on its way to the other region. Pure.
+// A page is a consecutive range of one region's commits, which is sent to the other region for
+// replication. This header builds, encodes and checks pages. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +12,7 @@
 
 namespace mainstay::record {
 
-// No encoded page is larger. Only a page with a single commit comes close.
+// The maximum size of an encoded page. Only a page with a single large commit comes close to it.
 inline constexpr std::size_t page_bytes_max = std::size_t{3} << 19;
 inline constexpr std::size_t page_commits_max = 4096;
 
@@ -19,19 +20,20 @@ struct PageChange {
   std::string collection;
   std::string key;
   HlcStamp stamp;
-  Bytes value;               // empty: a deletion
-  std::uint32_t result = 0;  // its place among the results of the operation
+  Bytes value;               // Empty for a deletion.
+  std::uint32_t result = 0;  // The index of this change in PageCommit::results.
 
   bool operator==(const PageChange&) const = default;
 };
 
 struct PageCommit {
-  Revision revision = 0;  // the sender's
+  Revision revision = 0;  // The revision in the sending region.
   std::string operation;
   Hash128 request_hash{};
-  std::vector<ActionResult> results;  // empty: the sender does not remember the operation
+  // Empty if the sender has no deduplication row for this commit.
+  std::vector<ActionResult> results;
   std::vector<PageChange> changes;
-  Bytes author = {};  // only between regions that both have cluster version 4
+  Bytes author = {};  // Sent only if both regions have cluster version 4 or later.
 
   bool operator==(const PageCommit&) const = default;
 };
@@ -39,71 +41,79 @@ struct PageCommit {
 struct Page {
   std::string pairing;  // Pairing::id
   RegionNumber sender = 0;
-  std::string cluster;           // the sender's cluster id
-  std::string receiver_cluster;  // the cluster that the sender is paired with; empty: not known yet
+  std::string cluster;  // The sender's cluster ID.
+  // The ID of the cluster that the sender is paired with. Empty if it is not known yet.
+  std::string receiver_cluster;
   ClusterVersion version = 0;
   ClusterVersion newest_version = 0;
   std::string arbiter;
-  std::uint64_t clock_millis = 0;  // the sender's time when it made the page
-  std::uint64_t floor_millis = 0;  // its Pairing::stamp_floor
+  std::uint64_t clock_millis = 0;  // The sender's time when it built the page.
+  std::uint64_t floor_millis = 0;  // The sender's Pairing::stamp_floor.
 
-  // The sender's revisions. The page covers those after `after`, up to and including `end`.
+  // The page covers the sender's revisions after `after`, up to and including `end`.
   Revision after = 0;
   Revision end = 0;
-  std::uint64_t end_millis = 0;  // the time of commit `end`; 0 if the page covers nothing
-  Revision newest = 0;           // greater than `end` if more is waiting
-  Revision acknowledged = 0;     // the receiver's revision that the sender had merged at `end`
-  // Only what the sender itself wrote to replicated collections, so this is often empty.
+  std::uint64_t end_millis = 0;  // The time of commit `end`, or 0 if the page covers no commit.
+  // The sender's newest revision. It exceeds `end` if more commits are waiting.
+  Revision newest = 0;
+  // The receiver's revision up to which the sender had merged, as of `end`.
+  Revision acknowledged = 0;
+  // Contains only the sender's own writes to replicated collections, so it is often empty.
   std::vector<PageCommit> commits;
 
   bool operator==(const Page&) const = default;
 };
 
-// What the records do not tell about a region.
+// The facts about a region that are not stored in its records.
 struct RegionFacts {
-  std::string cluster;  // its cluster id
+  std::string cluster;  // The region's cluster ID.
   ClusterVersion version = regions_version;
   ClusterVersion newest_version = regions_version;
-  std::uint64_t now_millis = 0;  // its cluster time
+  std::uint64_t now_millis = 0;  // The region's cluster time.
 };
 
 struct PageRequest {
-  Revision after = 0;   // the receiver's Pairing::position
-  std::string pairing;  // the receiver's Pairing::id; empty: not checked
-  // A page ends before it exceeds one of these, but it covers at least one commit if there is one.
+  Revision after = 0;   // The receiver's Pairing::position.
+  std::string pairing;  // The receiver's Pairing::id. It is not checked if it is empty.
+  // A page ends before it exceeds one of these limits, but it always covers at least one commit if
+  // there is one.
   std::size_t bytes = std::size_t{768} << 10;
   std::size_t commits = page_commits_max;
 };
 
-// Errors: conflict (not paired), wrong_cluster (another pairing), not_ready (this node is behind
-// the position), compacted (the hold has run out), corrupt.
+// Builds the next page for the other region. Errors: conflict (not paired), wrong_cluster (a
+// different pairing), not_ready (this node has not applied the requested position yet), compacted
+// (the requested commits have expired), corrupt.
 Result<Page> make_page(const StateReader& view, const RegionFacts& sender,
                        const PageRequest& request);
 
 // The format is in docs/formats/region-page.md.
 std::string encode_page(const Page& page);
-// Takes any bytes. Values share `bytes`. Errors: corrupt, wrong_version.
+// Decodes a page, and is safe for arbitrary input. The page's values share memory with `bytes`.
+// Errors: corrupt, wrong_version.
 Result<Page> decode_page(const Bytes& bytes);
-// Whether every release that can run this cluster version decodes the page. Errors: wrong_version.
+// Checks that every release that supports this cluster version can decode the page. Errors:
+// wrong_version.
 Result<void> check_page_format(const Page& page, ClusterVersion version);
 
 // Why a page must not be merged.
 enum class PageFault : std::uint8_t {
   not_paired,
-  wrong_peer,     // another pairing, region or cluster
-  wrong_version,  // the peer's cluster version is unknown here
+  wrong_peer,     // The page is from a different pairing, region or cluster.
+  wrong_version,  // This release does not support the sender's cluster version.
   clock_ahead,
-  hold_expired,    // this region has forgotten commits that the peer never acknowledged
-  paused,          // by an operator
-  wrong_position,  // a late or repeated page; ask again from the stored position
+  hold_expired,    // This region has discarded commits that the peer never acknowledged.
+  paused,          // An operator has paused replication.
+  wrong_position,  // The page is late or a duplicate. Request again from the stored position.
 };
 struct PageRefusal {
   PageFault fault = PageFault::not_paired;
-  Error error;  // for the operator
+  Error error;  // The error to show to the operator.
 };
 std::string_view to_string(PageFault fault);
 
-// The merge repeats these checks, except those of the receiver's cluster id and release.
+// Returns the reason why a page must not be merged, if there is one. The merge repeats these
+// checks, except for the checks of the receiver's cluster ID and release.
 std::optional<PageRefusal> check_page(const StateReader& view, const RegionFacts& receiver,
                                       const Page& page);
 

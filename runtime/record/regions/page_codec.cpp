@@ -1,5 +1,6 @@
-// The bytes of a page (docs/formats/region-page.md). Pages stand in the log, so a page that decodes
-// today must always decode, and no other may.
+// Encodes and decodes pages, the batches of commits that one region sends to the other
+// (docs/formats/region-page.md). Pages are stored in the Raft log and decoded by every replica. The
+// set of inputs that decode successfully must therefore never change.
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
@@ -15,10 +16,11 @@ constexpr std::uint32_t page_format = 1;
 constexpr std::uint32_t authored_page_format = 2;
 constexpr std::size_t page_checksum_bytes = 4;
 constexpr std::size_t page_text_bytes_max = 128;
-// The year 2255. Sums of such times cannot overflow, and WallTime holds them.
+// The latest accepted time, in the year 2255. Sums of such times cannot overflow, and they fit in
+// WallTime.
 constexpr std::uint64_t page_millis_max = 9'000'000'000'000;
 
-// Lists the fields in order, for both directions.
+// Lists the fields in wire order. `Stream` is PageOutput for encoding and PageInput for decoding.
 template <class Stream, class Whole>
 void page_fields(Stream& stream, Whole& page, std::uint32_t format) {
   stream.text(page.pairing, page_text_bytes_max);
@@ -72,7 +74,7 @@ struct PageOutput {
   }
 };
 
-// After the first fault, everything reads as zero or empty.
+// Decodes fields from a buffer. After the first error, all further fields read as zero or empty.
 class PageInput {
  public:
   PageInput(const Bytes& owner, std::string_view rest) : owner_{owner}, rest_{rest} {}
@@ -126,7 +128,7 @@ bool is_table_name(std::string_view name) {
   return !name.empty() && name.find('\0') == std::string_view::npos;
 }
 
-// Whether the tables can hold the commit.
+// Returns whether the commit is well-formed, so that the tables can store it.
 bool is_sound(const PageCommit& commit) {
   std::vector<std::pair<std::string_view, std::string_view>> names;
   for (const PageChange& change : commit.changes) {
@@ -163,7 +165,8 @@ std::uint32_t format_of_page(const Page& page) {
   return std::ranges::any_of(page.commits, has_author) ? authored_page_format : page_format;
 }
 
-// Before cluster version 4, the state hash covers these words, which are those of release 0.6.0.
+// Before cluster version 4, this message is part of the state hash, so it must keep the wording of
+// release 0.6.0.
 Failure newer_page_format() {
   return fail(Errc::wrong_version,
               "the page of the other region has a newer format. Upgrade this region");

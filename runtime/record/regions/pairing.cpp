@@ -15,7 +15,7 @@ namespace {
 
 using json::Value;
 
-// Each of these lists the members of one record, for both reading and writing.
+// Each of these functions lists the JSON fields of one record, for both reading and writing.
 
 template <class Taken, class Visit>
 void take_over_members(Taken& taken, Visit visit) {
@@ -80,7 +80,7 @@ void home_members(Row& row, Visit visit) {
   visit("default_times", row.times.are_defaults);
 }
 
-// Zero, false and empty members are left out.
+// Fields that are zero, false or empty are omitted.
 struct RegionRowWriter {
   Value* row;
 
@@ -172,8 +172,8 @@ Home home_of_row(const Value& row) {
   return home;
 }
 
-// The link and the hub's workers call this at every step, and the rows have rarely changed. Each
-// thread therefore remembers the texts that it parsed last.
+// Replication and the integration hub call this function very often, and the rows rarely change
+// between calls. Each thread therefore caches the rows that it parsed last.
 Pairing read_pairing(const StateReader& view) {
   const auto row = view.find_record(system_collection::regions, pairing_key);
   if (!row || row->tombstone) return {};
@@ -229,7 +229,8 @@ TakeOver last_take_over(const StateReader& view) {
   const TakeOver own = read_pairing(view).taken_before_removal;
   const auto row = find_value(view, system_collection::homes, default_home);
   if (!row) return own;
-  // A hand-over by a peer that did not know of the take-over may have replaced the default home.
+  // The peer may have overwritten the default home in a hand-over, before it learned of the
+  // take-over.
   const TakeOver shared = home_of_row(*row).taken;
   return own.stamp > shared.stamp ? own : shared;
 }
@@ -285,8 +286,8 @@ FeedMark mark_at(const StateReader& view, Revision revision) {
   return {revision < now.started_at ? 0 : now.self, revision};
 }
 
-// The mark's region had merged this region's commits up to `peer_revision`. Whatever it committed
-// after the mark has therefore been merged here after that revision.
+// The mark's region had merged this region's commits up to `peer_revision`. Every commit that it
+// made after the mark was therefore merged here after that revision.
 Revision resume_after(const StateReader& view, const FeedMark& mark) {
   if (mark.region == 0) return mark.revision;
   const Pairing pairing = read_pairing(view);

@@ -1,5 +1,7 @@
-// What a cluster stores about its pairing with another region, and which region may write what.
-// Pure. The design is in docs/decisions/0018-merging-regions.md.
+// The stored state of a cluster's pairing with another region, and the rules for which region may
+// write. A home is the right to write to a collection. The default home covers all collections
+// without their own home, and its holder is the primary region. A region can use its homes only
+// while it has a lease. Does no I/O. The design is in docs/decisions/0018-merging-regions.md.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +18,18 @@
 namespace mainstay::record {
 
 inline constexpr ClusterVersion regions_version = 3;
-// From this version on, a pair can change its times, and a merge reports what may have run twice.
+// From this cluster version on, a pair can change its lease and silence times, and a merge reports
+// work that may have run in both regions.
 inline constexpr ClusterVersion region_times_version = 5;
 
-using RegionNumber = std::uint32_t;  // 0: none. A number is never used again
+// Identifies a region, or is 0 for no region. Numbers are never reused.
+using RegionNumber = std::uint32_t;
 
 namespace system_collection {
-inline constexpr const char* regions = "_regions";      // local: the pairing and the link
-inline constexpr const char* homes = "_homes";          // replicated, by collection name
-inline constexpr const char* conflicts = "_conflicts";  // replicated, see conflicts.hpp
+// Not replicated. Holds the pairing and the replication progress.
+inline constexpr const char* regions = "_regions";
+inline constexpr const char* homes = "_homes";          // Replicated. Keyed by collection name.
+inline constexpr const char* conflicts = "_conflicts";  // Replicated. See conflicts.hpp.
 }  // namespace system_collection
 
 inline bool is_region_collection(std::string_view name) {
@@ -32,25 +37,31 @@ inline bool is_region_collection(std::string_view name) {
          name == system_collection::conflicts;
 }
 
-// The records of system_collection::regions that only the state machine writes. The second changes
-// with every page and heartbeat. Ordinary transactions may write other keys.
+// The two records of system_collection::regions that only the state machine writes. "progress"
+// changes with every merged page of commits and every heartbeat. Ordinary transactions may write
+// other keys.
 inline constexpr const char* pairing_key = "pairing";
 inline constexpr const char* progress_key = "progress";
 // The key of the default home in system_collection::homes.
 inline constexpr const char* default_home = "_default";
 
-// These numbers decide what replicas store, so only a new cluster version may change them.
+// These numbers affect the replicated state, so only a new cluster version may change them.
 inline constexpr std::uint64_t peer_clock_ahead_ms_max = 3'600'000;
-// Leaders of one region may differ by this much. A longer step back ends the lease.
+// The clocks of successive leaders in one region may differ by this much. If the time steps back
+// further, the lease ends.
 inline constexpr std::uint64_t lease_step_back_ms_max = 2'500;
-// The values that one transaction of a paired cluster may write, so that it fits into a page.
+// The maximum total size of the values that one transaction of a paired cluster writes. It ensures
+// that the commit fits into one page for the other region.
 inline constexpr std::size_t paired_commit_bytes_max = std::size_t{1} << 20;
 
-// The same in both regions, except while they change (see WantedTimes).
+// The time settings of a pair. They are the same in both regions, except during a change (see
+// WantedTimes).
 struct PairingTimes {
-  std::uint64_t hold_ms = 7ULL * 24 * 3'600'000;  // how long unacknowledged commits are kept
+  // How long commits that the peer has not acknowledged are kept.
+  std::uint64_t hold_ms = 7ULL * 24 * 3'600'000;
   std::uint64_t lease_ms = 15'000;
-  std::uint64_t silence_ms = 30'000;  // before a take-over; at least twice the lease
+  // How long the peer must be silent before a take-over is allowed. It is at least twice the lease.
+  std::uint64_t silence_ms = 30'000;
 
   bool operator==(const PairingTimes&) const = default;
 };
@@ -59,140 +70,155 @@ struct PairingTimes {
 inline constexpr std::uint64_t arbiter_lease_ms = 7'000;
 inline constexpr std::uint64_t arbiter_silence_ms = 14'000;
 
-// The times that both regions are to use. Each region shortens its lease and lengthens its silence
-// at once, but does the opposite only when the peer is known to have done that.
+// The target times for both regions. A region shortens its lease and lengthens its silence time
+// immediately, because that is always safe. It lengthens its lease or shortens its silence time
+// only once the peer is known to have received the change.
 struct WantedTimes {
-  std::uint64_t lease_ms = 0;  // 0: the pair keeps its times
+  std::uint64_t lease_ms = 0;  // 0 if the pair keeps its current times.
   std::uint64_t silence_ms = 0;
-  // No operator chose them, so they depend on whether there is an arbiter.
+  // True if no operator chose the times. They then depend on whether there is an arbiter.
   bool are_defaults = false;
 
   bool operator==(const WantedTimes&) const = default;
 };
 
+// A forced failover, in which one region took all homes from a silent peer.
 struct TakeOver {
-  RegionNumber region = 0;   // 0: there was none
-  HlcStamp stamp;            // less than that of every version which `region` wrote afterwards
-  std::uint64_t millis = 0;  // the cluster time of `region`
+  RegionNumber region = 0;  // The region that took over, or 0 if there was no take-over.
+  HlcStamp stamp;  // Less than the timestamp of every version that `region` wrote afterwards.
+  std::uint64_t millis = 0;  // The cluster time of `region` at the take-over.
 
   bool operator==(const TakeOver&) const = default;
 };
 
-// Times are this region's cluster time, and revisions are this region's, unless stated otherwise.
-// After the pairing has ended, `peer` is 0 and the other members keep their last values.
+// The state of the pairing. Unless stated otherwise, times are this region's cluster time, and
+// revisions are this region's revisions. After the pairing has ended, `peer` is 0 and the other
+// fields keep their last values.
 struct Pairing {
-  std::string id;  // the same in both regions, and new for each pairing
+  std::string id;  // The same in both regions, and unique to each pairing.
   RegionNumber self = 0;
   RegionNumber peer = 0;
-  RegionNumber last_number = 0;  // the greatest that was ever given out
+  RegionNumber last_number = 0;  // The greatest region number assigned so far.
   std::string self_name;
   std::string peer_name;
   PairingTimes times;
-  Revision paired_at = 0;   // the commit of `region add`; the same in both regions
-  Revision started_at = 0;  // the commit that paired or joined this region
-  // A region that joined shares the timeline of region `source` up to `shared_until`.
+  Revision paired_at = 0;   // The revision of `region add`, which is the same in both regions.
+  Revision started_at = 0;  // The revision at which this region was paired or joined.
+  // A region that joined from a backup shares the commits of region `source` up to `shared_until`.
   RegionNumber source = 0;
   Revision shared_until = 0;
 
-  std::string peer_cluster;  // its cluster id; empty until the join or the first page
+  std::string peer_cluster;  // The peer's cluster ID. Empty until the join or the first page.
   ClusterVersion peer_version = 0;
-  ClusterVersion peer_newest_version = 0;  // that its release knows
-  bool peer_has_merged = false;            // it has merged a page of this region
-  std::string arbiter;                     // as given with the last heartbeat; empty: none
-  std::string peer_arbiter;                // the same of the peer
-  std::uint64_t paused_until_millis = 0;   // no page is merged before then
+  // The newest cluster version that the peer's release supports.
+  ClusterVersion peer_newest_version = 0;
+  bool peer_has_merged = false;  // Whether the peer has merged a page from this region.
+  // The arbiter named in this region's last heartbeat, or empty if there is none.
+  std::string arbiter;
+  std::string peer_arbiter;               // The arbiter that the peer named in its last page.
+  std::uint64_t paused_until_millis = 0;  // No page is merged before this time.
 
-  Revision taken_at = 0;       // the last take-over by this region, or a removal that promoted it
-  Revision returned_at = 0;    // the first merge after `taken_at`; 0: there was none yet
-  Revision primary_since = 0;  // when this region last received or took the default home
+  // The revision of this region's last take-over, or of a `region remove` that made it the primary.
+  Revision taken_at = 0;
+  // The revision of the first merge after `taken_at`, or 0 if there has been none.
+  Revision returned_at = 0;
+  // The revision at which this region last received or took the default home.
+  Revision primary_since = 0;
   std::uint64_t primary_since_millis = 0;
-  TakeOver taken_before_removal;  // see last_take_over()
+  TakeOver taken_before_removal;  // See last_take_over().
 
-  // --- the record `progress` ---
-  Revision position = 0;                // the peer's revision up to which its commits are merged
-  std::uint64_t position_millis = 0;    // the peer's time of that revision, or earlier
-  Revision acknowledged = 0;            // up to which the peer has merged this region's commits
-  std::uint64_t heard_millis = 0;       // when the last page was merged; 0: never
-  std::uint64_t peer_clock_millis = 0;  // the peer's time in that page
-  std::uint64_t peer_floor_millis = 0;  // the peer's `stamp_floor` in that page
-  std::uint64_t beat_millis = 0;        // the last heartbeat or merge
+  // --- Stored in the record `progress` ---
+  Revision position = 0;  // The peer's revision up to which its commits have been merged.
+  std::uint64_t position_millis = 0;  // The peer's time of that revision, or an earlier time.
+  Revision acknowledged = 0;  // The revision up to which the peer has merged this region's commits.
+  std::uint64_t heard_millis = 0;       // When the last page was merged, or 0 if none has been.
+  std::uint64_t peer_clock_millis = 0;  // The peer's time in the last page.
+  std::uint64_t peer_floor_millis = 0;  // The peer's `stamp_floor` in the last page.
+  std::uint64_t beat_millis = 0;        // The time of the last heartbeat or merge.
   std::uint64_t lease_until_millis = 0;
-  Revision stepped_back_at = 0;  // earlier heartbeats renew no lease, because the clock went back
-  // The clock that orders versions. It stood at `stamp_floor` at revision `floor_revision`, and
-  // ticks once for each later commit. Unlike the cluster time, it is raised by the peer's versions.
+  // The revision at which the clock last went back. Earlier heartbeats cannot renew the lease.
+  Revision stepped_back_at = 0;
+  // The clock that orders record versions. It had the value `stamp_floor` at revision
+  // `floor_revision`, and ticks once for each later commit. Unlike the cluster time, it is also
+  // advanced by the peer's versions.
   HlcStamp stamp_floor;
   Revision floor_revision = 0;
 
   bool is_paired() const { return peer != 0; }
-  // Whether this region was made from the peer's backup in this pairing.
+  // Returns whether this region was created from the peer's backup in this pairing.
   bool has_joined() const { return started_at != paired_at; }
   bool has_heard_peer() const { return heard_millis != 0; }
-  // The peer cannot take over before this region has merged a page, so no lease is needed so far.
+  // Returns whether the lease is valid. The region that created the pairing needs no lease until it
+  // has merged a page, because the peer cannot take over before then.
   bool has_lease(std::uint64_t now_millis) const;
   bool is_peer_silent(std::uint64_t now_millis) const;
-  // The peer may still have commits from before the take-over that have not arrived.
+  // Returns whether commits that the peer made before this region's take-over may still arrive.
   bool awaits_return() const { return is_paired() && taken_at > acknowledged; }
-  // The name of a region of this pair, or else "region N".
+  // Returns the name of a region of this pair, or "region N" for any other number.
   std::string name_of(RegionNumber number) const;
-  // 0 if neither region has this name.
+  // Returns 0 if neither region has this name.
   RegionNumber number_of(std::string_view name) const;
 
   bool operator==(const Pairing&) const = default;
 };
 
-// A cluster that was never paired gives Pairing{}.
+// Returns Pairing{} for a cluster that was never paired.
 Pairing read_pairing(const StateReader& view);
-// The pairing as it was at a revision. Empty if that revision is not held.
+// Returns the pairing as it was at a revision, or nullopt if that revision is no longer retained.
 std::optional<Pairing> pairing_at(const StateReader& view, Revision revision);
 
-// The last take-over by either region that is known here. A removal that promotes this region
-// counts as one. It stays readable after the pairing has ended.
+// Returns the last take-over by either region of which this region has a record. A `region remove`
+// that makes this region the primary counts as a take-over. The result remains available after the
+// pairing has ended.
 TakeOver last_take_over(const StateReader& view);
 
 struct Home {
-  RegionNumber belongs = 0;  // where `hand-over --back` returns it
+  RegionNumber belongs = 0;  // The region to which `hand-over --back` returns the home.
   RegionNumber holder = 0;
-  TakeOver taken = {};     // only of the default home
-  WantedTimes times = {};  // only of the default home
+  TakeOver taken = {};     // Set only for the default home.
+  WantedTimes times = {};  // Set only for the default home.
 
   bool operator==(const Home&) const = default;
 };
-// By collection name, and `default_home` for all others. Empty unless the cluster is paired.
+// The homes by collection name. The entry `default_home` applies to all other collections. The map
+// is empty unless the cluster is paired.
 using Homes = std::map<std::string, Home, std::less<>>;
 Homes read_homes(const StateReader& view);
 Home home_of(const Homes& homes, std::string_view collection);
 
 // The record of system_collection::regions that an automatic take-over writes in its own commit.
 inline constexpr const char* automatic_key = "automatic";
-// Whether this region's last take-over was decided at the arbiter.
+// Returns whether this region's last take-over was decided automatically through the arbiter.
 bool took_over_automatically(const StateReader& view, const Pairing& pairing);
 
-// Whether the cluster is unpaired or holds the default home, with or without a lease.
+// Returns whether the cluster is unpaired or holds the default home, regardless of its lease.
 bool is_primary(const StateReader& view);
-// The same, and its lease is valid.
+// Returns whether the cluster is the primary and its lease is valid.
 bool is_acting_primary(const StateReader& view, std::uint64_t now_millis);
 
-// Whether a record crosses the link. The key matters only for declarations.
+// Returns whether a record is replicated to the other region. The key matters only for
+// declarations.
 bool is_replicated(std::string_view collection, std::string_view key = {});
-// Whether only the holder of its home may write to a declared collection.
+// Returns whether only the holder of the collection's home may write to it.
 bool follows_home(std::string_view collection, const Declaration& declaration);
 
-// Whether the pairing allows the cluster to change to this version. Errors: conflict.
+// Checks whether the pairing allows the cluster to change to this version. Errors: conflict.
 Result<void> check_regions_allow(const StateReader& view, ClusterVersion version);
 
-// A position in the change feed that the other region can continue from.
+// A position in the change feed from which a reader can continue in either region.
 struct FeedMark {
-  RegionNumber region = 0;  // 0: the cluster had never been paired
+  RegionNumber region = 0;  // 0 if the cluster had never been paired.
   Revision revision = 0;
   RegionNumber peer = 0;
-  Revision peer_revision = 0;  // how far the peer's commits had been merged at `revision`
+  // The peer's revision up to which its commits had been merged at `revision`.
+  Revision peer_revision = 0;
 
   bool operator==(const FeedMark&) const = default;
 };
-// The mark of a reader that has seen all commits up to `revision`.
+// Returns the mark of a reader that has seen all commits up to `revision`.
 FeedMark mark_at(const StateReader& view, Revision revision);
-// The local revision after which to read, so that no change that the mark's reader has not seen is
-// missed. In the other region, some changes may be read again.
+// Returns the local revision after which the mark's reader must continue so that it misses no
+// change. If the mark is from the other region, the reader may see some changes again.
 Revision resume_after(const StateReader& view, const FeedMark& mark);
 
 }  // namespace mainstay::record

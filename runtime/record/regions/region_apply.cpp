@@ -11,10 +11,12 @@ namespace mainstay::record {
 
 namespace {
 
-// No other conflict has a found version.
+// This value of `found_version` marks a stored conflict as wrong_region. No real conflict sets that
+// field.
 constexpr Version wrong_region_mark = 1;
 
-// The commit also needs room for all homes.
+// The maximum number of extra records in a region command. It is small because the same commit may
+// also write all homes.
 constexpr std::size_t callers_rows_max = 16;
 
 RegionMoment region_moment(const ApplyContext& context) {
@@ -23,7 +25,8 @@ RegionMoment region_moment(const ApplyContext& context) {
           context.options.version};
 }
 
-// A take-over writes every home, to win against changes that the peer has not sent.
+// Returns the writes that store the changed state. A take-over rewrites every home, so that its
+// versions win against changes that the peer has not sent yet.
 std::vector<Action> changed_region_rows(const RegionState& before, const RegionState& after,
                                         Revision revision) {
   std::vector<Action> actions;
@@ -54,7 +57,8 @@ Revision store_region_state(Draft& draft, RegionState before, RegionState after,
       for (auto& [name, home] : state->homes) home.times = {};
   auto actions = changed_region_rows(before, after, context.counters.revision + 1);
   actions.insert(actions.end(), with.begin(), with.end());
-  // The rows themselves get their timestamps and origin from the new state.
+  // The new state is installed before the commit, because the rows get their timestamps and origin
+  // from it.
   context.regions = std::make_shared<const RegionState>(std::move(after));
   const Revision revision = draft.commit_system_rows(actions, operation);
   context.declarations.regions_changed();
@@ -79,7 +83,8 @@ Result<Revision> run_merge(Draft& draft, RegionState state, const Command& comma
   ApplyContext& context = draft.context();
   TRY_ASSIGN(const Page page, page_of(command));
   TRY(check_page_format(page, context.options.version));
-  // Replicas may run different releases, so what the release knows must not matter here.
+  // Replicas may run different releases, so the check must not depend on the newest version that
+  // this release supports.
   const RegionFacts self{"", context.options.version, UINT32_MAX, context.wall_millis};
   if (auto refused = check_page(state.pairing, context.counters, self, page))
     return Failure{std::move(refused->error)};
@@ -124,7 +129,8 @@ Result<void> check_may_reverse(const ApplyContext& context, const std::string& l
 Result<void> check_may_declare(const ApplyContext& context, const Place& place,
                                const Declaration* next) {
   if (!context.is_paired() || !is_replicated(system_collection::collections, place.name)) return {};
-  // The peer may have records that have not arrived, so an empty collection is no exception.
+  // The peer may have records that have not arrived yet, so even an empty collection cannot be
+  // deleted.
   if (next == nullptr)
     return fail(Errc::conflict,
                 "a collection cannot be deleted while the cluster is paired with another region");

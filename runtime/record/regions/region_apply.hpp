@@ -1,5 +1,5 @@
-// Regions in the apply step: their commands, and the rules for the transactions of a paired
-// cluster. Private to the apply step.
+// The parts of the state machine's apply step that deal with regions: running region commands, and
+// checking the transactions of a paired cluster. This header is private to the apply step.
 #pragma once
 
 #include "runtime/record/draft.hpp"
@@ -8,25 +8,31 @@
 
 namespace mainstay::record {
 
-// Returns the revision of its last commit. After an error, nothing has changed.
+// Runs a region command, and returns the revision of its last commit. After an error, nothing has
+// changed.
 Result<Revision> run_region_command(Draft& draft, const Command& command);
 
-// merge.cpp. Applies the commits of a page that check_page() has accepted, up to the first one that
-// cannot be applied. `homes` follows. Errors: the first commit is such a one.
+// Applies the commits of a page that check_page() has accepted, and updates `homes`. It stops
+// before the first commit that cannot be applied, and fails only if that is the page's first
+// commit. Defined in merge.cpp.
 Result<Merged> merge_commits(Draft& draft, const Page& page, Homes& homes);
 
-// The following hold at once if the cluster is not paired.
+// The following checks always pass if the cluster is not paired, except for check_not_region_row().
+//
+// The first two require that this region holds the collection's home (the right to write to it).
+// Errors: wrong_region.
 
 // Errors: wrong_region.
 Result<void> check_home(ApplyContext& context, const Action& action);
 Result<void> check_may_reverse(const ApplyContext& context, const std::string& ledger);
-// `next` is null for a removal. Errors: wrong_region, conflict.
+// Checks a change of a declaration. `next` is null if the collection is deleted. Errors:
+// wrong_region, conflict.
 Result<void> check_may_declare(const ApplyContext& context, const Place& place,
                                const Declaration* next);
-// Errors: too_large.
+// Checks that the staged values fit into one page for the other region. Errors: too_large.
 Result<void> check_fits_page(const Draft& draft);
 
-// Errors: forbidden, for the records that only region commands write.
+// Rejects a write to a record that only region commands may write. Errors: forbidden.
 Result<void> check_not_region_row(const Action& action);
 
 }  // namespace mainstay::record

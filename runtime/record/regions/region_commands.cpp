@@ -68,7 +68,7 @@ Command unpair_copy() {
   return region_command(region_verb::unpair_copy);
 }
 
-// The page is cut into pieces, because the value of an action is limited.
+// The page is split over several actions, because the size of an action's value is limited.
 Command merge_page(const Page& page) {
   Command command =
       region_command(page.commits.empty() ? region_verb::merge_nothing : region_verb::merge);

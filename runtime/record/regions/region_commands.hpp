@@ -1,7 +1,7 @@
-// The commands of CommandKind::region. The caller sets the operation id, and proposes them only
-// from cluster version `regions_version` on, because release 0.5 cannot decode them. The state
-// machine checks every rule again, so these commands need no conditions, but may have some.
-// Pure.
+// Builds the commands of CommandKind::region, which manage a pair of regions. The caller sets the
+// idempotency key. It must propose them only from cluster version `regions_version` on, because
+// release 0.5 cannot decode them. The state machine checks every rule again, so conditions on these
+// commands are optional. A home is a region's right to write to a collection.
 #pragma once
 
 #include <cstdint>
@@ -16,49 +16,58 @@ namespace mainstay::record {
 // Errors: invalid_argument.
 Result<void> check_region_name(std::string_view name);
 
-// `region add`. This region becomes the primary, and the hold begins.
+// Implements `region add`. This region becomes the primary, and starts to keep its commits for the
+// peer.
 Command pair_regions(const std::string& self_name, const std::string& peer_name,
                      const PairingTimes& times = {}, bool are_default_times = false);
-// `region set`. Only the primary may run it, and only from `region_times_version` on.
+// Implements `region set`. Only the primary may run it, and only from `region_times_version` on.
 Command set_times(const WantedTimes& times);
-// Turns a copy of the peer's records, which end at `copied_until`, into the region `name`. The
-// copy's revisions must have been raised first. RowImport::join_as() does both.
+// Turns a copy of the peer's records, which ends at revision `copied_until`, into the region
+// `name`. The copy's revision counter must have been raised first. RowImport::join_as() does both.
 Command join_region(const std::string& name, Revision copied_until,
                     const std::string& peer_cluster = {});
-// `region remove`. Unless the region is the primary and has its lease, it counts as a take-over.
+// Implements `region remove`. It counts as a take-over unless this region is the primary and has a
+// valid lease.
 Command remove_region();
-// Ends the pairing in a restored copy, so that the copy never talks to the peer.
+// Ends the pairing in a restored copy, so that the copy never connects to the peer.
 Command unpair_copy();
 
-// Merges commits in order and stores the new position. It may stop before the end of the page and
-// still succeed, so read Pairing::position afterwards. It is rejected, and changes nothing, if
-// check_page() fails, or with `conflict` if the first commit contradicts a local declaration.
+// Merges a page of the peer's commits in order, and stores the new position. The command may stop
+// before the end of the page and still succeed, so read Pairing::position afterwards. It is
+// rejected without any change if check_page() fails. It is rejected with `conflict` if the first
+// commit contradicts a local declaration.
 Command merge_page(const Page& page);
-// The page in such a command. Errors: corrupt, wrong_version, invalid_argument (another command).
+// Extracts the page from a merge_page() command. Errors: corrupt, wrong_version, invalid_argument
+// (a different command).
 Result<Page> page_of(const Command& command);
 
-// Records the time. Without an arbiter, it also extends a lease that is still valid. `arbiter` is
-// any text of at most 128 bytes that identifies the arbiter. Pages carry it to the peer.
+// Records the current time. Without an arbiter, it also extends a lease that is still valid.
+// `arbiter` is any text of at most 128 bytes that identifies the arbiter. It is sent to the peer in
+// each page.
 Command region_heartbeat(const std::string& arbiter = {});
-// A heartbeat that also renews the lease, even an expired one, with the arbiter's consent. The
-// lease runs from the last heartbeat at or before `asked_at`, which is the revision that this
-// region had BEFORE it asked the arbiter.
+// A heartbeat that also renews the lease with the arbiter's consent, even if the lease has expired.
+// The lease runs from the last heartbeat at or before `asked_at`, which must be this region's
+// revision from before it sent its request to the arbiter.
 Command renew_lease(const std::string& arbiter, Revision asked_at);
-// `region resume`: renews the lease on the operator's word. `with` are a few puts or removals of
-// the caller's own records in system_collection::regions, which go into the same commit.
+// Implements `region resume`, with which an operator renews the lease. `with` holds a few puts or
+// removals of the caller's own records in system_collection::regions, which become part of the same
+// commit.
 Command resume_lease(std::vector<Action> with = {});
 
-// `region home`. Only the holder may move a home. `collection` may be `default_home`.
+// Implements `region home`. Only the region that holds a home may move it. `collection` may be
+// `default_home`.
 Command move_home(const std::string& collection, const std::string& region_name);
-// `region hand-over`: gives the peer all homes held here, or with `back` those that belong to it.
+// Implements `region hand-over`. It gives the peer all homes that this region holds. With `back`,
+// it gives only the homes that belong to the peer.
 Command hand_over(bool back);
-// `region take-over`. For `with`, see resume_lease().
+// Implements `region take-over`. For `with`, see resume_lease().
 Command take_over(std::vector<Action> with = {});
 
-// No page is merged for this long. 0 ends the pause.
+// Stops merging pages for this long. A duration of 0 ends the pause.
 Command pause_link(std::uint64_t duration_ms);
 
-// What a region command would answer now, for plans. It does not look at a page.
+// Returns the result that a region command would have at this time, for dry runs. A merge command
+// is not checked.
 Result<void> check_region_command(const StateReader& view, const Command& command,
                                   std::uint64_t now_millis);
 

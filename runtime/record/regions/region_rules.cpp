@@ -16,7 +16,8 @@ namespace {
 constexpr std::size_t arbiter_bytes_max = 128;
 constexpr std::uint64_t lease_ms_min = 100;
 constexpr std::uint64_t pairing_time_ms_max = 366ULL * 24 * 3'600'000;
-// A version clock that is further ahead was raised by a wrong clock, and is given up.
+// If the clock that orders versions is further ahead than this, a wrong clock has advanced it, and
+// it is reset.
 constexpr std::uint64_t version_clock_ahead_ms_max = 2 * peer_clock_ahead_ms_max;
 
 Failure region_conflict(std::string message) {
@@ -29,7 +30,8 @@ std::uint64_t lease_time(const Pairing& pairing, const RegionMoment& now) {
   return now.millis;
 }
 
-// Every command begins with this. An expired lease stays expired, whatever the clock does later.
+// Advances the pairing's clocks at the start of every command. An expired lease is cleared, so that
+// it stays expired even if the clock later goes back.
 void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   pairing.stamp_floor = version_stamp(pairing, now.revision, now.stamp);
   if (pairing.stamp_floor.millis > now.stamp.millis + version_clock_ahead_ms_max)
@@ -39,7 +41,8 @@ void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   const std::uint64_t millis = lease_time(pairing, now);
   if (!pairing.has_lease(millis)) pairing.lease_until_millis = 0;
   if (millis + lease_step_back_ms_max < pairing.beat_millis) {
-    // has_lease() ignores the clock until the peer is first heard, so end the lease here too.
+    // has_lease() ignores the clock until the peer's first page has been merged, so the lease must
+    // be ended here too.
     if (!MUTANT(region_lease_survives_step_back)) pairing.lease_until_millis = 0;
     pairing.stepped_back_at = now.revision;
     pairing.paused_until_millis = 0;
@@ -59,8 +62,8 @@ void extend_lease(Pairing& pairing, std::uint64_t since, const RegionMoment& now
     pairing.lease_until_millis = std::max(pairing.lease_until_millis, until);
 }
 
-// The peer or the arbiter has seen this region alive at `revision`, so nobody takes over before the
-// silence since then has passed.
+// The peer or the arbiter has confirmed that this region was alive at `revision`. No take-over can
+// happen until the silence time after that has passed, so the lease can run from then.
 void extend_lease_from(const StateReader& view, Pairing& pairing, Revision revision,
                        const RegionMoment& now) {
   if (revision < std::max(pairing.started_at, pairing.stepped_back_at)) return;
@@ -73,7 +76,8 @@ void become_primary(Pairing& pairing, const RegionMoment& now) {
   pairing.primary_since_millis = now.millis;
 }
 
-// Versions written from now on win against those that the peer has not sent.
+// Advances the clock that orders versions beyond the peer's estimated clock. Versions written after
+// the take-over then win against versions that the peer has not sent yet.
 TakeOver begin_take_over(Pairing& pairing, const RegionMoment& now) {
   if (pairing.has_heard_peer() && !MUTANT(region_take_over_keeps_time)) {
     const std::uint64_t since = now.millis - std::min(now.millis, pairing.heard_millis);
@@ -99,7 +103,8 @@ Result<void> check_times(const PairingTimes& times) {
   return {};
 }
 
-// The part of a change that is safe whatever times the peer uses.
+// Applies the part of a change of times that is safe regardless of the peer's times: a longer
+// silence time and a shorter lease.
 void tighten_times(RegionState& state, const RegionMoment& now) {
   const WantedTimes wanted = home_of(state.homes, default_home).times;
   Pairing& pairing = state.pairing;
@@ -110,7 +115,8 @@ void tighten_times(RegionState& state, const RegionMoment& now) {
   pairing.lease_until_millis = std::min(pairing.lease_until_millis, now.millis + wanted.lease_ms);
 }
 
-// The peer has tightened its times if it wrote the default home, or has merged it.
+// Applies the wanted times completely, once the peer has applied their safe part (tighten_times()).
+// That is the case if the peer wrote the default home or has merged it.
 void adopt_times(const StateReader& view, RegionState& state, const RegionMoment& now) {
   tighten_times(state, now);
   const WantedTimes wanted = home_of(state.homes, default_home).times;
@@ -125,7 +131,7 @@ void adopt_times(const StateReader& view, RegionState& state, const RegionMoment
   pairing.times.silence_ms = wanted.silence_ms;
 }
 
-// Carries out one command on `state`, which is thrown away after an error.
+// Applies one command to `state`. After an error, the caller must discard `state`.
 class RegionRules {
  public:
   RegionRules(const StateReader& view, RegionState& state, const json::Value& given,
@@ -155,7 +161,7 @@ class RegionRules {
   std::uint64_t number(const char* name) const { return json::number_at(given_, name); }
   std::string peer() const { return "region '" + pairing_.peer_name + "'"; }
 
-  // What outlives a pairing.
+  // Returns a new Pairing with only the fields that carry over from the previous pairing.
   Pairing lineage() const {
     Pairing next;
     next.self = pairing_.self;
@@ -232,7 +238,7 @@ class RegionRules {
   Result<void> remove(bool may_promote) {
     if (!may_promote && MUTANT(region_restore_stays_paired)) return {};
     const Home home = home_of(state_.homes, default_home);
-    // A primary without a lease may have been replaced by the peer without knowing it.
+    // If a primary's lease has expired, the peer may have taken over unnoticed.
     const bool is_acting =
         home.holder == pairing_.self &&
         (pairing_.has_lease(lease_time(pairing_, now_)) || MUTANT(region_removal_ignores_lease));
@@ -269,7 +275,7 @@ class RegionRules {
     return {};
   }
 
-  // A home that is given to an unreachable peer would have no writer.
+  // If a home were given to an unreachable peer, neither region could write to it.
   Result<void> check_peer_can_receive() const {
     if (pairing_.peer_has_merged && !pairing_.is_peer_silent(now_.millis)) return {};
     return region_conflict("cannot give a home to " + peer() +
@@ -339,7 +345,7 @@ class RegionRules {
 
   Result<void> take_over() {
     TRY(check_take_over());
-    // The peer cannot overwrite the copy in the pairing row.
+    // The take-over is also stored in the local pairing row, which the peer cannot overwrite.
     pairing_.taken_before_removal = begin_take_over(pairing_, now_);
     state_.homes[default_home].taken = pairing_.taken_before_removal;
     for (auto& [name, home] : state_.homes) home.holder = pairing_.self;
@@ -392,10 +398,11 @@ RegionState after_page(const StateReader& view, RegionState state, const Page& p
   advance_clocks(pairing, now);
   if (!MUTANT(region_merge_keeps_time))
     pairing.stamp_floor = std::max(pairing.stamp_floor, merged.newest_stamp);
-  // The first region needed no lease so far, and its peer cannot have taken over.
+  // Until this first page, the region that created the pairing needed no lease. Its peer cannot
+  // have taken over yet, so the lease starts here.
   if ((!pairing.has_joined() && !pairing.has_heard_peer()) || MUTANT(region_lease_from_any_page))
     extend_lease(pairing, lease_time(pairing, now), now);
-  // The acknowledgement counts only with everything that the peer did before it.
+  // The acknowledgement counts only if all commits that the peer made before it have been merged.
   if (merged.position == page.end) {
     pairing.acknowledged = std::max(pairing.acknowledged, page.acknowledged);
     pairing.position_millis = std::max(pairing.position_millis, page.end_millis);

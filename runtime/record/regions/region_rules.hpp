@@ -1,4 +1,5 @@
-// What each region command makes of the pairing and the homes. Pure, and private to this folder.
+// Computes how each region command changes the pairing and the homes (the regions' rights to
+// write). All functions are pure. This header is private to this directory.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +11,15 @@
 
 namespace mainstay::record {
 
-// The key of a region command's first action, whose value holds the parameters.
+// The key of a region command's first action names the command. The action's value holds the
+// parameters.
 namespace region_verb {
 inline constexpr const char* pair = "pair";
 inline constexpr const char* join = "join";
 inline constexpr const char* remove = "remove";
 inline constexpr const char* unpair_copy = "unpair-copy";
 inline constexpr const char* merge = merge_verb;
-inline constexpr const char* merge_nothing = "merge-nothing";  // a page without commits
+inline constexpr const char* merge_nothing = "merge-nothing";  // Merges a page without commits.
 inline constexpr const char* heartbeat = "heartbeat";
 inline constexpr const char* resume = "resume";
 inline constexpr const char* move_home = "move-home";
@@ -33,32 +35,34 @@ inline bool carries_page(const Command& command) {
           command.actions[0].key == region_verb::merge_nothing);
 }
 
-// The commit that will store the new state.
+// The time and revision of the commit that will store the new state.
 struct RegionMoment {
   std::uint64_t millis =
-      0;  // the time of the log entry, which goes on while timestamps stand still
-  bool is_confirmed = true;  // by a majority of the clocks
+      // The time of the log entry. It keeps advancing even while `stamp` is ahead of the clocks.
+      0;
+  bool is_confirmed = true;  // Whether a majority of the clocks has confirmed the time.
   HlcStamp stamp;
   Revision revision = 0;
   ClusterVersion version = region_times_version;
 };
 
-// The state after any command that carries no page. Errors are rejections of the command.
+// Returns the state after any command other than a merge. An error rejects the command.
 Result<RegionState> after_command(const StateReader& view, RegionState state,
                                   const Command& command, const RegionMoment& now);
 
-// How much of a page was merged.
+// The result of merging a page, or a part of it.
 struct Merged {
   Revision position = 0;
-  HlcStamp newest_stamp;  // of its versions, except those that are dated after the peer's clock
-  bool has_default_home = false;  // that record was among the winners
+  // The newest timestamp of the merged versions, excluding timestamps later than the peer's clock.
+  HlcStamp newest_stamp;
+  bool has_default_home = false;  // Whether the merge replaced the default home.
 };
-// `state` has the merged homes already.
+// Returns the state after a merge. `state` must already contain the merged homes.
 RegionState after_page(const StateReader& view, RegionState state, const Page& page,
                        const Merged& merged, const RegionMoment& now);
 
-// Whether this region may act on the home of `collection`. `deed` completes "cannot …".
-// Errors: wrong_region.
+// Checks that this region holds the home of `collection` and has a valid lease. `deed` is the
+// action for the error message, where it follows "cannot". Errors: wrong_region.
 Result<void> check_holder(const RegionState& state, std::string_view collection,
                           const RegionMoment& now, std::string_view deed);
 

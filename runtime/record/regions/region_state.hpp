@@ -1,5 +1,5 @@
-// The pairing and the homes as the apply step holds them, and their records. Private to this
-// folder.
+// The pairing and the homes (the regions' rights to write) as the apply step caches them, and their
+// conversion to and from records. This header is private to this directory.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,15 @@
 
 namespace mainstay::record {
 
-// All homes change in one commit. Each region may add this many without knowing of the other's.
+// The number of homes is limited, because one commit must be able to change all of them. Each
+// region may add this many concurrently with the other region.
 inline constexpr std::size_t own_homes_max = 100;
 inline constexpr std::size_t merged_homes_max = 2 * own_homes_max + 1;
 
 struct RegionState {
   Pairing pairing;
   Homes homes;
-  Revision distinct_since = 0;  // see read_distinct_since()
+  Revision distinct_since = 0;  // See read_distinct_since().
 };
 
 json::Value pairing_row(const Pairing& pairing);
@@ -25,10 +26,11 @@ json::Value progress_row(const Pairing& pairing);
 json::Value home_row(const Home& home);
 Home home_of_row(const json::Value& row);
 
-// The least timestamp of a version that this region writes in commit `revision`.
+// Returns the minimum timestamp of a version that this region writes in the commit `revision`.
 HlcStamp version_stamp(const Pairing& pairing, Revision revision, HlcStamp commit_stamp);
 
-// check_page() with the pairing at hand. An empty `receiver.cluster` is not compared.
+// Works like check_page() in page.hpp, for a pairing that has already been read. An empty
+// `receiver.cluster` is not compared.
 std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& counters,
                                       const RegionFacts& receiver, const Page& page);
 

@@ -10,13 +10,14 @@ namespace mainstay::record {
 
 namespace {
 
-constexpr std::size_t dear_steps = 100'000;  // a millisecond
+constexpr std::size_t dear_steps = 100'000;  // About one millisecond.
 
 bool stands(const std::optional<Record>& record) {
   return record && !record->tombstone;
 }
 
-// What the schema will be held against; nothing: the apply step finds that out, too.
+// Returns the value that the schema will be checked against. Returns nullopt for an invalid action,
+// which the apply step will reject anyway.
 std::optional<json::Value> checked_value(const Action& action,
                                          const std::optional<Record>& before) {
   auto given = json::parse(action.value.view());
@@ -67,7 +68,7 @@ Result<CostGuard::InForcePtr> CostGuard::in_force(const std::string& collection,
   read->revision = revision;
   read->declaration = std::move(declaration);
   const std::lock_guard guard{mutex_};
-  // With those that are there no more.
+  // Bound the cache, which also accumulates deleted collections.
   if (in_force_.size() >= 2 * limits::collections_max) in_force_.clear();
   in_force_[collection] = read;
   return read;
@@ -77,7 +78,8 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
                                               std::size_t most, const Applied& applied) {
   TRY_ASSIGN(const InForcePtr rules, in_force(action.collection, applied));
   if (rules == nullptr || rules->declaration.schema == nullptr) return 0;
-  // So that a batch that is sent again gets further than the first time.
+  // Skip commands that were already applied, so that a retried batch gets further than its first
+  // attempt.
   if (rules->is_dear && applied.is_known(operation)) return 0;
   Lookup before;
   if (action.kind == ActionKind::patch) {
@@ -87,7 +89,7 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
   if (!value) return 0;
   auto steps = steps_of(*rules->declaration.schema, *value, most);
   if (!steps || *steps > dear_steps) rules->is_dear = true;
-  // In the words of the apply step, which would give up, too, after as much work.
+  // The apply step would also give up after this much work, so use its wording.
   if (!steps && steps.error().code == Errc::invalid_argument)
     return fail(
         Errc::invalid_argument,
@@ -95,8 +97,9 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
   return steps;
 }
 
-// A schema that is in force already may stay: a program that declares its collections each time it
-// starts goes on, and the other members of the declaration can change.
+// Rejects a new schema with expensive patterns. An unchanged schema is always accepted. A program
+// that declares its collections at every start thus keeps working, and the declaration's other
+// fields can still change.
 Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const Applied& applied) {
   Lookup stored;
   if (is_declaration_patch(action.value.view())) {

@@ -1,6 +1,7 @@
-// Keeps out of the log what would hold up the apply step, and with it every write of the cluster:
-// values whose check against the collection's schema is too much work, and new schemas that ask for
-// such checks. The apply step itself carries out whatever is in the log, as it always did.
+// Rejects commands with expensive schema checks before they enter the log. A slow check in the
+// apply step would delay every write in the cluster. The guard rejects values that take too long to
+// validate, and new schemas with expensive patterns. The apply step itself still runs every command
+// that is in the log.
 #pragma once
 
 #include <atomic>
@@ -18,39 +19,43 @@
 namespace mainstay::record {
 
 struct Forecast {
-  std::size_t steps = 0;           // of about 10 ns, that the schemas will take
-  std::optional<Outcome> refused;  // as if by the apply step: it is not to be proposed
+  std::size_t steps = 0;  // The estimated cost of the schema checks, in steps of about 10 ns.
+  // If set, the command must not be proposed, and this is its outcome.
+  std::optional<Outcome> refused;
 };
 
-// What a node has applied, as far as a forecast asks.
+// Gives a forecast access to this node's applied state.
 struct Applied {
   std::function<Result<Lookup>(const std::string& collection, const std::string& key)> look_up;
-  std::function<bool(const std::string& operation)> is_known;  // slower
+  // Whether an idempotency key has a stored outcome. It is slower than `look_up`.
+  std::function<bool(const std::string& operation)> is_known;
 };
 
 // Thread-safe.
 class CostGuard {
  public:
-  // Takes as long as the checks themselves. A command that was carried out before, perhaps by an
-  // older release, costs nothing: it gets the answer that it got. Errors: those of `look_up`.
+  // Estimates the cost of a command, which takes as long as its schema checks. A command that has
+  // already been applied, perhaps by an older release, is never rejected, because it only gets its
+  // stored outcome. Errors: those of `look_up`.
   Result<Forecast> forecast(const Command& command, const Applied& applied);
-  // Whether an earlier forecast has shown that no schema has a say in it. Takes no time to speak
-  // of.
+  // Returns true if the declarations cached by earlier forecasts show that the command needs no
+  // schema check. This call is cheap.
   bool is_free(const Command& command, const Applied& applied);
 
  private:
   struct InForce {
-    Revision revision = 0;  // of the declaration
+    Revision revision = 0;  // The revision of the declaration.
     Declaration declaration;
-    std::atomic<bool> is_dear = false;  // a value took long to check
+    std::atomic<bool> is_dear = false;  // Whether some value was expensive to check.
   };
   using InForcePtr = std::shared_ptr<InForce>;
 
-  InForcePtr remembered(const std::string& collection, Revision revision);  // null: it is not
-  // Null: no declaration, or one of Mainstay's own collections.
+  // Returns null if this revision is not cached.
+  InForcePtr remembered(const std::string& collection, Revision revision);
+  // Returns the collection's declaration, or null for an undeclared or system collection.
   Result<InForcePtr> in_force(const std::string& collection, const Applied& applied);
-  // The steps that an action takes, `most` at most. Errors: too_large, invalid_argument: it is not
-  // to be proposed; those of `look_up`.
+  // Returns the cost of an action in steps, up to `most`. Errors: too_large or invalid_argument if
+  // the command must be rejected, and the errors of `look_up`.
   Result<std::size_t> steps_of_value(const std::string& operation, const Action& action,
                                      std::size_t most, const Applied& applied);
   Result<std::size_t> steps_of_declaration(const Action& action, const Applied& applied);

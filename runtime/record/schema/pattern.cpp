@@ -11,11 +11,12 @@ namespace {
 
 constexpr std::int64_t memory_bytes = 512 * 1024;
 
-// Measured with RE2 of 2022 on random texts. Up to this width all that RE2 may have to keep in mind
-// has room in its memory, and a byte takes one look; beyond it follows each character by itself.
+// These constants were measured with RE2 of 2022 on random texts. Up to this pattern width (see
+// PatternSize), all automaton states fit in RE2's cache, and each byte costs one lookup. For a
+// wider pattern, RE2 tracks each active pattern character separately.
 constexpr std::size_t width_remembered = 10;
 constexpr std::size_t steps_per_character = 2;
-// Classes of many characters, such as \p{L}, are searched through.
+// Large character classes such as \p{L} must be searched, so the program size adds to the cost.
 constexpr std::size_t instructions_per_step = 100;
 
 constexpr std::size_t character_bytes_max = 4;

@@ -1,6 +1,6 @@
-// A pattern of a schema, and the most that trying it can cost. RE2 takes time in proportion to the
-// text, but the factor is what a counted repetition makes of the pattern: a thousand for
-// `[a-z]{1,500}x`, one for `^[a-z]{1,500}$`.
+// A regular expression of a JSON schema, with an upper bound on the cost of matching it. RE2 takes
+// time proportional to the length of the text, but the factor grows with counted repetitions. It is
+// a thousand for `[a-z]{1,500}x`, and one for `^[a-z]{1,500}$`.
 #pragma once
 
 #include <cstddef>
@@ -15,22 +15,22 @@ namespace mainstay::record {
 
 class Pattern {
  public:
-  // Errors: invalid_argument, with RE2's words.
+  // Errors: invalid_argument, with RE2's error message.
   static Result<Pattern> compile(const std::string& text);
 
   bool matches(const std::string& text) const { return RE2::PartialMatch(text, *expression_); }
   const std::string& text() const { return text_; }
 
-  // Steps of about 10 ns, at most, to try it on a text of so many bytes.
+  // Returns an upper bound on the cost of matching a text of this size, in steps of about 10 ns.
   std::size_t steps(std::size_t bytes) const;
 
  private:
   Pattern(std::string text, std::unique_ptr<RE2> expression);
 
-  std::string text_;  // as the schema has it
+  std::string text_;  // The pattern as written in the schema.
   std::unique_ptr<RE2> expression_;
   std::size_t steps_per_byte_ = 0;
-  std::size_t reach_ = 0;  // no match needs a look at bytes behind it
+  std::size_t reach_ = 0;  // A match never examines bytes beyond this offset.
 };
 
 }  // namespace mainstay::record

@@ -14,20 +14,20 @@ constexpr std::uint32_t case_distance = 'a' - 'A';
 constexpr std::uint32_t kelvin_sign = 0x212a;
 constexpr std::uint32_t long_s = 0x17f;
 
-// The small letter, if the token is exactly one ASCII letter in both cases.
+// Returns the lowercase letter if the token matches exactly one ASCII letter in both cases.
 std::optional<char> letter_in_either_case(const PatternToken& token) {
   if (token.is_negated || !token.classes.empty() || token.ranges.empty()) return std::nullopt;
   const std::uint32_t small = token.ranges.front().first | case_distance;
   if (small < 'a' || small > 'z') return std::nullopt;
   for (const CodeRange& range : token.ranges)
     if (range.first != range.last || (range.first | case_distance) != small) return std::nullopt;
-  // These two have a third form.
+  // With case folding, 'k' and 's' also match a third character (Kelvin sign, long s).
   const bool has_both =
       token.ignores_case ? small != 'k' && small != 's' : token.ranges.size() == 2;
   return has_both ? std::optional{static_cast<char>(small)} : std::nullopt;
 }
 
-// Follows the steps in which RE2 simplifies alternatives, as far as they decide what is merged.
+// Mimics how RE2 simplifies alternatives, as far as needed to determine which tokens it merges.
 class AlternativeMerger {
  public:
   AlternativeMerger(const std::vector<PatternToken>& tokens, const TokenMatches& matches)
@@ -54,8 +54,9 @@ class AlternativeMerger {
   using Kind = PatternToken::Kind;
 
   struct Element {
-    std::vector<std::size_t> tokens;  // one, or those of a merged class; none for anything complex
-    std::string_view count;           // of a fixed repetition
+    // One token, or the tokens of a merged class. Empty for a more complex element.
+    std::vector<std::size_t> tokens;
+    std::string_view count;  // The count of a fixed repetition, such as "{3}".
   };
   using Branch = std::vector<Element>;
   using Branches = std::vector<Branch>;
@@ -63,8 +64,10 @@ class AlternativeMerger {
   struct Group {
     Branches finished;
     Branch current;
-    Branches nested;             // the alternatives of a group, while `current` has nothing else
-    std::size_t last_start = 0;  // in `current`, of what a repetition would apply to
+    // The alternatives of an inner group, while `current` contains only that group.
+    Branches nested;
+    // The index in `current` of the first element that a following repetition applies to.
+    std::size_t last_start = 0;
   };
 
   void add_token(Group& group, std::size_t at) const {
@@ -125,7 +128,7 @@ class AlternativeMerger {
     return merge_characters(std::move(factored));
   }
 
-  // `ab|ac` becomes `a(b|c)`.
+  // Factors out the common prefix, so that `ab|ac` becomes `a(b|c)`.
   Branch factor_prefix(std::span<Branch> branches) {
     std::size_t length = 1;
     while (std::all_of(branches.begin(), branches.end(), [&](const Branch& other) {
@@ -144,7 +147,7 @@ class AlternativeMerger {
     return std::move(result.current);
   }
 
-  // `a|b` becomes `[ab]`.
+  // Merges single characters, so that `a|b` becomes `[ab]`.
   Branches merge_characters(Branches branches) {
     Branches merged;
     for (Branch& branch : branches) {
@@ -160,13 +163,14 @@ class AlternativeMerger {
     return merged;
   }
 
-  // RE2 adds the small letter, its third form and the capital, and stops at one that it has.
+  // RE2 adds the lowercase letter, its third form (if any) and the uppercase letter in this order.
+  // It stops at the first of these that the class already contains.
   void note_if_lost(std::size_t at, const std::vector<std::size_t>& members) {
     const std::optional<char> letter = letter_in_either_case(tokens_[at]);
     if (!letter) return;
     const auto small = static_cast<std::uint32_t>(static_cast<unsigned char>(*letter));
     const std::uint32_t third = small == 'k' ? kelvin_sign : small == 's' ? long_s : small;
-    // From the end, so that a long list of letters is not searched again for each of them.
+    // Search from the end, to avoid quadratic time for a long list of letters.
     if (std::any_of(members.rbegin(), members.rend(), [&](std::size_t member) {
           return matches_(tokens_[member], small) ||
                  (third != small && matches_(tokens_[member], third));
@@ -204,7 +208,8 @@ class AlternativeMerger {
 
 std::map<std::size_t, char> lost_capitals(const std::vector<PatternToken>& tokens,
                                           const TokenMatches& matches) {
-  // If the whole pattern ignores case, each class that has the small letter has the capital, too.
+  // If the whole pattern ignores case, every class with the lowercase letter also has the uppercase
+  // letter.
   const auto has = [&](const auto& test) {
     return std::any_of(tokens.begin(), tokens.end(), test);
   };

@@ -1,6 +1,7 @@
-// RE2 merges neighboring alternatives of one character into a class. Before 2024, it lost the
-// capital of a letter in either case if the class already had the small letter: `a|[aA]` does not
-// match "A". Released nodes give that answer, so all nodes must. Pure.
+// Reproduces a bug of RE2 before 2024. RE2 merges adjacent single-character alternatives into a
+// class. When it added a case-insensitive letter to a class that already had the lowercase form, it
+// dropped the uppercase form, so `a|[aA]` does not match "A". Released nodes behave this way, so
+// all nodes must. The function is pure.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +14,10 @@
 
 namespace mainstay::record {
 
-// Whether a token of the kind `characters` matches a character.
+// Returns whether a token of the kind `characters` matches a code point.
 using TokenMatches = std::function<bool(const PatternToken&, std::uint32_t)>;
 
-// The positions of the tokens that lose their capital, each with its small letter.
+// Returns the indexes of the tokens that lose their uppercase form, each with its lowercase letter.
 // REQUIRES: the pattern is valid.
 std::map<std::size_t, char> lost_capitals(const std::vector<PatternToken>& tokens,
                                           const TokenMatches& matches);

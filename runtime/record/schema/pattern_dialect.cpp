@@ -23,7 +23,8 @@ namespace {
 constexpr auto new_characters =
     std::to_array<CodeRange>({{0x2ffc, 0x2fff}, {0x31ef, 0x31ef}, {0x2ebf0, 0x2ee5d}});
 
-// Unicode 15.1 made these pairs equal if case is ignored. The two have the same classes.
+// Unicode 15.1 made each of these pairs equal under case folding. Both characters of a pair are in
+// the same classes.
 constexpr auto new_case_pairs = std::to_array<std::array<std::uint32_t, 2>>(
     {{0x390, 0x1fd3}, {0x3b0, 0x1fe3}, {0xfb05, 0xfb06}});
 
@@ -53,7 +54,8 @@ bool has_new_character(std::string_view text) {
   return false;
 }
 
-// The old RE2's error for a group that a newer one accepts, or refuses in other words.
+// Returns the old RE2's error for a group that a newer RE2 accepts, or rejects with a different
+// message.
 std::optional<std::string> old_refusal_of(const PatternToken& token) {
   if (token.kind != PatternToken::Kind::open) return std::nullopt;
   if (token.text == "(?<") return "invalid perl operator: (?<";
@@ -67,7 +69,8 @@ std::optional<std::string> old_syntax_error(const std::string& pattern,
   for (const PatternToken& token : tokens) {
     auto refusal = old_refusal_of(token);
     if (!refusal) continue;
-    // The parser reports its first error. Open groups are no error before the end.
+    // RE2 reports only the first error, so check the text before this token. An unclosed group is
+    // not an error there.
     const auto earlier = syntax_error_of({pattern.data(), token.text.data()});
     if (!earlier || earlier->code == RE2::ErrorMissingParen) return refusal;
     break;
@@ -83,7 +86,7 @@ struct UnicodeClass {
   bool is_negated = false;
 };
 
-// Of \pL, \p{Han}, \P{Han} and \p{^Han}.
+// Parses a class such as \pL, \p{Han}, \P{Han} or \p{^Han}.
 std::optional<UnicodeClass> unicode_class(std::string_view text) {
   if (!text.starts_with("\\p") && !text.starts_with("\\P")) return std::nullopt;
   UnicodeClass found{text.substr(2), text[1] == 'P'};
@@ -104,12 +107,13 @@ std::string case_sensitive(std::uint32_t code) {
   return fmt::format("(?-i:\\x{{{:x}}})", code);
 }
 
-// No text has a surrogate. It only keeps RE2 from factoring the letter out of its neighbors.
+// The surrogate in the class never matches any text. It only prevents RE2 from factoring the letter
+// out of the adjacent alternatives.
 std::string small_letter_only(char letter) {
   return fmt::format("(?-i:[{}\\x{{d800}}])", letter);
 }
 
-// Both lists are sorted.
+// Returns `ranges` minus `removed`. Both lists must be sorted.
 std::vector<CodeRange> ranges_without(std::span<const CodeRange> ranges,
                                       std::span<const CodeRange> removed) {
   std::vector<CodeRange> left;
@@ -124,8 +128,8 @@ std::vector<CodeRange> ranges_without(std::span<const CodeRange> ranges,
   return left;
 }
 
-// Writes a token as alternatives, which RE2 merges into one class again. Its program then has the
-// same size as in the old RE2, so the same patterns are too large.
+// Rewrites a character token as alternatives, which RE2 merges into one class again. The compiled
+// program then has the same size as in the old RE2, so the same patterns exceed the size limit.
 class ClassTranslator {
  public:
   std::string translate(const PatternToken& token) {
@@ -161,7 +165,8 @@ class ClassTranslator {
     for (const CodeRange& half : halves) result.push_back(case_sensitive(half.first));
     const std::vector<CodeRange> rest = ranges_without(token.ranges, halves);
     if (rest.empty()) return result;
-    // RE2 would take a class of just [Kk] for a letter in any case, and add the Kelvin sign.
+    // RE2 would treat the class [Kk] as a case-insensitive letter and add the Kelvin sign, so two
+    // ranges are written separately.
     const std::size_t apart = !token.ignores_case && rest.size() == 2 ? 1 : 0;
     if (apart == 1) result.push_back("[" + spelled(std::span{rest}.first(1)) + "]");
     result.push_back("[" + spelled(std::span{rest}.subspan(apart)) + "]");
@@ -180,7 +185,8 @@ class ClassTranslator {
     return result;
   }
 
-  // Of the new case pairs that the token lists only half of: the listed or the other halves.
+  // Considers the pairs in `new_case_pairs` of which the token lists only one character. Returns
+  // these characters if `listed` is set, and their partners otherwise.
   static std::vector<CodeRange> case_pair_halves(const PatternToken& token, bool listed) {
     std::vector<CodeRange> halves;
     if (!token.ignores_case) return halves;
@@ -193,7 +199,8 @@ class ClassTranslator {
     return halves;
   }
 
-  // The old RE2 treats them like any code point that is still unassigned.
+  // Returns whether the token's classes contain `new_characters` in the old RE2, which treats them
+  // like any unassigned code point.
   bool classes_have_new_characters(const PatternToken& token) {
     constexpr std::uint32_t never_assigned = 0x10ffff;
     return is_in_classes(token, never_assigned);

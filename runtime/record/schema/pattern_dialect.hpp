@@ -1,6 +1,7 @@
-// Patterns mean what RE2 2022-06-01 of Debian 12 makes of them, with Unicode 15.0. Every node
-// applies the same writes, so a node with a newer RE2 must accept, match and refuse the same. It
-// gets a translation of the pattern (docs/formats/state-hash.md). Pure.
+// Makes newer versions of RE2 behave like RE2 2022-06-01 of Debian 12 with Unicode 15.0, which
+// defines the meaning of schema patterns. All nodes apply the same writes, so they must accept,
+// match and reject the same patterns. A node with a newer RE2 therefore compiles a translation of
+// each pattern (docs/formats/state-hash.md).
 #pragma once
 
 #include <string>
@@ -11,8 +12,9 @@ namespace mainstay::record {
 
 bool has_newer_re2();
 
-// A pattern that means the same in every RE2 up to Unicode 15.1. Most patterns stay as they are.
-// Errors: invalid_argument, with the words of RE2 2022-06-01 for a syntax error.
+// Returns an equivalent pattern that has the same meaning in every RE2 up to Unicode 15.1. Most
+// patterns are returned unchanged. Errors: invalid_argument for a syntax error, with the message of
+// RE2 2022-06-01.
 Result<std::string> translate_for_newer_re2(const std::string& pattern);
 
 }  // namespace mainstay::record

@@ -20,15 +20,16 @@ std::size_t product(std::size_t a, std::size_t b) {
   return b != 0 && a > without_end / b ? without_end : a * b;
 }
 
-// A part of a pattern. All counts are of characters.
+// The size of a subexpression. All counts are in characters.
 struct PatternPart {
-  std::size_t all = 0;       // that it consists of
-  std::size_t at_once = 0;   // of them, in mind at one moment when it is entered at one moment
-  std::size_t shortest = 0;  // text that it matches
+  std::size_t all = 0;  // The number of pattern characters, with repetitions expanded.
+  // How many of them can be active at once, if it starts at one text position.
+  std::size_t at_once = 0;
+  std::size_t shortest = 0;  // The length of the shortest text that it matches.
   std::size_t longest = 0;
-  bool from_start = false;  // matches at the beginning of the text only
+  bool from_start = false;  // Whether it matches only at the beginning of the text.
 
-  // Moments at which what follows it is entered.
+  // Returns the number of text positions at which the following subexpression can start.
   std::size_t spread() const {
     return longest == without_end ? without_end : longest - shortest + 1;
   }
@@ -49,31 +50,31 @@ PatternPart either(const PatternPart& a, const PatternPart& b) {
           std::max(a.longest, b.longest), a.from_start && b.from_start};
 }
 
-// `most` without_end: as often as there is.
+// `most` is `without_end` for an unbounded repetition.
 PatternPart repeated(const PatternPart& part, std::size_t least, std::size_t most) {
   const std::size_t copies = most == without_end ? std::max<std::size_t>(least, 1) : most;
   const std::size_t all = product(part.all, copies);
-  // Copies of one length are entered one after the other.
+  // If the subexpression has a fixed length, only one copy is active at a time.
   const std::size_t at_once = part.spread() == 1 ? std::min(all, part.at_once) : all;
   const std::size_t longest = part.longest == 0 ? 0 : product(part.longest, most);
   return {all, at_once, product(part.shortest, least), longest, part.from_start && least > 0};
 }
 
 struct OpenGroup {
-  std::optional<PatternPart> earlier;  // the alternatives before the current one
+  std::optional<PatternPart> earlier;  // The alternatives before the current alternative.
   PatternPart current;
 
   PatternPart whole() const { return earlier ? either(*earlier, current) : current; }
 };
 
-// Reads what RE2 has taken already, and so need not refuse anything.
+// Parses a pattern that RE2 has already accepted, so it does not detect syntax errors.
 class Reader {
  public:
   explicit Reader(std::string_view text) : text_{text} {}
 
   PatternSize read() {
     const PatternPart whole = alternatives();
-    // In the middle of a text the search begins anew with each character.
+    // An unanchored search restarts at every character, so all pattern characters can be active.
     if (!whole.from_start || by_line_) return {whole.all, without_end};
     return {whole.at_once, whole.longest};
   }
@@ -85,7 +86,7 @@ class Reader {
     at_ += word.size();
     return true;
   }
-  // Behind the next `end`, or at the end.
+  // Advances past the next occurrence of `end`, or to the end of the text.
   void skip_to(std::string_view end) {
     const std::size_t found = text_.find(end, at_);
     at_ = found == std::string_view::npos ? text_.size() : found + end.size();
@@ -151,7 +152,7 @@ class Reader {
     return value;
   }
 
-  // {3}, {3,} or {3,5}. Any other brace stands for itself.
+  // Parses {3}, {3,} or {3,5}. Any other brace is a literal.
   bool counted(PatternPart& part) {
     const std::size_t begin = at_;
     if (!take("{")) return false;
@@ -177,14 +178,14 @@ class Reader {
     return character;
   }
 
-  // Reads what follows a parenthesis. False if that only sets flags.
+  // Parses the text after an opening parenthesis. Returns false if it only sets flags, as in (?i).
   bool opens_group() {
     if (take("?P<") || take("?<")) {
       skip_to(">");
     } else if (take("?")) {
       const std::size_t end = std::min(text_.find_first_of(":)", at_), text_.size());
       const std::string_view flags = text_.substr(at_, end - at_);
-      // `^` at the beginning of each line, too.
+      // With the flag m, `^` also matches at the beginning of each line.
       by_line_ = by_line_ || flags.substr(0, flags.find('-')).find('m') != std::string_view::npos;
       at_ = end;
       if (take(")")) return false;
@@ -195,7 +196,7 @@ class Reader {
 
   PatternPart one_of() {
     take("^");
-    take("]");  // in the first place it stands for itself
+    take("]");  // A leading ']' is a literal.
     while (at_ < text_.size() && !take("]")) {
       if (take("[:"))
         skip_to(":]");

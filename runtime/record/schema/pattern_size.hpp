@@ -1,5 +1,6 @@
-// How large an automaton for a regular expression is, read from its text: RE2 tells only the number
-// of its instructions, of which one character class can have a thousand and costs little.
+// Estimates the size of a regular expression's automaton from the pattern text. RE2 reports only
+// its number of instructions, which is a poor measure. One character class can have a thousand
+// instructions and still be cheap to match.
 #pragma once
 
 #include <cstddef>
@@ -8,15 +9,17 @@
 namespace mainstay::record {
 
 struct PatternSize {
-  // Characters of the pattern that a matcher has to keep in mind at once, repetitions written out.
+  // The number of pattern characters that can be active at the same time, with repetitions
+  // expanded.
   std::size_t width = 0;
-  // Characters from the beginning of the text that it looks at; SIZE_MAX: all.
+  // The number of characters from the start of the text that a match can examine. SIZE_MAX means
+  // all of them.
   std::size_t reach = 0;
 
   bool operator==(const PatternSize&) const = default;
 };
 
-// REQUIRES: RE2 takes the pattern.
+// REQUIRES: RE2 accepts the pattern.
 PatternSize size_of(std::string_view pattern);
 
 }  // namespace mainstay::record

@@ -51,7 +51,7 @@ class PatternTokenizer {
     skip(word.size());
     return true;
   }
-  // One of `letters`, after `prefix`.
+  // Consumes `prefix` followed by one of `letters`, if the text starts with them.
   bool take_one_of(std::string_view prefix, std::string_view letters) {
     if (rest_.size() <= prefix.size() || !rest_.starts_with(prefix) ||
         letters.find(rest_[prefix.size()]) == std::string_view::npos)
@@ -108,7 +108,7 @@ class PatternTokenizer {
     return Kind::open;
   }
 
-  // {3}, {3,} or {3,5}. Any other brace is a literal.
+  // Consumes {3}, {3,} or {3,5}. Any other brace is a literal.
   bool take_count() {
     const std::string_view from = rest_;
     if (take("{") && take_count_number() &&
@@ -140,7 +140,7 @@ class PatternTokenizer {
 
   void read_brackets(PatternToken& token) {
     token.is_negated = take("^");
-    // A bracket in the first place is a literal.
+    // A ']' in the first position is a literal.
     for (bool is_first = true; !rest_.empty() && (is_first || !take("]")); is_first = false) {
       if (take_posix_class(token) || take_escaped_class(token)) continue;
       const std::uint32_t first = character();
@@ -181,7 +181,8 @@ class PatternTokenizer {
     }
     if (take("x")) return number(16, 2);
     if (!rest_.empty() && rest_.front() >= '0' && rest_.front() <= '7') return number(8, 3);
-    constexpr std::string_view controls = "a_tnvfr";  // from U+0007; \b is an assertion
+    // The escape letters of U+0007 to U+000D. '_' replaces 'b', because \b is an assertion.
+    constexpr std::string_view controls = "a_tnvfr";
     const std::uint32_t code = plain_character();
     const std::size_t at = code >= 'a' && code <= 'z' ? controls.find(static_cast<char>(code))
                                                       : std::string_view::npos;
@@ -204,7 +205,7 @@ class PatternTokenizer {
   }
 
   std::string_view rest_;
-  std::vector<bool> ignores_case_{false};  // in each open group
+  std::vector<bool> ignores_case_{false};  // The case flag of each open group.
   bool is_quoted_ = false;
 };
 

@@ -1,5 +1,5 @@
 // Splits a regular expression into tokens, as RE2's parser does. The tokens are correct up to the
-// first syntax error, and their texts always add up to the pattern. Pure.
+// first syntax error. Their concatenated texts always equal the pattern.
 #pragma once
 
 #include <compare>
@@ -18,10 +18,10 @@ struct CodeRange {
 
 struct PatternToken {
   enum class Kind : std::uint8_t {
-    characters,  // matches one character: a literal, a class or the dot
+    characters,  // Matches one character: a literal, a class or the dot.
     assertion,   // ^ $ \A \z \b \B, and \C
     repetition,
-    open,  // with the name or the flags of the group
+    open,  // An opening parenthesis, including the group's name or flags.
     close,
     bar,
     setting,  // (?i), \Q, \E
@@ -30,12 +30,12 @@ struct PatternToken {
   Kind kind = Kind::characters;
   std::string_view text;
   bool ignores_case = false;
-  bool is_quoted = false;  // between \Q and \E
+  bool is_quoted = false;  // True between \Q and \E.
 
-  // Of `characters`:
+  // These fields apply only to the kind `characters`.
   bool is_negated = false;
-  std::vector<CodeRange> ranges;          // sorted, and neither overlapping nor adjacent
-  std::vector<std::string_view> classes;  // such as \d, \p{Han} and [:alpha:]
+  std::vector<CodeRange> ranges;          // Sorted, and neither overlapping nor adjacent.
+  std::vector<std::string_view> classes;  // Named classes, such as \d, \p{Han} and [:alpha:].
 
   bool has_in_ranges(std::uint32_t code) const;
 };

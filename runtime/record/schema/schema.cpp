@@ -16,12 +16,13 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t patterns_max = 64;
-// Subschemas that look at the same value, one inside the other: bounds the stack of a check.
+// The maximum nesting of subschemas that apply to the same value. It limits the stack depth of a
+// check.
 constexpr std::size_t chain_max = 64;
-// So that multiples are found with 128-bit numbers.
+// The maximum digits of multipleOf, so that it can be checked with 128-bit arithmetic.
 constexpr std::size_t multiple_digits_max = 18;
 
-// The fragment of a $ref, with %xx resolved.
+// Decodes the %xx escapes in the fragment of a $ref. Returns nullopt for an invalid escape.
 std::optional<std::string> unescaped(std::string_view text) {
   std::string out;
   const auto digit = [](char c) {
@@ -311,14 +312,15 @@ class Compiler {
     return {};
   }
 
-  // Below the top it would move what '#' refers to.
+  // $id is allowed only at the top level, because in a subschema it would change the meaning of
+  // '#'.
   Result<void> on_id(std::size_t, const Value& value, Place place) {
     if (!value.is(Type::string) || place != "/$id")
       return wrong(place, "is a string, at the top only");
     return {};
   }
 
-  // Subschemas that look at the same value as their parent.
+  // Returns the subschemas that apply to the same value as their parent.
   std::vector<std::size_t> same_value(const SchemaNode& node) const {
     std::vector<std::size_t> next;
     for (const auto* list : {&node.all_of, &node.any_of, &node.one_of})
@@ -328,10 +330,12 @@ class Compiler {
     return next;
   }
 
-  // Refuses circles of them, which a check would never leave, and long chains. Without recursion:
-  // the chains are what is being measured.
+  // Rejects cycles of same_value() subschemas, on which a check would never terminate, and chains
+  // longer than `chain_max`. It uses a topological sort instead of recursion, because the depth is
+  // not yet known to be safe.
   Result<void> check_chains() const {
-    std::vector<std::size_t> waiting(nodes_.size(), 0);  // parents not done yet
+    // The number of unprocessed parents of each node.
+    std::vector<std::size_t> waiting(nodes_.size(), 0);
     std::vector<std::size_t> length(nodes_.size(), 1);
     for (const SchemaNode& node : nodes_)
       for (const std::size_t next : same_value(node)) waiting[next] += 1;
@@ -383,7 +387,7 @@ class CompiledSchema final : public Schema {
   SchemaNodes nodes_;
 };
 
-// There are no others.
+// The cast is safe, because CompiledSchema is the only implementation of Schema.
 const SchemaNodes& nodes_of(const Schema& schema) {
   return static_cast<const CompiledSchema&>(schema).nodes();
 }

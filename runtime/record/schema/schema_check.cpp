@@ -1,3 +1,5 @@
+// Validates a JSON value against a compiled schema, and measures the cost of that validation. The
+// functions are declared in schema_node.hpp.
 #include <algorithm>
 
 #include "runtime/base/json_pointer.hpp"
@@ -13,8 +15,9 @@ using json::Number;
 using json::Type;
 using json::Value;
 
-// Steps one check may take: subschemas visited, values compared, and patterns tried. A schema whose
-// subschemas branch again and again would hold up the apply step of every replica.
+// The maximum number of steps in one check, which counts subschemas visited, values compared and
+// patterns tried. Without it, a schema whose subschemas branch repeatedly could stall the apply
+// step of every replica.
 constexpr std::size_t steps_max = 2'000'000;
 constexpr std::size_t bytes_per_step = 16;
 constexpr const char* exhausted_text = "takes more steps to check than allowed";
@@ -27,14 +30,15 @@ std::size_t code_points(std::string_view text) {
 
 using Wide = unsigned __int128;
 
-// Whether `value` is a whole multiple of `step`; both normal, so that neither mantissa ends in 0.
+// Returns whether `value` is an integer multiple of `step`. Both are normalized, so their digits
+// have no trailing zeros.
 bool is_multiple(const Number& value, const Number& step) {
   if (value.is_zero()) return true;
   const auto exponent = [](const Number& n) {
     return n.point - static_cast<std::int64_t>(n.digits.size());
   };
   const std::int64_t shift = exponent(value) - exponent(step);
-  if (shift < 0) return false;  // it would have to end in a 0
+  if (shift < 0) return false;  // The digits of `value` would have to end in 0.
   const Wide modulus = std::stoull(step.digits);
   Wide rest = 0;
   for (const char digit : value.digits)
@@ -61,24 +65,26 @@ std::string need_text(const std::string& name, const std::string& other) {
   return "has a member '" + name + "' but no '" + other + "'";
 }
 
-// What patterns may cost a check that is made to know what it costs.
+// The budget for pattern matching in a check that is run only to measure its cost.
 struct Allowance {
   std::size_t left = 0;
-  std::optional<std::string> exceeded;  // by what
+  std::optional<std::string> exceeded;  // The error message, if the budget was exceeded.
 };
 
-// For people: a pattern can have 48 KiB.
+// Truncates a pattern for an error message, because a pattern can be 48 KiB long.
 std::string shown(const Pattern& pattern) {
   constexpr std::size_t most = 64;
   const std::string& text = pattern.text();
   return text.size() <= most ? text : well_formed(text.substr(0, most)) + "…";
 }
 
-// One check. Functions return whether the value holds; the first violation found is kept, unless
-// it is of a trial (anyOf, not, if …).
+// Validates one value. The member functions return whether the value is valid. The first violation
+// is recorded, except within a trial, which is a subschema that is allowed to fail (anyOf, not, if
+// and so on).
 class Check {
  public:
-  // Without an allowance patterns cost what they cost: the apply step answers as it always did.
+  // Without an allowance, the cost of patterns is not limited. The apply step passes none, so that
+  // its results stay the same across releases.
   explicit Check(const SchemaNodes& nodes, Allowance* allowance = nullptr)
       : nodes_{nodes}, allowance_{allowance} {}
 
@@ -102,7 +108,7 @@ class Check {
     return !exhausted_;
   }
 
-  // A step that goes through all of a text.
+  // Charges the steps for scanning all of `text`.
   bool read(const std::string& text) { return spend(1 + text.size() / bytes_per_step); }
 
   bool matches(const Pattern& pattern, const std::string& text) {
@@ -124,7 +130,7 @@ class Check {
     return false;
   }
 
-  // Whether the value would hold, without a word about it.
+  // Returns whether the value is valid for a subschema, without recording a violation.
   bool trial(std::size_t at, const Value& value) {
     ++trials_;
     const bool good = node(at, value);
@@ -227,7 +233,8 @@ class Check {
     return true;
   }
 
-  // A part of the value, one step down.
+  // Checks an array item or object field. `step` is its index or name, which is appended to the
+  // path.
   bool part(std::size_t at, const Value& value, std::string_view step) {
     const std::size_t length = path_.size();
     path_ += json::step_to(step);

@@ -1,4 +1,5 @@
-// What a schema costs the apply step, for whoever must know before it is in the log.
+// Estimates the cost of schema checks, so that an expensive command can be rejected before it
+// enters the log.
 #pragma once
 
 #include <cstddef>
@@ -8,16 +9,19 @@
 
 namespace mainstay::record {
 
-// Of one command, in steps of about 10 ns: some 0.2 s in which nobody else can write.
+// The limit for one command, in steps of about 10 ns. It amounts to about 0.2 s, during which all
+// other writes wait.
 inline constexpr std::size_t schema_steps_max = 20'000'000;
-// A new schema's patterns must be able to deal with a text of this length.
+// The patterns of a new schema must stay within that limit for a text of this length.
 inline constexpr std::size_t pattern_text_bytes = 32 * limits::kib;
 
-// The steps of Schema::check(). Errors: too_large, when they are more than `most`, naming the text
-// and the pattern; no pattern is tried beyond that. invalid_argument: the check itself gives up.
+// Returns the cost of Schema::check() in steps. Errors: too_large if the cost exceeds `most`, and
+// invalid_argument if the check exceeds its own step limit. A pattern that would exceed `most` is
+// not run, and the error names it and the string.
 Result<std::size_t> steps_of(const Schema& schema, const json::Value& value, std::size_t most);
 
-// Errors: invalid_argument, naming a pattern that is too much work for texts of common length.
+// Errors: invalid_argument, naming a pattern that is too expensive for a text of
+// `pattern_text_bytes`.
 Result<void> check_patterns(const Schema& schema);
 
 }  // namespace mainstay::record

@@ -16,15 +16,15 @@
 
 namespace mainstay::record {
 
-// Places in SchemaNodes. Nothing: the keyword is not there.
+// An index into SchemaNodes, or nullopt if the keyword is absent.
 using NodeRef = std::optional<std::size_t>;
 
 struct SchemaNode {
-  std::optional<bool> always;  // the schemas true and false
+  std::optional<bool> always;  // Set for the boolean schemas `true` and `false`.
 
-  std::optional<std::uint8_t> types;  // bits 1 << json::Type
-  bool integer = false;               // "integer" among them: numbers without a fraction
-  std::string types_text;             // for people
+  std::optional<std::uint8_t> types;  // The allowed types, as bits 1 << json::Type.
+  bool integer = false;               // Whether the type "integer" is allowed.
+  std::string types_text;             // The allowed types as text, for error messages.
   std::optional<json::Value> constant;
   std::optional<std::vector<json::Value>> enumeration;
 
@@ -68,9 +68,9 @@ struct SchemaNode {
 
 using SchemaNodes = std::vector<SchemaNode>;
 
-// The first violation of `value` against the node at 0.
+// Returns the first violation of `value` against the root node, which has index 0.
 std::optional<Violation> check_schema(const SchemaNodes& nodes, const json::Value& value);
-// As schema_cost.hpp says.
+// These implement steps_of() and check_patterns() of schema_cost.hpp.
 Result<std::size_t> count_steps(const SchemaNodes& nodes, const json::Value& value,
                                 std::size_t most);
 Result<void> check_patterns(const SchemaNodes& nodes);

@@ -1,4 +1,4 @@
-// Whether a change of the cluster's version needs a look at every record.
+// Determines whether a change of the cluster version requires converting every stored record.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 namespace mainstay::record {
 
-// Whether records have another form in one of these versions than in the other.
+// Returns whether any cluster version between these two changes the form of records.
 inline bool forms_differ(RecordForms forms, ClusterVersion one, ClusterVersion other) {
   const auto [low, high] = std::minmax(one, other);
   return std::ranges::any_of(forms.subspan(low - 1, high - low),

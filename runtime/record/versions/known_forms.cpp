@@ -1,9 +1,11 @@
+// Returns the tables of own_versions.hpp, which list the cluster versions that this release
+// supports.
 #include "runtime/record/versions/own_versions.hpp"
 #include "runtime/record/versions/version_releases.hpp"
 
 namespace mainstay::record {
 
-// Another file takes the place of this one in the test release "next" (tests/next).
+// The test release "next" (tests/next) replaces this file with its own.
 RecordForms known_forms() {
   return own_forms;
 }

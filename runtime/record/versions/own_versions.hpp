@@ -1,5 +1,5 @@
-// The cluster versions that this release knows, from version 2 on. A release that changes a format
-// adds one row to each table. All format changes of one release share one version.
+// The cluster versions that this release supports, from version 2 on. A release that changes a
+// format adds one element to each table. All format changes of one release share one version.
 #pragma once
 
 #include <array>
@@ -9,10 +9,10 @@
 
 namespace mainstay::record {
 
-// How each version writes records.
+// The record conversion of each version.
 inline constexpr std::array own_forms{same_form, same_form, same_form, same_form};
 
-// The first release that knows each version.
+// The first release that supports each version.
 inline constexpr std::array<std::string_view, own_forms.size()> own_releases{"0.5.1", "0.6.0",
                                                                              "0.7.0", "0.8.0"};
 

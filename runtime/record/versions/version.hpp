@@ -1,7 +1,7 @@
-// The version of the cluster: a replicated number that decides what may be written into the log and
-// the records. Release 0.5.0 writes version 1; a new cluster begins with the newest
-// (docs/formats/cluster-version.md). Here is what a version means to records; runtime/store keeps
-// the number and converts what is stored.
+// The cluster version is a replicated number that determines which formats may be written to the
+// log and the records. Release 0.5.0 writes version 1, and a new cluster starts with the newest
+// version (docs/formats/cluster-version.md). This header defines how a version affects records.
+// runtime/store stores the number and converts the stored data.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +15,17 @@ class StateReader;
 
 using ClusterVersion = std::uint32_t;
 
-// From this version on, superseded versions of records are kept in the order in which they were
-// superseded, but for one of so many.
+// From this cluster version on, superseded record versions are stored in the order in which they
+// were superseded. Every `history_by_key_every`-th version is still stored by record key.
 inline constexpr ClusterVersion history_in_order_version = 2;
 inline constexpr Version history_by_key_every = 8;
 
-// From this version on, retention survives a jump of the clocks, and the cluster time can be set
-// back (time_state.hpp).
+// From this cluster version on, a jump of the clocks does not expire data early, and the cluster
+// time can be set back (time_state.hpp).
 inline constexpr ClusterVersion majority_time_version = 3;
 
-// An entry of the log. Says something only where `from` is in force; counts from the next entry on.
+// A log entry that changes the cluster version. It is ignored unless the current version is `from`,
+// and takes effect with the next entry.
 struct VersionChange {
   ClusterVersion from = 1;
   ClusterVersion to = 1;
@@ -32,33 +33,35 @@ struct VersionChange {
   bool operator==(const VersionChange&) const = default;
 };
 
-// How a version writes records. Both functions leave a record alone that has the wanted form.
+// Converts records to and from the form of one cluster version. Both functions leave a record
+// unchanged if it already has the target form.
 struct RecordForm {
-  // From the form of the version before. `origin`: the node that takes the write; none: the record
-  // was there already.
+  // Converts from the previous version's form. `origin` is the node that accepted the write, or
+  // empty for a record that is already stored.
   void (*take)(Record& record, NodeId origin);
-  // Back to it. True: it cannot hold all of this record.
+  // Converts back to the previous version's form. Returns true if this loses data.
   bool (*leave)(Record& record);
 };
 
-// Of a version that changes something else.
+// The RecordForm of a cluster version that does not change the form of records.
 inline constexpr RecordForm same_form{[](Record&, NodeId) {}, [](Record&) { return false; }};
 
-// Of the versions 2, 3 … in order.
+// The forms of the cluster versions 2, 3 and so on, in order.
 using RecordForms = std::span<const RecordForm>;
 
-// Those that this release knows.
+// Returns the forms of all cluster versions that this release supports.
 RecordForms known_forms();
 
-// The newest version that these forms belong to.
+// Returns the newest cluster version in `forms`.
 inline ClusterVersion newest_version(RecordForms forms = known_forms()) {
   return static_cast<ClusterVersion>(1 + forms.size());
 }
 
-// Gives a stored record of version `from` the form of `to`. True: that cannot hold all of it.
+// Converts a stored record from cluster version `from` to `to`. Returns true if this loses data.
 bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVersion to);
 
-// How many records and old versions that is. Below the version of regions, conflicts count too.
+// Returns how many records and old versions would lose data in that conversion. If `to` is below
+// `regions_version`, conflicts between regions count too.
 std::uint64_t count_lossy(const StateReader& state, RecordForms forms, ClusterVersion from,
                           ClusterVersion to);
 

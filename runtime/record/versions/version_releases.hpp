@@ -1,4 +1,4 @@
-// Which release brought which version of the cluster.
+// Maps each cluster version to the release that introduced it.
 #pragma once
 
 #include <span>
@@ -6,7 +6,8 @@
 
 namespace mainstay::record {
 
-// The first that knows version 2, 3 … in order: one for each of known_forms().
+// Returns the first release that supports each cluster version, starting with version 2. There is
+// one element for each of known_forms().
 std::span<const std::string_view> version_releases();
 
 }  // namespace mainstay::record
