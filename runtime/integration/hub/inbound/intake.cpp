@@ -392,7 +392,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       return plan;
     }
     if (!known.is_same && known.is_other) {
-      // Conflicting content is not applied. Each distinct body gets one dead letter.
+      // Conflicting content is applied only if it corrects quality results. Otherwise each distinct
+      // body gets one dead letter.
       plan.letter_key = conflict_letter_key(plan.inbox, key);
       if (find_value(view, hub::letters, plan.letter_key))
         plan.end = Plan::End::duplicate;

@@ -18,13 +18,16 @@ using json::Value;
 
 namespace {
 
-// A commit has the leader's time, and a dead letter that of the adapter's node.
+// The tolerated clock skew. A commit is stamped by the leader, but a dead letter by the adapter's
+// node.
 constexpr Millis arrival_skew_max{60'000};
 
-// The time decides first, because revisions lose their order when a region is copied.
+// A message's arrival time and revision. The time is compared first, because revisions lose their
+// order when a region is copied.
 using Arrival = std::pair<std::string, record::Revision>;
 
-// A replayed message keeps the arrival of its dead letter.
+// Returns when a message first arrived. For a replayed message, this is when its dead letter was
+// created.
 std::optional<Arrival> arrival_of(const record::StateReader& view, const std::string& adapter,
                                   const Value& message) {
   InboxRow name;
@@ -49,12 +52,13 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
   return arrival;
 }
 
+// Searches for changes to one record that are newer than the dead letter being replayed.
 class LaterChanges {
  public:
   LaterChanges(const record::StateReader& view, const RereadUpdate& update, record::Revision parked)
       : view_{view}, update_{update}, own_{update.incoming.letter->first, parked}, seen_{parked} {
     const LetterRow& letter = *update.incoming.letter;
-    // A backfill also tries a truncated letter, but confirms nothing.
+    // A backfill also retries a truncated dead letter, but that is not an operator's confirmation.
     if (letter.needs_confirmation() && !update.incoming.asked_for)
       std::from_chars(letter.barrier.data() + confirm_barrier.size(),
                       letter.barrier.data() + letter.barrier.size(), seen_);
@@ -71,7 +75,8 @@ class LaterChanges {
     return false;
   }
 
-  // A correction that restates the stored record leaves no version in its history.
+  // The inbox is searched too, because a later message that repeats the stored content adds no
+  // version to the history.
   bool are_in_inbox() const {
     const InboxRow& message = update_.message;
     const Value name = Value::object({{"collection", Value::string(update_.mapped.collection)},
@@ -103,7 +108,8 @@ class LaterChanges {
 
   bool is_undone(const RecordVersion& version, const Value& before) const {
     const MappedRecord& mapped = update_.mapped;
-    // A change of lines has been waiting for the record to be created.
+    // The record's creation is not a conflict for a change to individual lines, which needs the
+    // record to exist.
     if (!mapped.lists.empty() && version.record.revision == version.record.created_revision)
       return false;
     const Value after = version.value();
@@ -120,7 +126,7 @@ class LaterChanges {
   const record::StateReader& view_;
   const RereadUpdate& update_;
   const Arrival own_;
-  record::Revision seen_;  // Changes up to here are earlier than the letter, or confirmed.
+  record::Revision seen_;  // Changes up to this revision precede the dead letter, or are confirmed.
 };
 
 }  // namespace
@@ -135,8 +141,8 @@ std::optional<bool> was_recovered(const record::StateReader& view, const std::st
 
 bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update) {
   using Operation = MappedRecord::Operation;
-  // A blocked message is in order unless it was recovered, and the class `sequence` has already
-  // asked the operator.
+  // A message that only waited for an earlier one is still in order, unless a resync recovered it.
+  // For the class `sequence`, the operator has already decided about the order.
   const std::string& kind = update.incoming.letter->kind;
   const InboxRow& own = update.message;
   const bool is_lost =

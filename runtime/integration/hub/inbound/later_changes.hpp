@@ -1,15 +1,17 @@
-// Keeps the replay of a dead letter from undoing what has arrived since the letter. Pure.
+// Detects that the replay of a dead letter would undo a change that arrived after the message
+// failed. The functions only read the view.
 #pragma once
 
 #include "runtime/integration/hub/inbound/rereading.hpp"
 
 namespace mainstay::integration {
 
-// Changes that an operator has confirmed do not count. REQUIRES: the message is a dead letter.
+// Returns whether the update would overwrite a later change that the operator has not confirmed.
+// `update.incoming.letter` must be set.
 bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update);
 
-// For the inbox row of a message that was read during the last recovery: whether it is from the
-// lost time.
+// Takes the key of an inbox row. If the message was read during the last resync after a restore or
+// take-over, returns whether it dates from the lost period. Otherwise returns nothing.
 std::optional<bool> was_recovered(const record::StateReader& view, const std::string& key);
 
 }  // namespace mainstay::integration

@@ -26,7 +26,7 @@ std::deque<Range> LetterSearch::begin(const record::StateReader&) {
   std::set<std::pair<std::string, std::string>> listed;
   std::deque<Range> ranges;
   for (const auto& [first, letter] : by_age) {
-    // Only these adapters can find a message by its ID.
+    // Only the file and ODBC adapters can find a message by its ID. Others read the whole type.
     const std::string bound = kind == "file"   ? file_in(letter->id)
                               : kind == "odbc" ? letter->id
                                                : "";

@@ -1,4 +1,5 @@
-// Replays truncated dead letters by finding their complete messages in the source's past.
+// Replays dead letters whose stored body is truncated, by reading their complete messages from the
+// source again.
 #pragma once
 
 #include "runtime/integration/hub/inbound/review.hpp"
@@ -9,7 +10,8 @@ class LetterSearch final : public Review {
  public:
   using Review::Review;
 
-  // The search does not wait for fetches, because they never bring these messages.
+  // Runs one step. Unlike other reviews, the search does not wait for a fetch, because no fetch
+  // returns these messages.
   Result<Step> proceed() { return step(++steps_); }
 
  private:
@@ -19,7 +21,7 @@ class LetterSearch final : public Review {
   Result<Step> finish(const std::map<std::string, Error>& failures) override;
   std::map<std::string, LetterRow>::iterator letter_of(const RawMessage& message);
 
-  std::map<std::string, LetterRow> wanted_;  // by key
+  std::map<std::string, LetterRow> wanted_;  // The dead letters to search for, by key.
   std::uint64_t steps_ = 0;
 };
 

@@ -26,8 +26,8 @@ using json::Value;
 namespace {
 
 constexpr Millis look_back_default{24 * 3'600'000};
-constexpr std::size_t look_back_notices_max = 10'000;  // of each kind and collection
-constexpr std::size_t vanished_searched_max = 2'000;   // records in one step
+constexpr std::size_t look_back_notices_max = 10'000;  // The limit for each kind and collection.
+constexpr std::size_t vanished_searched_max = 2'000;   // The most records to scan in one step.
 
 constexpr const char* missed_text =
     "the external system has data that polling has missed. To apply it, run `mainstay flow sweep` "
@@ -50,7 +50,8 @@ std::string look_back_key(const std::string& adapter) {
   return "%look-back/" + adapter;
 }
 
-// An earlier release keeps no trace of the items that an operator has skipped.
+// Returns whether the source first ran under an earlier release, which did not list the items that
+// an operator skipped by setting the position.
 bool began_in_earlier_release(const record::StateReader& view, const std::string& adapter) {
   const auto position = view.find_record(hub::positions, adapter + "/source");
   const auto own = view.find_record(hub::states, look_back_key(adapter));
@@ -66,7 +67,8 @@ Value origin_or_that_of_data(const Value& value) {
   return origin_in(data != nullptr && value.find(origin_member) == nullptr ? *data : value);
 }
 
-// `stored` is null if there is no record.
+// Returns whether applying `mapped` would change the record. `stored` is null if there is no
+// record.
 bool would_change(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
   using Operation = MappedRecord::Operation;
   if (stored.is(json::Type::null))
@@ -101,7 +103,8 @@ bool has_later_version(const record::StateReader& view, const InboxRow& message,
   return is_known && !has_row && message.version < version;
 }
 
-// Whether a message has written the record since `revision`, so that the page may be out of date.
+// Returns whether a message has written the record since `revision`. The page that the look-back
+// read may then be outdated.
 bool has_news_since(const record::StateReader& view, const MappedRecord& mapped,
                     record::Revision revision) {
   const auto now = version_at(view, mapped.collection, mapped.key);
@@ -110,7 +113,8 @@ bool has_news_since(const record::StateReader& view, const MappedRecord& mapped,
   return !then || origin_in(then->value()) != origin_in(now->value());
 }
 
-// An ERP lists a delivery only until the warehouse's shipment for it is posted.
+// Returns whether the record is a shipping request that has been shipped. Its disappearance is
+// normal, because an ERP lists a delivery only until the shipment is posted.
 bool is_shipped_request(const record::StateReader& view, const record::Record& stored) {
   const Value request = json::parse(stored.value.view()).value_or(Value{});
   if (text_of(request, "status") != "requested") return false;
@@ -134,7 +138,7 @@ Millis LookBack::interval() const {
   return parts_.definition.source->look_back.value_or(look_back_default);
 }
 
-// The source has at least four fifths of the time for itself.
+// The pause leaves at least four fifths of the time for regular polling.
 Millis LookBack::pause_after(Millis page_took) const {
   return std::max(4 * page_took, std::min(interval() / 100, Millis{1'000}));
 }
@@ -142,7 +146,7 @@ Millis LookBack::pause_after(Millis page_took) const {
 std::deque<Range> LookBack::ranges() const {
   const AdapterDefinition& definition = parts_.definition;
   std::deque<Range> all;
-  // The Tryton adapter has a periodic scan of its own.
+  // The Tryton adapter has its own periodic scan, and gets a look-back only on request.
   for (const auto& [type, mapping] : definition.source->types)
     if (definition.kind == "tryton"
             ? definition.source->look_back.has_value()
@@ -166,7 +170,7 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   const std::string& adapter = parts_.tenure.adapter;
   const auto row = find_value(view, hub::states, look_back_key(adapter));
   const auto ended = row ? time_of(text_of(*row, "ended")) : std::nullopt;
-  // A clock that was wrong must not postpone the look-back for ever.
+  // The absolute value keeps a wrong timestamp in the future from postponing the look-back forever.
   if (!ended || std::chrono::abs(parts_.port.wall() - *ended) < interval() ||
       is_recovering(view, adapter))
     return {};
@@ -200,8 +204,9 @@ Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
   return records;
 }
 
-// A record may also differ because a client or the mapping has changed it. That is no difference
-// here, as long as the hub has read the item's current version last.
+// Compares one item with its records. If the item's current version is the last one that the hub
+// has read, a differing record is not reported, because a client or a changed mapping caused that
+// difference.
 std::optional<LookBack::Difference> LookBack::compare(const record::StateReader& view,
                                                       const RawMessage& message) {
   const auto records = map(message);
@@ -235,7 +240,8 @@ bool LookBack::holds(const record::StateReader& view, const RawMessage& message)
   return compare(view, message).has_value();
 }
 
-// Archived moves must not crowd out a deleted order.
+// Adds a notice. The limit applies per collection, so that many archived stock moves cannot crowd
+// out a deleted order.
 void LookBack::note(Notice notice, const std::string& collection) {
   const std::size_t before = run_.noted[notice.kind + collection]++;
   if (before == look_back_notices_max)
@@ -268,7 +274,8 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   return parts_.intake.take(std::move(newer), {});
 }
 
-// Returns the origin of an open record of this source that no item has produced, or null.
+// Returns the record's origin if it is unfinished, came from this source, and was not produced by
+// any item in this run. Otherwise returns null.
 Value LookBack::origin_of_unseen(const std::string& collection, std::string_view key,
                                  const record::Record& stored) const {
   if (stored.tombstone || stored.created_revision > run_.began ||
@@ -315,7 +322,8 @@ void LookBack::find_vanished(const record::StateReader& view) {
   if (run_.searched_to.empty()) run_.collections.erase(collection);
 }
 
-// Rows are expected to leave a selection by status, so only the source knows which are deleted.
+// Asks the adapter which unlisted items were really deleted. A poll by status also omits items that
+// merely changed their status.
 void LookBack::find_deleted() {
   auto* finder = dynamic_cast<FindsDeleted*>(&parts_.adapter);
   for (const auto& [type, names] : std::exchange(run_.unselected, {})) {
@@ -344,7 +352,7 @@ Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
       note({"look_back_failed", type, "the look-back could not read all items: " + error.message});
     for (const std::string kind :
          {"missed_change", "older_version", "vanished", "look_back_failed"}) {
-      // An incomplete look-back does not show that an earlier difference is gone.
+      // Earlier notices are withdrawn only after a complete look-back.
       const bool is_whole = run_.failures.empty() || kind == "look_back_failed";
       for (record::Action& action :
            notice_changes(*view, parts_.tenure.adapter, run_.notices[kind], is_whole ? kind : ""))

@@ -1,8 +1,9 @@
-// A poll asks only for what has changed since its position. It misses deletions, late commits and
-// a restore of the source. The look-back reads everything at intervals, and compares it with the
-// records. It never deletes a record, and applies newer data only if the definition says so.
+// The look-back periodically reads all items of a polled source and compares them with the records.
+// A poll requests only the changes since its position, so it misses deletions, late commits and a
+// restore of the source. The look-back never deletes a record, and applies newer data only if the
+// definition sets `look_back`.
 //
-// hub-states/%look-back/<adapter> has the time at which the last one ended.
+// The row hub-states/%look-back/<adapter> holds the time at which the last look-back ended.
 #pragma once
 
 #include <unordered_set>
@@ -16,7 +17,8 @@ class LookBack final : public Review {
  public:
   using Review::Review;
 
-  // Starts the first interval, unless it has begun. An upgrade thus causes no burst of reads.
+  // Returns the write that starts the first interval, unless it has already begun. Waiting for one
+  // interval avoids a burst of reads after an upgrade.
   std::vector<record::Action> schedule(const record::StateReader& view) const;
 
  private:
@@ -27,19 +29,22 @@ class LookBack final : public Review {
   // The state of one look-back.
   struct Run {
     record::Revision began = 0;
-    std::unordered_set<std::uint64_t> seen;  // Hashes of records, and of IDs without any record.
-    std::set<std::string> systems;           // The names of the source in the records' origins.
-    std::set<std::string> mappings;          // Those of types whose items are all listed.
-    std::set<std::string> listed;            // The collections of these mappings.
+    // Hashes of the records that the items produced, and of the IDs of items that produced none.
+    std::unordered_set<std::uint64_t> seen;
+    // The names that the source has in the records' `origin.system`.
+    std::set<std::string> systems;
+    std::set<std::string> mappings;  // The mappings of the types whose poll lists all items.
+    std::set<std::string> listed;    // The collections that these mappings write.
     std::map<std::string, std::string>
-        selections;                     // The mapping of each type that is polled by status.
-    std::set<std::string> collections;  // Those still to be searched for vanished items.
+        selections;  // The mapping of each type whose poll selects items by status.
+    std::set<std::string> collections;  // The collections still to be searched for vanished items.
     std::string searched_to;
-    // Records that have left such a selection: their names, by type and message ID.
+    // The records whose items a poll by status no longer returns, by type and message ID.
     std::map<std::string, std::multimap<std::string, std::string>> unselected;
-    std::map<std::string, Error> failures;               // by type
-    std::map<std::string, std::vector<Notice>> notices;  // by kind
-    std::map<std::string, std::size_t> noted;            // by kind and collection
+    std::map<std::string, Error> failures;               // Keyed by message type.
+    std::map<std::string, std::vector<Notice>> notices;  // Keyed by notice kind.
+    // The number of notices for each kind and collection.
+    std::map<std::string, std::size_t> noted;
   };
 
   std::deque<Range> begin(const record::StateReader& view) override;

@@ -43,7 +43,9 @@ bool has_same_origin(const Value& a, const Value& b) {
          text_of(*first, "version") == text_of(*second, "version");
 }
 
-// Plans for one record. Its conflicts are in the order of their losing versions.
+// Plans the writes for one record. If all its versions since the take-over only repeat messages
+// that the lost region had read, the last losing version is restored. `conflicts` is sorted by the
+// timestamps of the losing versions.
 ActionGroups plan_return(const record::StateReader& view, const placement::TakeOver& take_over,
                          const RecordVersion& current,
                          const std::vector<record::Conflict>& conflicts) {
@@ -97,7 +99,7 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
     if (!current || !std::all_of(conflicts.begin(), conflicts.end(), is_open)) return Step::idle;
     unchanged.condition.version_is = current->record.version;
     groups = packed(plan_return(*view, take_over, *current, conflicts));
-    // A conflict's row has the author of its losing version.
+    // The restored version keeps its original author, which the conflict's row stores.
     if (auto row = view->find_record(record::system_collection::conflicts, conflicts.back().id))
       author = std::move(row->author);
   }
@@ -111,7 +113,7 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
     }
     command.actions = std::move(actions);
     TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
-    // The conflicts stay, for the next attempt or for a person.
+    // The conflicts remain for the next attempt or for an operator.
     if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
     if (writes)
       log_info("adapter", "{}: restored the other region's later change to the record '{}' in '{}'",

@@ -31,7 +31,7 @@ struct SessionReading {
   HlcStamp stamp;
   Value row;
 };
-// The readings of one machine for one order on each side of the take-over.
+// The last reading before the take-over and the first one after it, for one machine and order.
 struct SessionSeam {
   std::optional<SessionReading> last_lost;
   std::optional<SessionReading> first_new;
@@ -65,7 +65,8 @@ std::string total_named_in(const Value& row) {
   return text_of(first, "collection") + "/" + text_of(first, "key");
 }
 
-// The MQTT adapter takes the body of a message of this type for the reason to park it again.
+// Builds the dead letter for a possible overlap. Its body repeats the reason, because on a replay
+// the MQTT adapter fails a message of this type with its body as the error.
 LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now) {
   LetterRow letter;
   letter.adapter = text_of(earlier, "adapter");
@@ -91,7 +92,8 @@ std::vector<record::Action> name_overlap(const Value& earlier, const Value& late
   return {put_action(hub::letters, letter_key(letter.adapter, "in", letter.id), to_value(letter))};
 }
 
-// A machine can stand still for longer than the inbox keeps its last reading, so that is copied.
+// Creates the dead letters for the overlaps. The last reading of a silent machine is copied to
+// `hub-states`, because the machine may stand still for longer than the inbox keeps that reading.
 ActionGroups compare_seams(const std::string& adapter, const SessionSeams& seams, WallTime now) {
   ActionGroups groups;
   std::map<std::string, SessionSeam> machines;
@@ -115,7 +117,8 @@ ActionGroups compare_seams(const std::string& adapter, const SessionSeams& seams
   return groups;
 }
 
-// The machine stays silent if no reading of the session has made a record since.
+// Compares a silent machine's saved reading with its readings in `session`. The machine still
+// counts as silent if none of these has produced a record.
 std::vector<record::Action> end_silence(const record::StateReader& view, const std::string& key,
                                         const std::string& session, WallTime now) {
   const auto silent = view.find_record(hub::states, key);

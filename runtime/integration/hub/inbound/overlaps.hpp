@@ -1,11 +1,13 @@
-// A Sparkplug counter has one total for each session. The two regions of a take-over can put the
-// same pieces into different sessions, and both totals count when the lost region has returned.
+// Detects pieces that were counted twice around a region take-over. A Sparkplug (MQTT) counter has
+// one total per session. The two regions can assign the same pieces to different sessions, and both
+// totals count once the lost region has returned. The progress is stored in `hub-states`:
 //
-//   hub-states/%overlaps/<adapter>   exists from a take-over until the sessions are compared
-//   hub-states/%overlaps/silent/<adapter>/<type>/<machine>
-//                                    the last lost reading of a machine that has sent none since
-//   hub-states/%overlaps/heard/<adapter>/<type>/<machine>
-//                                    the session in which that machine has now sent one
+//   %overlaps/<adapter>
+//       Exists from a take-over until the sessions have been compared.
+//   %overlaps/silent/<adapter>/<type>/<machine>
+//       The lost region's last reading of a machine that has sent none since the take-over.
+//   %overlaps/heard/<adapter>/<type>/<machine>
+//       The session in which such a machine has resumed sending.
 #pragma once
 
 #include <vector>
@@ -16,12 +18,13 @@
 
 namespace mainstay::integration {
 
-// The next actions, if any: these rows, or their removal after a dead letter for each doubtful
-// total.
+// Returns the next writes of the comparison, if any. They create the rows above, or remove them and
+// add a dead letter for each total that may overlap.
 ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefinition& definition,
                             WallTime now);
 
-// Call it before the messages are stored. If the tenure has ended, it writes nothing.
+// Records the sessions in which silent machines have resumed sending. It must be called before the
+// messages are stored. It writes nothing if the adapter's epoch has ended.
 Result<void> note_first_readings(cluster::Port& port, const Tenure& tenure,
                                  const AdapterDefinition& definition,
                                  const std::vector<RawMessage>& messages);

@@ -23,7 +23,8 @@ std::string digest_part(std::string_view text, std::size_t digits = 12) {
   return hex_of(xxh3_128(text)).substr(0, digits);
 }
 
-// A digest's key names the object, the version, the ID, the body and the channel, in this order.
+// A digest's key consists of hashes of the object (the file name or ID), the version, the ID, the
+// body, and the type with the topic, in this order.
 std::string object_prefix(const InboxRow& message) {
   return "%read/" + message.adapter + "/" + digest_part(file_in(message.id), 16);
 }
@@ -55,11 +56,12 @@ InboxRow identity_in(const Value& row) {
   return message;
 }
 
-// The topics on which an expired message of this type, ID and version has come, with any content.
+// Returns the topics of the expired messages that had this type, ID and version, whatever their
+// content.
 std::set<std::string> topics_in_digests(const record::StateReader& view, const InboxRow& message) {
   std::set<std::string> topics;
   const std::string object = object_prefix(message), id = digest_part(message.id);
-  // The digest of a message without a version has the body in that place.
+  // For a message without a version, the key has the body's hash in place of the version.
   scan_rows(view, hub::states, message.version.empty() ? object : id_prefix(message),
             [&](std::string_view key, const Value& row) {
               const auto part = [&](std::size_t n) {
@@ -73,7 +75,7 @@ std::set<std::string> topics_in_digests(const record::StateReader& view, const I
   return topics;
 }
 
-// Dead letters never expire, so they also stand for messages without a digest.
+// Dead letters never expire, so they also prove the receipt of messages that have no digest.
 bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
                      const std::string& body) {
   const std::string row_key = inbox_key(message.adapter, message.id, message.version);
@@ -91,7 +93,8 @@ std::string memory_key(const std::string& adapter) {
   return adapter + "/%memory";
 }
 
-// The first accepted message has created a fingerprint. It is also the first to be forgotten.
+// Returns whether any inbox rows have expired. The first accepted message created a fingerprint,
+// and its inbox row expires first, so the function checks for a row of that age.
 bool has_forgotten(const record::StateReader& view, const std::string& adapter) {
   record::Revision first = UINT64_MAX;
   view.scan_records(hub::fingerprints, adapter + "/", "",
@@ -113,7 +116,8 @@ bool has_forgotten(const record::StateReader& view, const std::string& adapter) 
 std::vector<Action> expire_row(const char* collection, std::string_view key, const Value& row) {
   if (collection == std::string_view{hub::states}) {
     if (key == memory_key(text_of(row, "adapter"))) return {};
-    // An item's last state stays. Without a time, no release lets it expire.
+    // An item's last state is kept forever. Removing its field "at" keeps earlier releases from
+    // expiring it too.
     if (is_state_version(text_of(row, "version")))
       return {patch_action(hub::states, std::string{key}, Value::object({{"at", Value{}}}))};
   }
@@ -222,7 +226,8 @@ std::vector<Action> save_memory(const record::StateReader& view, const std::stri
   return {put_action(hub::states, memory_key(adapter), row)};
 }
 
-// With an empty inbox, the adapter is known to have been idle for `inbox_kept` after its last read.
+// An empty inbox shows that the adapter ran idle for `inbox_kept` after its last read, so a younger
+// age is safe.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now) {
   const Millis margin = definition.source->inbox_kept / 2;

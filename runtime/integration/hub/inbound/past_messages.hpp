@@ -1,12 +1,13 @@
-// What the hub remembers of messages after their inbox rows have expired. A source can offer a
-// message again years later, so a digest of each one stays. The rows are in hub-states:
+// Recognizes duplicate messages after their inbox rows have expired. A source can deliver a message
+// again years later, so the hub keeps a digest of each one. The rows are in `hub-states`:
 //
-//   %read/<adapter>/<hashes>   a message
+//   %read/<adapter>/<hashes>   the digest of one message
 //   %file/<adapter>/<name>     an archived file that an earlier release has read
-//   <adapter>/%memory          the Memory below
+//   <adapter>/%memory          the struct Memory below
 //
-// Releases before 0.7.0 keep no digests. They leave the first two kinds of rows alone, but delete
-// the third as expired, which shows that they have run. Pure.
+// Releases before 0.7.0 keep no digests. They ignore the first two kinds of rows, but delete the
+// third as expired, so its absence shows that such a release has run. The functions only read the
+// view and return writes.
 #pragma once
 
 #include <cstdint>
@@ -21,23 +22,25 @@ namespace mainstay::integration {
 
 struct Incoming;
 
-// The actions for an expired row of hub-inbox, hub-states or hub-removals.
+// Returns the writes for an expired row of `hub-inbox`, `hub-states` or `hub-removals`. An inbox
+// row is replaced by its digest.
 std::vector<record::Action> expire_row(const char* collection, std::string_view key,
                                        const json::Value& row);
 
 enum class Recall : std::uint8_t {
   unknown,
   duplicate,
-  recurring,  // It was read, but its identity is only its content, which may be true again.
+  // It was read before, but is identified only by its content, which may be current again.
+  recurring,
 };
-// REQUIRES: the message has its hash.
+// Looks a message up in the digests. `message.hash` must be set.
 Recall recall(const record::StateReader& view, const InboxRow& message, const Incoming& incoming,
               const SourceDefinition& source);
 
-// How a message that the inbox takes for new reuses the ID of the one that wrote a record.
+// How a message that is not a duplicate reuses the ID of the message that wrote a record.
 enum class Reuse : std::uint8_t {
   none,
-  version,  // Its version has come before with other content, and has left the inbox.
+  version,  // An expired message had the same version, but other content.
   topic,    // The record came from another topic, under another version.
 };
 Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const MappedRecord& mapped,
@@ -46,10 +49,11 @@ Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const M
 // Whether the message has a dead letter that is open or discarded.
 bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message);
 
-// Whether the message has no other version than a hash of its content.
+// Returns whether the message's version is only a hash of its content.
 bool has_hash_version(const InboxRow& message);
 
-// As remembered(), but a digest or a dead letter also counts as having received the message.
+// Works like remembered(), but also counts a digest or a dead letter as proof that the message was
+// received.
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,
                            const RawMessage& message);
 
@@ -57,19 +61,22 @@ record::Action put_read_file(const std::string& adapter, const std::string& name
 bool is_read_file(const record::StateReader& view, const std::string& adapter,
                   const std::string& name);
 
+// Describes how complete the hub's record of an adapter's past messages is.
 struct Memory {
-  bool has_gaps = false;       // An earlier release has forgotten messages.
-  bool knows_archive = false;  // The files that it has certainly read have their rows.
-  bool is_reset = false;       // The source is catching up from a position that an operator set.
+  bool has_gaps = false;  // An earlier release has expired messages without keeping digests.
+  // The archived files that this release certainly read have "%file" rows.
+  bool knows_archive = false;
+  bool is_reset = false;  // The source is catching up from a position that an operator set.
 
   bool operator==(const Memory&) const = default;
 };
 Memory memory_of(const record::StateReader& view, const std::string& adapter);
-// Returns nothing if the row already says so.
+// Returns the write that stores `memory`, or no writes if the row is up to date.
 std::vector<record::Action> save_memory(const record::StateReader& view, const std::string& adapter,
                                         const Memory& memory);
 
-// An archived file of this age was read before the stored position, with a wide margin.
+// Returns an age beyond which an archived file was certainly read before the position was stored.
+// It includes a wide safety margin.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now);
 

@@ -16,8 +16,8 @@ std::string source_position_key(const std::string& adapter) {
   return adapter + "/source";
 }
 
-// An external system that is down cannot judge a position, and must not keep an operator from
-// setting one.
+// Tests the position with one fetch. The position is accepted if the external system is
+// unreachable, so that an outage does not prevent an operator from setting it.
 Result<void> try_position(Adapter& trial, const std::string& position) {
   if (position.empty()) return {};
   const auto page = trial.fetch(position, 1);

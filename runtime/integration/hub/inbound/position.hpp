@@ -16,23 +16,24 @@ namespace mainstay::integration {
 inline constexpr const char* position_command = "position";
 
 struct SavedPosition {
-  std::string position;  // as the adapter returned it, including any extension
-  std::string at;        // when it was saved; "" if no position was ever saved
-  // The operator who set it, until the adapter moves on. Such a position does not prove that
-  // anything was read, so it must never be acknowledged.
+  std::string position;  // The position as the adapter returned it, including any extension.
+  std::string at;        // The time at which it was saved, or "" if none was ever saved.
+  // The operator who set the position. It is cleared when the adapter advances. Such a position
+  // does not prove that anything was read, so it must never be acknowledged.
   std::optional<std::string> set_by;
 };
 
 SavedPosition saved_position(const record::StateReader& view, const std::string& adapter);
 record::Action put_position(const std::string& adapter, const SavedPosition& saved);
 
-// The request for a new position that the adapter has not carried out yet.
+// Returns the pending command to change the position, if there is one.
 std::optional<CommandRow> pending_position(const record::StateReader& view,
                                            const std::string& adapter);
 
-// Saves the requested position and finishes the command in one commit. The command fails instead if
-// `trial` rejects the position. Discard `trial` afterwards, because nothing that it fetched is
-// committed. REQUIRES: no Source of this tenure exists. Errors: of the port.
+// Saves the requested position and finishes the command, in one commit. The position is first
+// tested with a fetch on the adapter instance `trial`, and the command fails if that rejects it.
+// Discard `trial` afterwards, because its fetched messages are not committed. No Source may exist
+// for this epoch during the call. Errors: those of the port.
 Result<Step> change_position(cluster::Port& port, const Tenure& tenure, CommandRow command,
                              Adapter& trial);
 

@@ -18,7 +18,7 @@ std::optional<EffectRow> rejected_operation(const record::StateReader& view,
   const std::string control =
       unpadded(message.id.substr(start, message.id.find('/', start) - start));
   if (control.empty()) return std::nullopt;
-  // Searching the bytes saves parsing nearly every row.
+  // A text search for the control number avoids parsing nearly all rows.
   const std::string ending = control + '"';
   std::optional<EffectRow> latest;
   view.scan_records(

@@ -1,5 +1,6 @@
-// An EDI partner names a rejected document only by its control number. The adapter reports that as
-// an unreadable message with the ID <partner>/<message type>/<control number>/<partner's number>.
+// Finds the outbound operation that an EDI partner has rejected. The partner names the document
+// only by its control number. The adapter reports the rejection as an unreadable message with the
+// ID <partner>/<message type>/<control number>/<partner's number>.
 #pragma once
 
 #include <optional>

@@ -45,7 +45,7 @@ std::optional<record::Action> note_removal(const std::string& adapter, const Map
   if (sequence.empty() || compare_sequences(mapped.sequence, sequence) > 0)
     sequence = mapped.sequence;
   if (sequence.empty()) return std::nullopt;
-  // As records say it.
+  // The sequence is stored under `origin`, as in records, so that sequence_of() can read it.
   return put_action(
       hub::removals, removal_key(mapped),
       Value::object({{"adapter", Value::string(adapter)},

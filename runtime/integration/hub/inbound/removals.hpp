@@ -1,5 +1,6 @@
-// What counterparts removed stays away when an older message comes late: hub-removals/<collection>/
-// <key> keeps how new the removal was for as long as a message is recognised again.
+// Keeps a late message from recreating a record that an external system has deleted. The row
+// hub-removals/<collection>/<key> stores the sequence value of the deletion for the period
+// `inbox_kept`.
 #pragma once
 
 #include <optional>
@@ -13,12 +14,13 @@
 
 namespace mainstay::integration {
 
-// Whether a record that is not there was removed later than what `mapped` tells of it: by a
-// counterpart's word, or by somebody else as long as its last version is known.
+// Returns whether `mapped` is older than the deletion of its record. It compares the sequence with
+// the row in `hub-removals`, and with the record's last version if the history still has it. The
+// latter also covers deletions by clients.
 bool is_older_than_removal(const record::StateReader& view, const MappedRecord& mapped);
 
-// Notes a removal; `stored`: the record until then, if there is one. Nothing: neither says how new
-// it is.
+// Returns the write that records a deletion in `hub-removals`. `stored` is the record being
+// deleted, if it exists. Returns nothing if neither has a sequence value.
 std::optional<record::Action> note_removal(const std::string& adapter, const MappedRecord& mapped,
                                            const std::optional<json::Value>& stored,
                                            const std::string& now);

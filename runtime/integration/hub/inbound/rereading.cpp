@@ -57,7 +57,8 @@ Value member_or_null(const Value& object, std::string_view name) {
   return member == nullptr ? Value{} : *member;
 }
 
-// A write in this region after the returned revision may be later than a lost message.
+// Returns the revision at which the lost period began. A local write after it may be newer than a
+// lost message.
 record::Revision start_of_loss(const record::StateReader& view, const placement::RegionRole& role,
                                const std::string& adapter) {
   const record::Revision restored = restored_at(view, role);
@@ -66,7 +67,8 @@ record::Revision start_of_loss(const record::StateReader& view, const placement:
   return std::max(role.paired_at, read ? read->record.revision : 0);
 }
 
-// Whether the lost region had this write before it made the commits that never arrived.
+// Returns whether the lost region had received this write before it made the commits that were
+// lost.
 bool precedes_lost_commits(const record::StateReader& view, const placement::RegionRole& role,
                            const record::Record& write) {
   if (!role.take_over || role.take_over->region != role.number) return false;
@@ -74,8 +76,8 @@ bool precedes_lost_commits(const record::StateReader& view, const placement::Reg
   return then && write.revision <= then->acknowledged && write.stamp.millis < then->position_millis;
 }
 
-// An ODBC source recovers one table after the other, so a row may be older than the recovered row
-// of another table whose change it would replace.
+// An ODBC source recovers its tables one at a time. A row may therefore be older than the recovered
+// row from another table whose change it would replace.
 bool replaces_other_table(const record::StateReader& view, const RereadUpdate& update,
                           const Value& stored) {
   const Value origin = member_or_null(stored, origin_member);
@@ -98,7 +100,8 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
     if (author == Author::recovered_message &&
         !replaces_other_table(view, update, version->value()))
       continue;
-    // Messages that are not known to be lost follow each other as usual.
+    // If the message is not known to be from the lost period, it may overwrite other messages as
+    // usual.
     if (!update.incoming.recovers && author != Author::client) continue;
     const Value value = version->value();
     if (author != Author::client && has_higher_sequence(update, value)) continue;
@@ -111,7 +114,8 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
   return apply_reread();
 }
 
-// Outbound operations outlive the tombstone of their record.
+// Returns whether an outbound operation was ever created for the record. Operations outlive the
+// record's tombstone, so this shows that a missing record once existed.
 bool was_exported(const record::StateReader& view, const RereadUpdate& update) {
   bool found = false;
   for (const char* index : {"trace", "subject"})
@@ -155,16 +159,18 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const bool is_first_write = current->record.version % record::version_range_step == 1;
   if (!is_suspect) return order == 0 && !is_first_write ? park_reread(update) : apply_reread();
   if (order < 0 || (order == 0 && incoming.is_of_past())) return skip_reread(update);
-  // If the message had been read, the record would have more than the version of another message.
+  // The record has only one version, from another message. Had this message been read, there would
+  // be a second one.
   const bool is_untouched = is_first_write && !origin.is(json::Type::null);
-  // Messages come in their original order, so none that follows a lost one can be a forgotten one.
+  // Messages are read in their original order. A message that follows one from the lost period is
+  // therefore too recent to have expired.
   const bool follows_lost =
       incoming.recovers && author_of(view, *current) == Author::recovered_message;
   return order > 0 || is_untouched || follows_lost ? apply_reread() : park_reread(update);
 }
 
-// Whether the record was last written by other content under the message's name. The rows of a
-// file, "<name>#<number>", share their name.
+// Returns whether the record was last written by a message with the same name but other content.
+// The rows of a file, whose IDs are "<name>#<number>", count as having the same name.
 bool follows_other_content(const record::StateReader& view, const InboxRow& message,
                            const RecordVersion& current) {
   const Value origin = member_or_null(current.value(), origin_member);
@@ -173,7 +179,7 @@ bool follows_other_content(const record::StateReader& view, const InboxRow& mess
           author_of(view, current) == Author::message);
 }
 
-// Whether messages, and no client, have written the record since `time`.
+// Returns whether at least one message, and no client, has written the record since `time`.
 bool has_only_messages_since(const record::StateReader& view, std::optional<RecordVersion> version,
                              WallTime time) {
   bool has_message = false;
@@ -211,19 +217,21 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
   if (incoming.letter) return decide_replayed(view, update);
   const bool may_be_known =
       update.was_read || incoming.may_be_forgotten || incoming.is_of_read_file;
-  // The restored position also brings lost messages, but mixed with new ones.
+  // During a recovery, ordinary fetches from the restored position also return lost messages, mixed
+  // with fresh ones.
   const bool may_be_lost =
       incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
   if (!may_be_known && !may_be_lost) return apply_reread();
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);
-  // A repair creates the records that are missing, which may take several messages.
+  // A repair recreates missing records, and several messages may have to write the same record.
   if (incoming.repairs) {
     if (!current || current->record.tombstone ||
         has_only_messages_since(view, current, incoming.asked_at))
       return apply_reread();
     if (update.was_read) return skip_reread(update);
   }
-  // Known content that a sender delivers again may be a stray copy or a new instruction.
+  // Known content that is delivered again may be a stray copy or an intended repeat, so an operator
+  // decides.
   if (update.was_read && update.message.id != update.message.hash &&
       !(current && follows_other_content(view, update.message, *current)))
     return park_reread(update);

@@ -1,6 +1,8 @@
-// Keeps a message from undoing a later change when the hub has no proof of having read it. The
-// proof is missing if a lost cluster or region read the message, or if an earlier release forgot
-// it. The record and its history then decide, and a person decides if they cannot. Pure.
+// Prevents a message from undoing a later change when the hub cannot tell whether it has read that
+// message before. This happens if a lost cluster or region read the message, or if an earlier
+// release expired it without a digest. The record and its history then decide. If they are
+// inconclusive, the message becomes a dead letter for an operator. The functions only read the
+// view.
 #pragma once
 
 #include <string>
@@ -12,16 +14,18 @@ namespace mainstay::integration {
 struct RereadUpdate {
   const Incoming& incoming;
   const InboxRow& message;
-  const MappedRecord& mapped;  // Its value is not used.
-  const json::Value& result;   // The record without its new origin, or null for a deletion.
-  bool was_read = false;       // The hub knows the message, and processes it all the same.
+  const MappedRecord& mapped;  // Its `value` is not used.
+  // The updated record before its origin is set, or null for a deletion.
+  const json::Value& result;
+  bool was_read = false;  // Whether it is a known message that is processed again anyway.
 };
 
 bool has_higher_sequence(const RereadUpdate& update, const json::Value& stored);
-// Whether `result` lacks something that the change from `before` to `after` has brought.
+// Returns whether `result` would revert any part of the change from `before` to `after`.
 bool undoes(const json::Value& result, const json::Value& before, const json::Value& after);
 
-// The outcome is apply, skip or park. REQUIRES: the update changes the record.
+// Decides whether to apply the update, skip it or create a dead letter. The update must be one that
+// changes the record.
 LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& update);
 
 }  // namespace mainstay::integration

@@ -1,8 +1,9 @@
-// A review reads a source's past page by page, between the fetches, and picks out some messages.
-// Its progress is not stored, so it starts again after a restart. One thread.
+// Review is the base class of background tasks that read a source's old messages page by page,
+// between regular fetches, and select some of them. Its progress is not stored, so it starts over
+// after a restart. It is not thread-safe.
 //
-// The past also contains what the next fetch would bring anyway. A review therefore holds the
-// messages until the source has caught up once more, and judges them again.
+// The pages also contain messages that the next fetch would return anyway. A review therefore holds
+// the selected messages until the source has caught up once more, and then evaluates them again.
 #pragma once
 
 #include <deque>
@@ -13,7 +14,7 @@
 
 namespace mainstay::integration {
 
-// All must outlive the review.
+// The objects that a review uses. All of them must outlive it.
 struct ReviewParts {
   const AdapterDefinition& definition;
   const Tenure& tenure;
@@ -27,20 +28,24 @@ class Review {
   explicit Review(const ReviewParts& parts) : parts_{parts} {}
   virtual ~Review() = default;
 
-  // Starts the review if it is due. REQUIRES: it is not active.
+  // Starts the review if it is due. The review must not be active.
   void look(const record::StateReader& view);
   bool is_active() const { return is_active_; }
-  // `catch_ups` counts how often the source has caught up. Errors: of the port.
+  // Does one piece of work. `catch_ups` is the number of times that the source has caught up.
+  // Errors: those of the port.
   Result<Step> step(std::uint64_t catch_ups);
-  // Whether it cannot continue until the source has caught up again.
+  // Returns whether the review cannot continue until the source has caught up again.
   bool needs_fetch() const;
 
  protected:
   // Returns the ranges to read, or none if the review is not due.
   virtual std::deque<Range> begin(const record::StateReader& view) = 0;
+  // Returns whether to select the message.
   virtual bool holds(const record::StateReader& view, const RawMessage& message) = 0;
+  // Processes the selected messages, after the source has caught up.
   virtual Result<Step> settle(std::vector<RawMessage> held) = 0;
-  // Called until it returns idle. `failures` has the types that could not be read.
+  // Completes the review, and is called until it returns Step::idle. `failures` has the error of
+  // each message type that could not be read.
   virtual Result<Step> finish(const std::map<std::string, Error>& failures) = 0;
   virtual Millis pause_after(Millis /*page_took*/) const { return {}; }
 
@@ -51,16 +56,16 @@ class Review {
 
   bool is_active_ = false;
   std::deque<Range> ranges_;
-  std::string position_;  // in the first range
+  std::string position_;  // The read position within the first range.
   std::map<std::string, Error> failures_;
   unsigned retries_ = 0;
   std::vector<RawMessage> held_;
   std::size_t held_bytes_ = 0;
-  std::uint64_t read_at_ = 0;  // `catch_ups` when the last page was read
+  std::uint64_t read_at_ = 0;  // The value of `catch_ups` when the last page was read.
   MonotonicTime next_page_{};
 };
 
-// Whether a later attempt to read the past may succeed.
+// Returns whether the error is transient, so that a retry may succeed.
 bool is_passing(const Error& error);
 
 }  // namespace mainstay::integration

@@ -15,15 +15,16 @@ using MappingsByType = std::map<std::string, std::shared_ptr<const Mapping>>;
 class ReadsMappings {
  public:
   virtual ~ReadsMappings() = default;
-  // Called before the first fetch.
+  // Passes the source's mappings to the adapter. It is called before the first fetch.
   virtual void take_mappings(const MappingsByType& mappings) = 0;
 };
 
-// The mappings show to which record a reading is credited.
+// The interface of an adapter that keeps running totals. It needs the mappings to determine which
+// record a reading is credited to.
 class KeepsTotals : public ReadsMappings {
  public:
-  // Returns the position to save when an operator replaces `saved` with `asked`. It keeps the
-  // totals, which would otherwise be counted again.
+  // Returns the position to save when an operator replaces `saved` with `asked`. The result keeps
+  // the totals in `saved`, so that they are not counted again.
   virtual std::string with_totals_of(const std::string& saved, const std::string& asked) const = 0;
 };
 

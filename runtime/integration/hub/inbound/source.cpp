@@ -27,9 +27,9 @@ namespace {
 using json::Value;
 using record::Action;
 
-// How often a worker looks for what people asked for.
+// How often the worker checks for operator commands and dead letters to retry.
 constexpr Millis look_every{500};
-// Then the worker sees whether somebody wants it to end.
+// The longest blocking wait, so that the worker notices a stop request promptly.
 constexpr Millis wait_at_a_time{50};
 constexpr Millis trim_every{5'000};
 constexpr std::size_t trim_rows = 64;
@@ -73,10 +73,10 @@ Result<Step> Source::load() {
   if (!MUTANT(takeover_from_the_beginning)) position_ = saved.position;
   path_ = path_of(*view, definition_, source_path, port_.wall());
   intake_.follow(*view);
-  // An earlier life may have ended between the commit and the acknowledgement.
+  // The previous worker may have stopped between the commit and the acknowledgement.
   acknowledged_ = position_.empty() || (saved.set_by && !MUTANT(set_position_acknowledged));
   memory_ = memory_of(*view, tenure_.adapter);
-  // Files are archived when they are read, so no position brings them back.
+  // Files are archived once they are read, so resetting the position does not return them again.
   memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
   std::vector<Action> actions = reviews_->look_back.schedule(*view);
@@ -106,8 +106,8 @@ Result<Step> Source::remember(const Memory& memory) {
   return commit_actions(port_, tenure_, std::move(actions));
 }
 
-// The archive shows what an earlier release has read and forgotten. After a restore or a take-over,
-// however, its newest files may have to be read again.
+// Records the archived files as read, because an earlier release has kept no digests of them. After
+// a restore or a take-over, the newest files are left out, because they may have to be read again.
 Result<Step> Source::learn_archive() {
   std::optional<Millis> age;
   {
@@ -147,7 +147,8 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
   std::vector<Incoming> incoming(messages.size(), common);
   for (std::size_t i = 0; i < messages.size(); ++i) {
     incoming[i].message = std::move(messages[i]);
-    // The messages of quarantined files follow those of the adapter's page.
+    // The messages of quarantined files come after the adapter's page, and have no entry in
+    // files_of_page().
     if (files_ != nullptr && memory_.knows_archive && i < files_->files_of_page().size())
       incoming[i].is_of_read_file =
           is_read_file(*view, tenure_.adapter, files_->files_of_page().at(i));
@@ -196,7 +197,8 @@ void Source::look_for_reviews(const record::StateReader& view) {
     if (review != nullptr && !review->is_active()) review->look(view);
 }
 
-// An adapter reads only one part of the past at a time. A resync needs to know the beginning.
+// Selects the review to run, because an adapter can read only one range of old messages at a time.
+// The listing of pre-existing rows goes before a resync, which depends on it.
 Review* Source::current_review() {
   if (reviews_->letters.is_active()) return &reviews_->letters;
   if (!trouble_.empty()) return nullptr;
@@ -204,7 +206,8 @@ Review* Source::current_review() {
   return !backfill_ && reviews_->look_back.is_active() ? &reviews_->look_back : nullptr;
 }
 
-// Turn by turn, so that neither the past nor the present waits for the other.
+// Alternates between reading old messages (a review or backfill) and fetching fresh ones, so that
+// neither starves the other.
 Result<Step> Source::read_on() {
   Review* const review = current_review();
   const bool is_search = review == &reviews_->letters;
@@ -226,8 +229,9 @@ Result<Step> Source::read_on() {
   return has_past && !has_reviewed ? Step::worked : wait_for_news();
 }
 
-// There is nothing to do before the next fetch, unless the counterpart itself says so: also while
-// something else of it cannot be read. One that cannot be heard either is left alone until then.
+// Waits until the next fetch is due, or until the adapter signals that data has arrived. The signal
+// is honored even while another part of the external system is unreadable. If waiting for the
+// signal fails too, the worker pauses instead.
 Step Source::wait_for_news() {
   const auto until_next = [this] {
     return std::chrono::ceil<Millis>(next_fetch_ - port_.monotonic());
@@ -243,7 +247,8 @@ Step Source::wait_for_news() {
   return pause_ > Millis{0} ? Step::idle : Step::worked;
 }
 
-// At every node it shows whether the counterpart can be read; how it cannot may vary.
+// Stores the current read error, so that every node can report it. This is done only when reading
+// starts or stops failing, since the error text may vary.
 Result<Step> Source::tell_trouble() {
   path_.trouble = trouble_;
   return commit_actions(port_, tenure_, {put_path(path_)});
@@ -258,7 +263,8 @@ Result<void> Source::tell_truncated() {
   return {};
 }
 
-// Nothing waits for one that fails: the next one says it too.
+// Acknowledges the position to the external system. A failure blocks nothing, because the next
+// acknowledgement covers this one.
 void Source::acknowledge() {
   auto done = tell_truncated();
   if (done) done = adapter_.acknowledge(position_);
@@ -293,7 +299,8 @@ Result<Step> Source::fetch() {
   std::vector<Action> with;
   if (moved)
     with.push_back(put_position(tenure_.adapter, {page->position, time_text(port_.wall()), {}}));
-  // With this page everything is in that the counterpart had when the fetch began.
+  // The heartbeat arrives only with the last page, which completes the data that the external
+  // system had when the fetch began.
   const bool beats = unreadable.empty() && (!more || MUTANT(heartbeat_before_messages)) &&
                      port_.monotonic() >= next_heartbeat_;
   PathRow path = path_;
@@ -325,7 +332,8 @@ Result<Step> Source::fetch() {
   if (has_caught_up_) ++catch_ups_;
   if (beats) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   if (moved) acknowledge();
-  // What comes again with every page, as with polls that overlap, is no news.
+  // Overlapping polls return the same items each time, so duplicates do not trigger an immediate
+  // fetch.
   const bool has_news =
       only_polls(definition_) ? intake_.counts().duplicates < if_all_known : !empty;
   if (more || (moved && has_news)) return Step::worked;
@@ -345,7 +353,8 @@ Result<Step> Source::look_for_requests() {
     look_for_reviews(*view);
     after_take_over = watch_overlaps(*view, definition_, port_.wall());
     has_returned = return_watch_.is_due(*view, port_.monotonic());
-    // The host notes the return only once a minute, and the homes may be handed back before that.
+    // The adapter host records the peer's return only once a minute. The home role may move back to
+    // that region sooner, so the return is recorded here too.
     if (has_returned && incomplete_recovery(*view, tenure_.adapter))
       if (auto actions = tend_doubt(*view, definition_, port_.wall()); !actions.empty())
         after_take_over.push_back(std::move(actions));
@@ -358,7 +367,7 @@ Result<Step> Source::look_for_requests() {
   }
   if (!after_take_over.empty()) return commit_groups(port_, tenure_, std::move(after_take_over));
   for (const Incoming& one : letters) {
-    // The error's code begins the reason only if decode() has failed.
+    // The reason starts with this error code only if decode() has failed.
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||
         !one.letter->reason.starts_with(to_string(Errc::invalid_argument)))
       continue;
@@ -374,7 +383,8 @@ Result<Step> Source::look_for_requests() {
   return Step::worked;
 }
 
-// Expires the rows that are older than `inbox_kept`: some rows at a time, round and round.
+// Expires the rows that are older than `inbox_kept`. Each call scans a limited batch, and the scan
+// wraps around.
 Result<Step> Source::trim() {
   if (has_version_five_ && !has_version_five_()) {
     TRY_ASSIGN(const bool has_removed, remove_rows_of_version_five(port_));
@@ -405,7 +415,8 @@ Result<Step> Source::trim() {
       trim.trimmed_to = whole ? std::string{} : last;
     }
     if (actions.empty()) return Step::idle;
-    // From now on, a missing inbox row is no sign of a gap.
+    // The Memory row is saved in the same commit, so that the missing inbox rows are not taken for
+    // ones that an earlier release expired without digests.
     for (Action& action : save_memory(*view, tenure_.adapter, memory_))
       actions.push_back(std::move(action));
   }

@@ -1,9 +1,10 @@
-// The worker that brings a counterpart's messages in: fetches a page, makes records of it, and
-// commits inbox rows, records and position together, so that a message takes effect once however
-// often it is fetched. What cannot be taken parks as a dead letter, and the rest goes on (R2-R9 of
-// docs/integration/hub.md). Also carries out what people ask for: replays and backfills.
+// Source is the worker that imports an external system's messages. It fetches a page, maps it to
+// records, and commits the inbox rows, the records and the read position together. A message
+// therefore takes effect once, however often it is fetched. A message that cannot be applied
+// becomes a dead letter, and the others continue (see docs/integration/hub.md). The worker also
+// runs the replays and backfills that operators request.
 //
-// Passive: step() does one piece of work and returns. One thread.
+// It has no thread of its own: step() does one piece of work and returns. It is not thread-safe.
 #pragma once
 
 #include <array>
@@ -33,19 +34,21 @@ class Review;
 
 class Source {
  public:
-  // All must outlive it. REQUIRES: the definition has a source. `has_version_five` says whether the
-  // cluster may store the rows of that version now (way_down.hpp).
+  // All references must outlive the Source, and the definition must have a source.
+  // `has_version_five` returns whether the cluster currently allows the rows of cluster version 5
+  // (way_down.hpp).
   Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter, cluster::Port& port,
          Random& random, std::function<bool()> has_version_five = {});
   ~Source();
 
-  // Errors: the cluster could not be asked, or an outcome is unknown: make a new Source, which goes
-  // on from what is committed. Failures of the counterpart are no errors here: they end in pause().
+  // Does one piece of work. An error means that the cluster was unreachable or that a commit's
+  // outcome is unknown. The caller must then create another Source, which resumes from the
+  // committed state. A failure of the external system is not an error, and only lengthens pause().
   Result<Step> step();
-  // After an idle step: how long to wait before the next, unless something changed.
+  // Returns how long to wait after an idle step, unless something changes earlier.
   Millis pause() const { return pause_; }
   const SourceCounts& counts() const { return intake_.counts(); }
-  // Why the counterpart could not be read the last time; "" when it could.
+  // Returns why the last read from the external system failed, or "" if it succeeded.
   const std::string& trouble() const { return trouble_; }
 
  private:
@@ -77,9 +80,9 @@ class Source {
   const Tenure tenure_;
   Adapter& adapter_;
   cluster::Port& port_;
-  ExchangeFiles* const files_;  // of the adapter, or null
+  ExchangeFiles* const files_;  // The adapter's file interface, or null.
   Intake intake_;
-  // Rows that are forgotten in time, and how far each collection is looked through.
+  // A collection whose rows expire, with the key at which the scan for expired rows continues.
   struct Trim {
     const char* collection;
     std::string prefix, trimmed_to;
@@ -89,18 +92,19 @@ class Source {
   bool loaded_ = false;
   std::string position_;
   bool acknowledged_ = true;
-  std::string unacknowledged_;  // why the last one failed; "": it did not
+  std::string unacknowledged_;  // The error of the last acknowledgement, or "".
   Millis pause_{};
   std::string trouble_;
-  PathRow path_;  // as committed
+  PathRow path_;  // The source's heartbeat row, as last committed.
   MonotonicTime next_heartbeat_{};
   MonotonicTime next_fetch_{};
-  MonotonicTime rested_{};  // one that failed is not asked before, whatever it tells
+  // The earliest time for a fetch after a failure, even if the adapter signals data.
+  MonotonicTime rested_{};
   MonotonicTime next_look_{};
   MonotonicTime next_trim_{};
   std::optional<CommandRow> backfill_;
   bool backfill_next_ = false;
-  bool has_caught_up_ = false;  // The last fetch left nothing to read.
+  bool has_caught_up_ = false;  // Whether the last fetch left nothing to read.
   Memory memory_;
   ReturnWatch return_watch_;
   const std::function<bool()> has_version_five_;

@@ -1,4 +1,5 @@
-// The part of Source that carries out backfills and full resyncs.
+// The part of Source that runs backfills and full resyncs (sweeps). A recovery is the full resync
+// after a restore or a region take-over.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -22,6 +23,7 @@ namespace {
 
 constexpr Millis unreadable_pause_max{10'000};
 
+// Records in the resync's progress that this message type could not be read.
 void leave_type(CommandRow& sweep, const std::string& type, const std::string& why) {
   if (sweep.progress.is(Type::null)) sweep.progress = Value::object();
   json::Array types = json::items_at(sweep.progress, "left_types");
@@ -33,8 +35,8 @@ void leave_type(CommandRow& sweep, const std::string& type, const std::string& w
   sweep.progress.set("left_types", Value::array(std::move(types)));
 }
 
-// Owners clear their oldest rows first. So a row from before the loss shows that the later ones are
-// still there.
+// Records that the table still has a row that the hub read before the loss. External systems delete
+// their oldest rows first, so the later rows then still exist too.
 void note_kept_rows(const record::StateReader& view, const std::vector<RawMessage>& messages,
                     CommandRow& sweep) {
   for (const RawMessage& message : messages) {
@@ -62,7 +64,8 @@ std::vector<Notice> notices_of_cleared_rows(const AdapterDefinition& definition,
   return notices;
 }
 
-// The types of a folder are read in one pass, because an order and its changes must stay in order.
+// Returns the range that the command reads next. All message types in a folder are read in one
+// pass, because an order and its changes must keep their sequence.
 Range range_to_read(const CommandRow& command, const SourceDefinition& source, bool is_folder) {
   Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
               text_of(command.arguments, "to")};
@@ -108,8 +111,9 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
   return commit_actions(port_, tenure_, std::move(actions));
 }
 
-// A sweep is the backfill of everything, one type after the other: where the last page stands in
-// its progress. This type is done, or the counterpart cannot read it again (`failed`).
+// Advances a full resync to the next message type, or finishes it. The current type is either
+// complete or, if `failed` is set, unreadable. The command's progress holds the current type and
+// position.
 Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed) {
   CommandRow& command = *backfill_;
   const auto& types = definition_.source->types;
@@ -137,7 +141,8 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
                         {put_action(hub::commands, command_key(command), to_value(command))});
 }
 
-// A recovery ends with the quarantined files, because their dead letters may have been lost too.
+// Reads the next page of a backfill. A recovery appends the quarantined files to its last page,
+// because their dead letters may have been lost too.
 Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
   const SourceDefinition& source = *definition_.source;
   TRY_ASSIGN(Page page,
@@ -146,7 +151,7 @@ Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
                                       source.types.upper_bound(range.type) == source.types.end());
   if (files_ == nullptr || !is_recovery(command) || !is_last) return page;
   auto unreadable = files_->quarantined();
-  // Any other error would end the recovery without this page.
+  // The error is reported as transient, because any other would end the recovery without this page.
   if (!unreadable) return fail(Errc::unavailable, unreadable.error().message);
   for (RawMessage& message : *unreadable) page.messages.push_back(std::move(message));
   return page;
@@ -167,10 +172,12 @@ Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessag
 
 Result<Step> Source::backfill() {
   CommandRow& command = *backfill_;
-  // The saved position recovers the lost changes, without the messages that were forgotten.
+  // For a polled source, fetching from the restored position recovers the lost changes. A full read
+  // would also return old messages for which an earlier release kept no digests.
   if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
     return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
-  // The pending rows come first, so that they are not taken for old ones.
+  // The pending rows are fetched first, so that they are not mistaken for rows from before the
+  // first start.
   if (definition_.kind == "odbc" && json::flag_at(command.arguments, "unstarted") &&
       !has_caught_up_)
     return Step::idle;
@@ -178,8 +185,8 @@ Result<Step> Source::backfill() {
   if (command.progress.is(Type::null)) command.progress = Value::object();
   const Range range = range_to_read(command, *definition_.source, files_ != nullptr);
   auto page = read_past(command, range);
-  // An outage can have any error, such as that of a lost mount or an expired password. Nobody
-  // repeats a recovery, so it gives up on the past only while the present can be read.
+  // An outage can cause any error, for example through a lost mount or an expired password. A
+  // recovery is never repeated, so it gives up on old messages only if a regular fetch succeeds.
   if (!page && is_recovery(command) && !is_passing(page.error()) &&
       page.error().code != Errc::unsupported) {
     rested_ = {};

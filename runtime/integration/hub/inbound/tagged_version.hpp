@@ -8,12 +8,12 @@
 
 namespace mainstay::integration {
 
-// "=<hash>=<tag>". REQUIRES: the hash has no '='.
+// Returns "=<hash>=<tag>". The hash must not contain '='.
 inline std::string tagged_version(std::string_view hash, std::string_view tag) {
   return std::string{"="}.append(hash).append("=").append(tag);
 }
 
-// The version as the source names it: the tag of a tagged version, and any other version as it is.
+// Returns the source's own version: the tag of a tagged version, or any other version unchanged.
 inline std::string source_version(const std::string& version) {
   const std::size_t mark = version.starts_with('=') ? version.find('=', 1) : std::string::npos;
   return mark == std::string::npos ? version : version.substr(mark + 1);

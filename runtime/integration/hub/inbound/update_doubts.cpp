@@ -28,7 +28,8 @@ Decimal amount_or_zero(const Value& object, const char* name) {
   return Decimal::parse(text_of(object, name)).value_or(Decimal{});
 }
 
-// The ID of an EDI message begins with its sender.
+// Returns the sender of an EDI message if it is not the configured partner, or "". The message's ID
+// begins with its sender.
 std::string foreign_sender(const RecordUpdate& update) {
   if (update.definition.kind != "edi") return "";
   const Value* envelope = update.definition.settings.find("envelope");
@@ -56,8 +57,9 @@ std::string moved_shipment(const RecordUpdate& update) {
       update.mapped.key, before, now);
 }
 
-// A warehouse may report the parts of a shipping order under that order's number. A correction
-// looks the same, so the message is applied.
+// Returns a notice text if an already shipped shipment is reported again with other data. A
+// warehouse may report partial shipments under the same number. This cannot be distinguished from a
+// correction, so the message is applied anyway.
 std::string second_departure(const RecordUpdate& update) {
   const Value &stored = update.stored, &now = update.mapped.value;
   if (update.mapped.collection != "shipments" || !has_left(stored) || !has_left(now)) return "";
@@ -67,7 +69,8 @@ std::string second_departure(const RecordUpdate& update) {
   };
   const Value* request = json::find(now, "/extension/depositor_order");
   const bool has_number = request == nullptr || *request != Value::string(text_of(now, "shipment"));
-  // Other sources may give the time of each change as the date.
+  // Sources other than EDI may put the time of each change in `shipped_at`, so the lines must
+  // differ too.
   if (update.definition.kind == "edi" ? !differs("shipped_at") && (has_number || !differs("lines"))
                                       : !differs("shipped_at") || !differs("lines"))
     return "";
@@ -77,7 +80,7 @@ std::string second_departure(const RecordUpdate& update) {
       update.mapped.key, update.message_id);
 }
 
-// Each stored line that an order change names, with its change.
+// Returns each stored line that an order change refers to, paired with its change.
 std::vector<std::pair<const Value*, const Value*>> amended_lines(const RecordUpdate& update) {
   if (update.mapped.lists.empty() || !update.mapped.collection.ends_with("orders")) return {};
   std::map<std::string, const Value*> stored;
@@ -90,7 +93,8 @@ std::vector<std::pair<const Value*, const Value*>> amended_lines(const RecordUpd
   return pairs;
 }
 
-// A plant may keep no production orders in the hub at all.
+// Returns whether no production order has this number. Returns false if there are none at all,
+// because a plant may not keep them in the hub.
 bool is_unknown_job(const record::StateReader& view, const std::string& number) {
   bool has_jobs = false, is_known = false;
   scan_by(view, "production_orders", "order", number, "", [&is_known](const auto&...) {
@@ -114,8 +118,9 @@ bool overwrites_edited_count(const RecordUpdate& update) {
   return author && author->is_caller();
 }
 
-// If the disposition is the message's version, the inbox cannot see that an ID was reused, or that
-// a result has arrived after its decision.
+// Returns why an update of a quality result needs review, or "". If the disposition serves as the
+// message's version, the inbox cannot detect a reused ID, or a result that arrives after its
+// disposition.
 std::string doubtful_result(const RecordUpdate& update) {
   const auto is_versioned = [](const Value& result) {
     const std::string disposition = text_of(result, "disposition");
@@ -190,8 +195,8 @@ std::string doubt_of_lines(const RecordUpdate& update) {
   return "";
 }
 
-// Only an original states both a status and lines. The rule for late messages protects a
-// cancellation.
+// An original order is recognized by having both a status and lines. A cancelled order needs no
+// check here, because the status order already protects it from late messages.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping) {
   const MappedRecord& mapped = update.mapped;
   if (update.definition.kind != "edi" || mapped.collection != "orders" ||
@@ -209,7 +214,7 @@ std::string doubt_of_original(const RecordUpdate& update, const std::string& map
   if (is_repeated_by_message(update.stored)) return "";
   const std::string last = text_of(origin_in(update.stored), "mapping");
   bool undoes = !last.empty() && !last.starts_with(mapping + "@");
-  // The hub sees a replacement only in the history.
+  // A replacement that used the same mapping can be detected only in the history.
   for (auto version = version_at(update.view, mapped.collection, mapped.key);
        !undoes && version && !version->record.tombstone;
        version = version_before(update.view, *version))
@@ -233,7 +238,8 @@ std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped&
       const bool is_index = pointer.find_first_not_of("0123456789", at + 1) == next;
       path += is_index ? "/*" : pointer.substr(at, next - at);
     }
-    // Nearly every header has references and dates that nobody needs.
+    // Segments outside loops are not reported, because nearly every header has unneeded references
+    // and dates.
     if (path.find("/*/") != path.npos && segments.size() < segments_max) segments.insert(path);
   }
   std::vector<Notice> notices;
@@ -318,7 +324,8 @@ std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update) {
   const Value& report = update.mapped.value;
   if (update.mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
     return std::nullopt;
-  constexpr Decimal correction_max{11, 1};  // A smaller fall is a correction.
+  // A drop by less than this factor (1.1) is a correction.
+  constexpr Decimal correction_max{11, 1};
   const Decimal good = amount_or_zero(report, "good");
   if (good <= Decimal{} ||
       good.times(correction_max).value_or(good) > amount_or_zero(update.stored, "good") ||

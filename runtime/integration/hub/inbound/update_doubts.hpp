@@ -1,4 +1,6 @@
-// Compares a new message with the stored records, which its mapping cannot see. Pure.
+// Checks the plausibility of an incoming update against the stored records, which its mapping
+// cannot read. A failed check yields the reason for a dead letter, or a notice. The functions only
+// read the view.
 #pragma once
 
 #include <optional>
@@ -22,26 +24,34 @@ struct RecordUpdate {
   const json::Value& stored;  // Null for a new record.
 };
 
-// Why the update may belong to another document than the stored one, or "". A replay overrides it.
+// Returns why the update may belong to a different document than the stored one, or "". Replaying
+// the dead letter overrides this check.
 std::string doubt_of_identity(const RecordUpdate& update);
-// Whether both describe the same test of the same lot, and the update has the higher sequence.
+// Returns whether `mapped` is a later state of the stored quality result. It must describe the same
+// test of the same lot, and have a higher sequence.
 bool is_later_result(const MappedRecord& mapped, const json::Value& stored);
-// Why a line of an order change does not fit the stored lines, or "". A mapping states the meaning
-// of a line in `extension.new_quantity` and `extension.added`.
+// Returns why a line of an order change conflicts with the stored lines, or "". A mapping states
+// the kind of line change in `extension.new_quantity` and `extension.added`.
 std::string doubt_of_lines(const RecordUpdate& update);
-// Why an original EDI order would undo later messages, or "". `mapping` is the name of its mapping.
+// Returns why an original EDI order would undo later messages, or "". `mapping` is the name of its
+// mapping.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping);
-// One notice for each kind of segment in a loop that the mapping of an EDI message has not read.
+// Returns one notice for each kind of segment within a loop that the mapping of an EDI message has
+// ignored.
 std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped& mapped);
-// What people should know about an update that is applied.
+// Returns the notices for the operator about an update that is applied. A notice with an empty
+// detail withdraws an earlier one.
 std::vector<Notice> notices_of_update(const RecordUpdate& update);
-// A ship notice becomes one receipt for each order, so its replacement can leave some behind.
+// Returns the notice about expected receipts that a replacement ship notice no longer includes. A
+// ship notice becomes one receipt per order, so its replacement may cover fewer.
 Notice notice_of_left_receipts(const record::StateReader& view, const std::string& system,
                                const std::string& number, const RecordNames& written);
-// The notice for a counter reading that is newer than the stored one, but far lower.
+// Returns a notice if a counter reading is newer than the stored one but far lower, which suggests
+// a counter restart.
 std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update);
-// If the update only repeats what the sender said before a client edited the record, returns the
-// stored record. Its `origin.hash` then remembers that content for longer than the history does.
+// Returns the stored record if the update only repeats the content that the sender had sent before
+// a client edited the record. The result has that content's hash in `origin.hash`, so that the
+// content is still recognized after the history has expired.
 std::optional<json::Value> edited_since_same_content(const RecordUpdate& update);
 
 }  // namespace mainstay::integration

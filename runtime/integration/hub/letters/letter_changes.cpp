@@ -17,7 +17,8 @@ namespace {
 
 using json::Value;
 
-// A letter that waits for people changes; one that is being tried does not.
+// Adds a patch that applies only while the dead letter is waiting for an operator, and not during a
+// retry.
 void change_parked(record::Command& command, const LetterName& name, const Value& patch) {
   record::add_patch(command, hub::letters, name.key(), patch, to_string(LetterState::parked));
 }
@@ -36,7 +37,8 @@ Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName
           name.adapter + " --type " + row.type);
 }
 
-// What goes out is the effect's document again, and as large as that of any.
+// The body of an outbound dead letter becomes the operation's document again, so it must be JSON
+// and meet the same size limit.
 Result<void> check_document(const std::string& body) {
   const auto document = json::parse(body);
   if (!document)
@@ -52,9 +54,10 @@ Result<void> check_document(const std::string& body) {
                   " bytes. Shorten the document, or change the export mapping to split it");
 }
 
-// Marks a letter that stands for all remaining steps of its posting.
+// A posting is a series of operations (steps) for one document. This field marks a dead letter that
+// stands for all remaining steps.
 constexpr const char* rest_of_posting = "rest_of_posting";
-constexpr std::size_t discarded_steps_max = 50;  // by one command
+constexpr std::size_t discarded_steps_max = 50;  // The most steps that one command discards.
 
 void stop_step(const record::StateReader& view, record::Command& command, EffectRow step,
                EffectState state, Value patch, const std::string& now) {
@@ -76,7 +79,8 @@ void discard_step(const record::StateReader& view, record::Command& command, con
             now);
 }
 
-// Without its item step, a goods issue would post the whole delivery.
+// Turns the step after a discarded one into a dead letter, because sending it could do harm. For
+// example, a goods issue without its item step would post the whole delivery.
 void hold_step(const record::StateReader& view, record::Command& command, EffectRow step,
                const std::string& discarded, const std::string& now) {
   step.detail = fmt::format(

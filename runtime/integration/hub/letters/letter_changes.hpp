@@ -1,5 +1,6 @@
-// What people do with one dead letter: try it again, correct it, give it up. Each function makes
-// the command that does it if the letter still is as the view shows it. Pure.
+// Implements an operator's actions on one dead letter: replay, edit and discard. Each function
+// returns a command that succeeds only if the dead letter is still in the state `parked`. The
+// functions only read the view.
 #pragma once
 
 #include <optional>
@@ -14,19 +15,20 @@ namespace mainstay::integration {
 
 struct LetterName {
   std::string adapter;
-  std::string letter;  // in/order-17
+  std::string letter;  // The key without the adapter, such as "in/order-17".
 
   std::string key() const { return adapter + "/" + letter; }
 };
 
-// The letter's record. Errors: not_found.
+// Returns the dead letter's row. Errors: not_found.
 Result<json::Value> letter_named(const record::StateReader& view, const LetterName& name);
 
-// Errors of all: not_found; precondition_failed (only the beginning of its body is kept, so that it
-// cannot be edited, and only an inbound one can be replayed).
+// Returns the command that marks the dead letter for a retry. Errors: not_found, and
+// precondition_failed if it is outbound and its stored body is truncated.
 Result<record::Command> replay_letter(const record::StateReader& view, const LetterName& name);
 
-// Of an effect, the effect is refused with its letter.
+// Returns the command that discards the dead letter. For an outbound one, it also discards the
+// operation. Errors: not_found.
 Result<record::Command> discard_letter(const record::StateReader& view, const LetterName& name,
                                        const std::string& who, const std::string& now);
 
@@ -34,8 +36,9 @@ struct LetterEdit {
   std::string body;
   std::optional<std::string> content_type;
 };
-// Errors also: invalid_argument, too_large. Of two people who edit at the same time, the second
-// one's command is refused.
+// Returns the command that replaces the dead letter's body. Of two concurrent edits, the second is
+// rejected. Errors: not_found, invalid_argument, too_large, and precondition_failed if the stored
+// body is truncated.
 Result<record::Command> edit_letter(const record::StateReader& view, const LetterName& name,
                                     const LetterEdit& edit);
 

@@ -1,5 +1,6 @@
-// How many dead letters of an adapter are open, for those who ask again and again. The bodies may
-// be many and large, so a letter is read once, and again only when it has changed. Thread-safe.
+// Counts the open dead letters of an adapter, for callers that poll frequently. The bodies can be
+// large, so each dead letter is parsed once, and again only after it has changed. LetterCounter is
+// thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -17,9 +18,10 @@ namespace mainstay::integration {
 class LetterCounter {
  public:
   struct Open {
-    std::size_t in = 0, out = 0;     // wait for people
-    std::size_t to_be_tried = 0;     // of what came in
-    std::string oldest_to_be_tried;  // when it parked; "": none
+    // The inbound and outbound dead letters that wait for an operator.
+    std::size_t in = 0, out = 0;
+    std::size_t to_be_tried = 0;     // The inbound dead letters that wait for a retry.
+    std::string oldest_to_be_tried;  // When the oldest of these first failed, or "".
   };
   Open count(const record::StateReader& view, const std::string& adapter);
 

@@ -28,7 +28,8 @@ std::size_t end_of_word(std::string_view text, std::size_t at) {
   return at;
 }
 
-// The size of the letter's ID or subject, if it stands in quotes at `at`. Otherwise 0.
+// Returns the length of the dead letter's ID or ordering key if it appears in quotes at `at`, and
+// otherwise 0.
 std::size_t quoted_name_size(const LetterRow& letter, std::string_view text, std::size_t at) {
   if (at == 0 || (text[at - 1] != '\'' && text[at - 1] != '"')) return 0;
   const std::string_view rest = text.substr(at);
@@ -90,7 +91,8 @@ IndexedLetters LetterIndex::open_letters(const record::StateReader& view,
                                          const std::string& adapter) {
   const std::lock_guard guard{mutex_};
   Adapter& known = adapters_.try_emplace(adapter, adapter).first->second;
-  // Another thread may have had a newer view. Going back would mean reading all letters again.
+  // A view older than the cache is ignored, because going back would require reading all dead
+  // letters again.
   if (const record::Revision revision = view.counters().revision; revision > known.revision) {
     known.feed.keep_up(
         view, [&known] { known.letters.clear(); },

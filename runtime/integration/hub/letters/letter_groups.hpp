@@ -1,5 +1,5 @@
-// Open dead letters, grouped by their reason. Reasons that differ only in numbers and IDs belong to
-// one group.
+// Groups open dead letters by their reason. Reasons that differ only in numbers and IDs belong to
+// the same group.
 #pragma once
 
 #include <cstddef>
@@ -15,29 +15,34 @@
 
 namespace mainstay::integration {
 
-// The reason, with "…" for the letter's own ID and for every word that contains a digit.
+// Returns the reason with "…" in place of the dead letter's own ID and of every word that contains
+// a digit.
 std::string reason_pattern(const LetterRow& letter);
-// The same on every node for letters with the same direction, class, type and pattern.
+// Returns a hash of the direction, class, type and reason pattern. It is the same on every node.
 std::string group_id(const LetterRow& letter);
-// The JSON pointer that the reason names, if `body` has a value there. Otherwise "".
+// Returns the JSON pointer that the reason names, if `body` has a value there. Otherwise returns
+// "".
 std::string fault_pointer(std::string_view reason, std::string_view body);
 
-// What the index keeps of a letter. Bodies and reasons are left out, because they can be large.
+// The summary of a dead letter that LetterIndex caches. The body and the reason are omitted,
+// because they can be large.
 struct IndexedLetter {
-  std::string name;  // the key without the adapter
+  std::string name;  // The key without the adapter.
   std::string group, first, last;
   LetterState state = LetterState::parked;
   bool is_inbound = false;
-  bool is_behind = false;  // it only waits for an earlier letter
+  bool is_behind = false;  // Whether it only waits for an earlier dead letter.
   bool has_whole_body = true;
   bool replays_with_group = true;
 };
 using IndexedLetters = std::vector<std::shared_ptr<const IndexedLetter>>;
 
-// Parses a letter once, and again only when it has changed. Thread-safe.
+// Caches the open dead letters of all adapters. Each is parsed once, and again only after it has
+// changed. The class is thread-safe.
 class LetterIndex {
  public:
-  // In the order of their names. They are as new as the newest view that the index has seen.
+  // Returns the adapter's open dead letters, sorted by name. They reflect the newest view that any
+  // caller has passed.
   IndexedLetters open_letters(const record::StateReader& view, const std::string& adapter);
 
  private:
@@ -57,9 +62,9 @@ class LetterIndex {
 struct LetterGroup {
   std::string adapter, id;
   std::size_t count = 0;
-  std::size_t parked = 0;  // the others are being retried
+  std::size_t parked = 0;  // How many wait for an operator. The others are being retried.
   std::string first, last;
-  std::string sample;  // the name of its oldest letter
+  std::string sample;  // The name of the group's oldest dead letter.
 };
 std::vector<LetterGroup> group_letters(const std::string& adapter, const IndexedLetters& letters);
 

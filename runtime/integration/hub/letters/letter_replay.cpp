@@ -14,9 +14,10 @@ namespace {
 using json::Value;
 using record::Action;
 
-constexpr std::size_t letters_replayed_max = 100;  // by one commit
+constexpr std::size_t letters_replayed_max = 100;  // The most dead letters per commit.
 
-// What fails again parks again, later than the command: it is not chosen twice.
+// A dead letter that fails again gets a `last` time after the command's, so it is not selected
+// twice.
 bool is_due(const CommandRow& command, std::string_view key, const LetterRow& letter) {
   return letter.state == LetterState::parked && letter.is_replayable() &&
          (!letter.needs_confirmation() || text_of(command.arguments, "letter") == key) &&
@@ -49,7 +50,7 @@ Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRo
   std::vector<Action> actions;
   std::size_t bytes = 0;
   bool more = false;
-  // Where the last commit of it ended: what parked again before that is not looked at again.
+  // The key at which the previous batch ended. Earlier dead letters are not scanned again.
   std::string reached = text_of(command.progress, "reached");
   Bytes author;
   {
@@ -61,7 +62,7 @@ Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRo
         [&](std::string_view key, const Value& value, const record::Record& record) {
           const auto letter = letter_row(value);
           if (!letter || !is_due(command, key, *letter)) return true;
-          // A patch is small, but what it changes is read.
+          // The whole row counts towards the size limit, because applying the patch reads it.
           bytes += record.value.size();
           more = actions.size() == letters_replayed_max ||
                  (!actions.empty() && bytes > commit_bytes_max);

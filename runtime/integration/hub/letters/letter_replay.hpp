@@ -1,5 +1,5 @@
-// The command `replay`: the parked letters that fit are tried again, some with each commit. Carried
-// out by one worker of an adapter, its source if it has one, else its export.
+// Implements the command `replay`, which marks all matching dead letters for a retry, in batches.
+// The adapter's source worker runs it, or the exporter if there is no source.
 #pragma once
 
 #include <optional>
@@ -11,16 +11,17 @@
 
 namespace mainstay::integration {
 
-// Whether a dead letter is one that the arguments of a replay mean: each of "class", "type",
-// "subject", "trace", "direction" and "letter" (its key) that is given is its own, and it parked
-// first at or after "since" and before "until" (as time_text writes them).
+// Returns whether a dead letter matches the arguments of a replay. Each given argument among
+// "class", "type", "subject", "trace", "direction" and "letter" (the key) must be equal. Its first
+// failure must also be at or after "since" and before "until", which have the format of
+// time_text().
 bool is_meant(const json::Value& arguments, std::string_view key, const LetterRow& letter);
 
-// One commit of it. Errors: of the port.
+// Commits one batch of the replay. Errors: those of the port.
 Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRow command);
 
-// The author for a replay that this dead letter or command asks for: whoever wrote that row through
-// the API. Empty if the hub itself did.
+// Returns the author to record for a replay, which is the API caller who wrote the dead letter or
+// command row `request`. The result is empty if the hub wrote that row.
 Bytes author_of_replay(const std::optional<record::Record>& request, std::string_view adapter);
 
 }  // namespace mainstay::integration

@@ -1,5 +1,5 @@
-// Which messages a dead letter can store completely, and how an adapter learns which ones its
-// source must keep because their dead letters are truncated. Pure.
+// Defines which message bodies a dead letter can store completely. Other bodies are truncated, so
+// the external system must keep those messages, and the hub passes their list to the adapter.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,8 @@
 
 namespace mainstay::integration {
 
-// Of the body as a JSON string. The rest of one commit is left for the letter's other fields.
+// The limit on the body, encoded as a JSON string. It leaves room in one commit for the dead
+// letter's other fields.
 inline constexpr std::size_t letter_body_bytes_max = 750'000;
 
 inline bool fits_in_letter(const std::string& body) {
@@ -21,18 +22,19 @@ inline bool fits_in_letter(const std::string& body) {
          json::to_text(json::Value::string(body)).size() <= letter_body_bytes_max;
 }
 
-// The messages whose open dead letters store only their beginning.
+// The messages whose open dead letters have a truncated body.
 struct TruncatedMessages {
-  std::set<std::string> names;        // ID@VERSION
-  std::set<std::string> body_hashes;  // as in LetterRow
+  std::set<std::string> names;        // In the form "<id>@<version>".
+  std::set<std::string> body_hashes;  // The values of LetterRow::body_hash.
 
   bool contains(const std::string& id, const std::string& version) const {
     return !names.empty() && names.contains(id + "@" + version);
   }
 };
 
-// A second base class for an adapter whose acknowledge() makes the source give messages up. The hub
-// calls it before each fetch() and acknowledge(), with the state of all that is committed.
+// An additional base class for an adapter whose acknowledge() lets the external system delete
+// messages. Before each fetch() and acknowledge(), the hub calls keep_truncated() with the messages
+// that must not be deleted, according to the committed dead letters.
 class KeepsTruncated {
  public:
   virtual ~KeepsTruncated() = default;
@@ -41,12 +43,13 @@ class KeepsTruncated {
 
 inline constexpr std::string_view kept_in_parameter = "; kept-in=";
 
-// Names the table in which the adapter leaves the message, for the reason of its dead letter.
+// Records the table in which the adapter leaves the message, so that the dead letter's reason can
+// name it.
 inline void set_kept_in(RawMessage& message, std::string_view table) {
   message.content_type.append(kept_in_parameter).append(table);
 }
 
-// Returns "" if no table was named.
+// Returns the table that set_kept_in() has recorded, or "".
 inline std::string kept_in(std::string_view content_type) {
   const std::size_t at = content_type.find(kept_in_parameter);
   if (at == std::string_view::npos) return {};

@@ -1,12 +1,13 @@
-// Dead letters, hub-letters/<adapter>/<in|out|export>/<id>: messages and effects that wait for
-// people. Nobody else knows their states:
+// Defines dead letters ("letters"): inbound messages, outbound operations and record exports that
+// failed and wait for an operator. They are stored as hub-letters/<adapter>/<in|out|export>/<id>.
+// Their states are:
 //
-//   parked ───► replay ───► resolved                a message; a record that is mapped once more
-//    │  ▲         │ └─────► released ──► resolved   an effect is on its way until its receipt
-//    │  └─────────┴────────────┘ it fails again
+//   parked ───► replay ───► resolved                an inbound message, or a record's export
+//    │  ▲         │ └─────► released ──► resolved   an operation, released until its receipt
+//    │  └─────────┴────────────┘ the retry fails
 //    └────► discarded
 //
-// Pure.
+// The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +21,9 @@
 
 namespace mainstay::integration {
 
+// The cause of a dead letter. `drift` means that the structure of the messages has changed.
+// `behind` means that the message waits for an earlier dead letter with the same ordering key.
+// `sequence` means that the message appears older than the stored record.
 enum class LetterClass : std::uint8_t {
   transient,
   conflict,
@@ -33,9 +37,9 @@ std::string_view to_string(LetterClass kind);
 
 enum class LetterState : std::uint8_t { parked, replay, released, resolved, discarded };
 std::string_view to_string(LetterState state);
-// Of a letter's record, of which nothing else is read.
+// Reads only the state from a dead letter's row.
 std::optional<LetterState> letter_state_of(const json::Value& row);
-// What follows the letter in its subject waits.
+// Returns whether a dead letter in this state blocks later work with the same ordering key.
 inline bool holds_up(LetterState state) {
   return state <= LetterState::replay;
 }
@@ -43,55 +47,62 @@ inline bool is_open(LetterState state) {
   return state <= LetterState::released;
 }
 
-// The barrier of a letter whose replay would overwrite a later change. A revision follows. Only a
-// replay of this one letter may overwrite the changes up to that revision.
+// The prefix of LetterRow::barrier if a replay would overwrite a later change. It is followed by a
+// revision. Replaying this dead letter by name, but not in bulk, may overwrite the changes up to
+// that revision.
 inline constexpr std::string_view confirm_barrier = "confirm:";
 
 struct LetterRow {
   std::string adapter;
-  std::string direction;  // in, out, export
-  std::string id;         // of the message; out: the effect's key
+  std::string direction;  // One of "in", "out" and "export".
+  std::string id;         // The message's ID, or the key of the outbound operation.
   std::string version;
   std::string type;
+  // The ordering key.
   std::string subject;
   std::string trace;
-  std::string kind;  // LetterClass
+  std::string kind;  // The name of a LetterClass.
   std::string reason;
-  std::string body;  // as it came; out: the document
-  // Of a body that is too large to be kept, or no UTF-8: `body` is its beginning; else 0 and "".
+  std::string body;  // The message as received, or the operation's document.
+  // If the body is too large or not UTF-8, `body` is truncated, and these two fields hold the
+  // original's size and hash. Otherwise they are 0 and "".
   std::uint64_t body_bytes = 0;
   std::string body_hash;
   std::string content_type;
   std::string mapping;
   std::uint64_t attempts = 0;
+  // The times of the first failure and of the latest change.
   std::string first;
   std::string last;
   LetterState state = LetterState::parked;
   bool edited = false;
-  std::uint64_t revision = 1;  // of the body
-  std::string barrier = {};    // Of the class `sequence`: what the message lost against.
+  std::uint64_t revision = 1;  // Counts the edits of the body.
+  // Identifies the stored state that blocks the message, for example the record's sequence value
+  // for the class `sequence`.
+  std::string barrier = {};
 
   bool has_whole_body() const { return body_hash.empty(); }
   bool needs_confirmation() const { return barrier.starts_with(confirm_barrier); }
-  // The source reads a truncated message again.
+  // A truncated inbound message can be replayed, because the source reads it again.
   bool is_replayable() const { return has_whole_body() || direction == "in"; }
-  // Not of a message or an effect: names facts of a record that cannot be counted (derived.hpp).
+  // Returns whether the dead letter reports that a record's derived fields could not include some
+  // facts (derived.hpp). It then has no message or operation.
   bool is_about_facts() const { return direction == "export" && mapping.empty(); }
 };
 
 json::Value to_value(const LetterRow& row);
-// Errors: corrupt, naming what is missing.
+// Parses a stored row. Errors: corrupt, naming the missing field.
 Result<LetterRow> letter_row(const json::Value& value);
 
 std::string letter_key(std::string_view adapter, std::string_view direction, std::string_view id);
-// Nothing: there is none, or it cannot be read.
+// Returns the dead letter, or nothing if it is missing or malformed.
 std::optional<LetterRow> find_letter(const record::StateReader& view, std::string_view key);
 
-// The patch that takes a letter into another state; more members may be added.
+// Returns the patch that moves a dead letter to another state. The caller may add further fields.
 json::Value letter_patch(LetterState state, const std::string& now);
 
-// Of a body that is too large for the letter, or no UTF-8: its beginning, size and hash; the reason
-// says so.
+// Stores only the beginning, size and hash of a body that is too large or not UTF-8, and explains
+// this in the dead letter's reason.
 void keep_beginning(std::string_view body, LetterRow& letter);
 
 }  // namespace mainstay::integration

@@ -36,7 +36,7 @@ void OpenLetters::drop(const std::string& key) {
   places_.erase(known);
 }
 
-// What waited behind the one before it waits no more.
+// Marks the oldest dead letter of an ordering key as due if it was only waiting for an earlier one.
 void OpenLetters::mark_first(const std::string& subject) {
   const auto& [place, letter] = *subjects_.at(subject).begin();
   if (letter.row.kind == to_string(LetterClass::behind) && letter.row.has_whole_body())

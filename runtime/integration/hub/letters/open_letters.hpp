@@ -1,6 +1,6 @@
-// The dead letters of what came in to an adapter that are open: in which subjects something waits,
-// and which letters are to be tried. As committed; without the bodies, which may be many and large.
-// One thread.
+// Caches an adapter's open inbound dead letters. It shows which ordering keys (subjects) are
+// blocked, and which dead letters are due for a retry. It reflects only committed state, and omits
+// the bodies because they can be large. It is not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -21,25 +21,27 @@
 
 namespace mainstay::integration {
 
-using RecordName = std::pair<std::string, std::string>;  // collection, key
+using RecordName = std::pair<std::string, std::string>;  // A collection and a key.
 
 class OpenLetters {
  public:
   struct Letter {
-    LetterRow row;  // without its body
+    LetterRow row;  // Its body is omitted.
     std::size_t body_bytes = 0;
-    std::vector<MappedRecord> records = {};  // Those that identify it, without values.
+    // The records that its message would write, without their values.
+    std::vector<MappedRecord> records = {};
   };
-  // Of one subject, oldest first: by when it parked, and its key.
+  // The dead letters of one ordering key, oldest first. They are keyed by the time of the first
+  // failure and the row key.
   using OfSubject = std::map<std::pair<std::string, std::string>, Letter>;
 
   using Identify = std::function<std::vector<MappedRecord>(const LetterRow&)>;
 
   explicit OpenLetters(const std::string& adapter, Identify identify = {});
 
-  // Reads them the first time, then what has changed.
+  // Reads all dead letters on the first call, and afterwards only the changes.
   void follow(const record::StateReader& view);
-  // One that was written just now, open or not.
+  // Updates the cache with a dead letter that was just committed, whether it is open or not.
   void take(const std::string& key, LetterRow row);
 
   const OfSubject& of(const std::string& subject) const;
@@ -47,26 +49,29 @@ class OpenLetters {
   // Returns the open letter with this key, or null.
   const LetterRow* find(const std::string& key) const;
 
-  // Keys of those to be tried now: people released them, or they waited behind one that is gone.
-  // Those of a subject in order.
+  // Returns the keys of up to `most` dead letters to retry. An operator has replayed them, or the
+  // earlier dead letter that blocked them is no longer open. Those of one ordering key are in
+  // order.
   std::vector<std::string> due(std::size_t most) const;
 
   TruncatedMessages truncated() const;
-  // The truncated letters that people have released, by key.
+  // Returns the truncated dead letters that an operator has replayed, by key.
   std::map<std::string, LetterRow> truncated_replays() const;
 
  private:
-  using Place = std::tuple<std::string, std::string, std::string>;  // subject, parked, key
+  // The ordering key, the time of the first failure, and the row key.
+  using Place = std::tuple<std::string, std::string, std::string>;
   void drop(const std::string& key);
   void mark_first(const std::string& subject);
 
   RowFeed feed_;
   std::map<std::string, OfSubject> subjects_;
-  std::map<std::string, Place> places_;  // by key
+  std::map<std::string, Place> places_;  // Keyed by row key.
   std::set<Place> due_;
-  std::set<std::string> truncated_;  // keys
+  std::set<std::string> truncated_;  // The keys of the truncated dead letters.
   Identify identify_;
-  std::set<std::pair<RecordName, std::string>> by_record_;  // with the key of the letter
+  // Pairs of a record and the key of a dead letter about it.
+  std::set<std::pair<RecordName, std::string>> by_record_;
 };
 
 }  // namespace mainstay::integration

@@ -19,7 +19,7 @@ namespace mainstay::integration {
 
 Intake::Preview Intake::preview(const record::StateReader& view, Incoming incoming) {
   is_preview_ = true;
-  // Other letters matter only if this one has to wait for them.
+  // Other dead letters matter only with strict ordering, where this one may have to wait for them.
   if (definition_.source->order == SubjectOrder::strict) letters_.follow(view);
   Plan planned = plan(view, incoming, {});
   Preview result{std::move(planned.inbox), std::move(planned.actions), std::nullopt};
@@ -30,7 +30,7 @@ Intake::Preview Intake::preview(const record::StateReader& view, Incoming incomi
 
 namespace {
 
-// Planning needs only the time from a port.
+// A port that provides only the time, which is all that planning needs.
 class PreviewPort final : public cluster::Port {
  public:
   explicit PreviewPort(WallTime now) : now_{now} {}
@@ -217,7 +217,7 @@ class Previewer {
     const std::string result_key = letter_key(letter.adapter, "export", letter.id + "@result");
     if (const auto result = find_letter(view_, result_key);
         result && result->reason == letter.reason) {
-      preview_.outcome = Outcome::unknown;  // The replay only stores a result.
+      preview_.outcome = Outcome::unknown;  // The replay would only store an operation's result.
       return;
     }
     preview_.collections = {letter.type};
@@ -257,7 +257,8 @@ class Previewer {
                ", so the preview does not show what that adapter would send"});
   }
 
-  // A running adapter records its exports, whichever definition its node has.
+  // Returns whether the adapter may export a change to this collection. A running adapter lists its
+  // exports in its position row, which is used because its node may have a different definition.
   bool may_export(const std::string& name, const AdapterHealth& health,
                   const std::string& collection) const {
     const auto is_affected = [&](const std::string& exported) {
@@ -320,7 +321,8 @@ class Previewer {
 Result<ReplayPreview> preview_replay(const record::StateReader& view,
                                      const Definitions& definitions, const LetterName& name,
                                      const std::optional<LetterEdit>& edit, WallTime now) {
-  // These commands are not run. Making them fails wherever the real edit or replay would.
+  // The commands are built but not committed, so that the preview fails whenever the real edit or
+  // replay would.
   TRY(edit ? edit_letter(view, name, *edit) : replay_letter(view, name));
   TRY_ASSIGN(const json::Value stored, letter_named(view, name));
   TRY_ASSIGN(LetterRow letter, letter_row(stored));

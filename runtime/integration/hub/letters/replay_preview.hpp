@@ -1,5 +1,6 @@
-// What a replayed dead letter or a changed record would write and send. It runs the hub's own code
-// against a view, commits nothing, and calls no external system.
+// Previews the writes and outbound operations that replaying a dead letter or changing a record
+// would cause. It runs the hub's real code against a view, but commits nothing and calls no
+// external system.
 #pragma once
 
 #include <cstdint>
@@ -19,32 +20,32 @@ struct ReplayPreview {
   enum class Outcome : std::uint8_t {
     accepted,
     fails,
-    sends,    // only the external system can tell whether it accepts the operation
-    unknown,  // more or other things may be sent, for example because of derived fields
+    sends,    // An operation would be sent, and the external system decides the result.
+    unknown,  // Other operations may be sent too, for example because of derived fields.
   };
   struct Write {
     std::string collection, key;
-    std::string action;         // create, update, delete, append or unchanged
-    std::string before, after;  // JSON text; "" if there is no record
+    std::string action;         // One of "create", "update", "delete", "append" and "unchanged".
+    std::string before, after;  // The record as JSON text, or "" if it does not exist.
   };
 
   Outcome outcome = Outcome::accepted;
-  std::string kind, reason;  // of the letter that it would become again
-  std::string pointer;       // as fault_pointer() returns it
+  std::string kind, reason;  // The class and reason of the dead letter, if it would fail.
+  std::string pointer;       // The result of fault_pointer() for that reason.
   std::vector<Write> writes;
   std::vector<EffectRow> sends;
   std::vector<cluster::CodedText> warnings;
-  // Every collection whose records the preview reveals, also through `reason`.
+  // Every collection whose records the preview reveals, including through `reason`.
   std::vector<std::string> collections;
 };
 
-// `edit` replaces the stored body. Errors: those of edit_letter(); conflict (this node has no
-// definition of the adapter).
+// Previews the replay of a dead letter. If `edit` is given, it replaces the stored body. Errors:
+// those of edit_letter(), and conflict if this node has no definition of the adapter.
 Result<ReplayPreview> preview_replay(const record::StateReader& view,
                                      const Definitions& definitions, const LetterName& name,
                                      const std::optional<LetterEdit>& edit, WallTime now);
 
-// For a client's write or deletion. If the outcome is unknown, the warnings say why.
+// Previews a client's write or deletion. If the outcome is unknown, the warnings explain why.
 ReplayPreview preview_change(const record::StateReader& view, const Definitions& definitions,
                              const record::Action& action, WallTime now);
 

@@ -1,4 +1,5 @@
-// Optional interfaces through which the hub and an adapter ask about applied operations.
+// Optional adapter interfaces that help to determine whether an outbound operation (Effect) has
+// been applied in the external system.
 #pragma once
 
 #include <functional>
@@ -8,15 +9,18 @@
 
 namespace mainstay::integration {
 
-// A field of a receipt, and a kind of notice. The response does not prove that the operation was
-// applied, and a lookup has not found it yet. The hub acknowledges the operation and stores the
-// notice under its key. The adapter withdraws the notice when it finds the operation. The field is
-// false if the lookup has found it at once. In both cases, that lookup counts toward the rate.
+// The name of a receipt field and of a notice kind. The value true means that the response does not
+// prove that the operation was applied, and that a lookup has not found it yet. The hub then
+// acknowledges the operation and stores a notice under its key. The adapter withdraws the notice
+// when it finds the operation. The value false means that the lookup found it immediately. In both
+// cases, the lookup counts towards the rate limit.
 inline constexpr const char* unconfirmed_operation = "unconfirmed_operation";
 
 // Returns another operation of the same type that the hub has acknowledged, if it finds one.
 using FindApplied = std::function<Result<std::optional<Effect>>(const Effect&)>;
 
+// An additional base class for an adapter that checks whether its lookups work, by looking up an
+// operation that is known to have been applied.
 class TestsLookups {
  public:
   virtual ~TestsLookups() = default;
@@ -24,7 +28,8 @@ class TestsLookups {
   virtual void take_applied(const FindApplied& find) = 0;
 };
 
-// For an adapter whose lookup() finds an operation only if the content is the same.
+// An additional base class for an adapter whose lookup() finds an operation only if its content is
+// the same.
 class FindsKeys {
  public:
   virtual ~FindsKeys() = default;

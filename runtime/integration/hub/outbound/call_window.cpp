@@ -12,7 +12,7 @@ namespace mainstay::integration {
 
 namespace {
 
-// Both regions rely on the window, so only a new cluster version may lengthen it.
+// Both regions rely on this value, so increasing it requires a higher cluster version.
 constexpr Millis call_window{4'000};
 constexpr Millis call_window_margin{1'000};
 
@@ -35,7 +35,7 @@ std::vector<record::Action> announce_calls(const record::StateReader& view,
                                            const std::string& adapter, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);
   if (!pairing.is_paired() || pairing.arbiter.empty()) return {};
-  // A pair with default times is about to get the window.
+  // A pair with the default lease times is about to switch to the short lease, so it announces too.
   if (!has_call_window(pairing) &&
       !record::home_of(record::read_homes(view), record::default_home).times.are_defaults)
     return {};
@@ -50,8 +50,9 @@ Millis calls_of_peer(const record::StateReader& view, const std::string& adapter
   return Millis{row ? json::number_at(*row, "lasts_ms") : 0};
 }
 
-// The commit's timestamp is never behind the clock that measures the lease, unlike this node's
-// clock. It is useless only while it stands still far ahead, after a clock has been set back.
+// Uses the newest commit's timestamp, because unlike this node's clock it never lags the clock that
+// measures the lease. After a clock has been set back, that timestamp stands still far in the
+// future, and the wall clock is used instead.
 std::optional<Millis> call_window_left(const record::StateReader& view, WallTime now) {
   const record::Pairing pairing = record::read_pairing(view);
   if (!has_call_window(pairing) || MUTANT(region_call_window_ignored)) return std::nullopt;
@@ -62,7 +63,8 @@ std::optional<Millis> call_window_left(const record::StateReader& view, WallTime
   return until - Millis{pairing.times.lease_ms} + call_window - time;
 }
 
-// The peer's lease is at most half of this region's silence, and began before that silence.
+// The take-over follows `silence_ms` without contact with the peer. The peer's lease is at most
+// half that long and began before the silence, so the silence can be subtracted from the wait.
 std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
                                           const AdapterDefinition& definition, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);

@@ -1,8 +1,10 @@
-// How long the calls of a lost region can still take effect. With an arbiter and a short lease, a
-// region begins a call only shortly after a renewal of its lease. Most of such a call's time has
-// then passed when the peer takes over. Pure. See docs/decisions/0021-hub-in-two-regions.md.
+// Bounds how long the calls of a lost region can still take effect in an external system. With an
+// arbiter and a short lease, a region starts a call only within a short window after a renewal of
+// its lease. Most of the call's maximum duration has then passed when the peer takes over, which
+// shortens the peer's wait. See docs/decisions/0021-hub-in-two-regions.md.
 //
-//   hub-states/%calls/<adapter>/<region>   how long a call of that region lasts at most
+// Each region announces its maximum call duration in the row hub-states/%calls/<adapter>/<region>.
+// The functions only read the view and return writes.
 #pragma once
 
 #include <optional>
@@ -14,18 +16,21 @@
 
 namespace mainstay::integration {
 
-// The action that tells the peer how long a call `lasts`, if it needs to know and does not yet.
+// Returns the write that announces `lasts`, this region's maximum call duration. Returns no writes
+// if the peer does not need the value or already has it.
 std::vector<record::Action> announce_calls(const record::StateReader& view,
                                            const std::string& adapter, Millis lasts);
 
-// What the peer has announced, or 0.
+// Returns the maximum call duration that the peer has announced, or 0.
 Millis calls_of_peer(const record::StateReader& view, const std::string& adapter);
 
-// For how long after the newest commit of `view` a call may begin. Empty if there is no such limit.
+// Returns for how long after the newest commit in `view` a call may still start, or nothing if
+// there is no such limit.
 std::optional<Millis> call_window_left(const record::StateReader& view, WallTime now);
 
-// For how long after this region's take-over a call of the peer can take effect. Empty unless the
-// take-over was automatic, and the peer kept the window with calls that last as long as ours.
+// Returns for how long after this region's take-over a call of the peer can still take effect.
+// Returns nothing unless the take-over was automatic, the peer observed the window, and its maximum
+// call duration equals `lasts`.
 std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
                                           const AdapterDefinition& definition, Millis lasts);
 

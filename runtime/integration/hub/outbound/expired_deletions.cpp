@@ -1,6 +1,8 @@
-// An export that stops for longer than the history lasts misses the deletions of that time. They
-// show as operations whose record is gone. A record can also vanish with its collection, so each
-// becomes a dead letter, and a person decides whether to send it.
+// The part of Exporter that finds missed deletions. An export that is stopped for longer than the
+// history is retained misses the deletions of that period. They are detected as orphans: outbound
+// operations whose source record no longer exists. A record can also disappear because its
+// collection was dropped, so each case becomes a dead letter, and an operator decides whether to
+// send the deletion.
 #include <algorithm>
 #include <charconv>
 
@@ -32,7 +34,8 @@ std::string deletion_letter_key(const LetterRow& letter) {
   return letter_key(letter.adapter, "export", letter.id + "@deleted");
 }
 
-// A mapping that fails on a deletion could not have sent it anyway.
+// Returns whether a planned write shows that the deletion still has to be sent. A mapping error
+// does not count, because such a mapping could not have sent the deletion anyway.
 bool shows_unsent_content(const record::Action& action) {
   if (action.kind != record::ActionKind::put) return false;
   if (action.collection != hub::letters) return action.collection == hub::effects;
@@ -40,7 +43,8 @@ bool shows_unsent_content(const record::Action& action) {
   return letter && letter->kind == to_string(LetterClass::conflict) && is_open(letter->state);
 }
 
-// A later operation belongs to a record that was created again.
+// Returns whether the record was purged after this operation. An operation after the purge belongs
+// to a recreated record.
 bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
   const auto mark = purge_mark(view, effect.source_collection, effect.source_key);
   return mark && effect.source_order() <= order_of(placement::region_role(view), *mark);
@@ -69,7 +73,8 @@ bool Exporter::find_orphans(const record::StateReader& view) {
 
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
-  // A withdrawal is made from the record's last content, which is gone.
+  // An instruction export gets only a notice, because a withdrawal needs the record's last content,
+  // which is gone.
   const std::string name = newest.source_collection + "/" + newest.source_key;
   if (std::ranges::any_of(definition_.exports, [&newest](const ExportDefinition& one) {
         return one.takes_instruction && one.collection == newest.source_collection;
@@ -81,7 +86,7 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
                    " was sent and has been deleted, possibly while the export was stopped. Check "
                    "that the external system has withdrawn it"}}))
       actions.push_back(std::move(action));
-  // If the newest operation was the deletion, mapping it again gives nothing new.
+  // If the newest operation already was the deletion, mapping the deletion again plans nothing.
   const ExporterCounts counts = counts_;
   const auto planned = preview(view, newest.source_collection, newest.source_key,
                                tombstone_at(view, newest.source_version, port_.wall()));
@@ -95,7 +100,8 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
   letter.version = std::to_string(newest.source_version + 1);
   const std::string key = deletion_letter_key(letter);
   if (std::ranges::none_of(planned, shows_unsent_content)) return;
-  // An older letter is about an earlier record with the same key.
+  // A dead letter that is older than the operation belongs to an earlier record with the same key,
+  // and is replaced.
   const auto known = find_letter(view, key);
   if (known && known->state != LetterState::resolved && known->first >= newest.created) return;
   actions.push_back(put_action(hub::letters, key, to_value(letter)));

@@ -34,7 +34,8 @@ bool has_good_parts(const Value& job) {
   return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
 }
 
-// Whether the order's system has delivered goods that the receiver has not reported.
+// Returns whether the system that owns the order has recorded deliveries that the receiver has not
+// reported.
 bool has_shipped_elsewhere(const ExportPlan& plan, const Value& order) {
   bool is_under_way = false, has_own = false, has_other = false;
   scan_by(plan.view, "shipments", "order", text_of(order, "order"), "",
@@ -188,7 +189,8 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
     if (!sent || sent->source_collection != collection || sent->source_key == plan.version.key)
       continue;
     const auto other = find_value(plan.view, collection, sent->source_key);
-    // After the other's withdrawal, this older version would count as delivered.
+    // If the other record was withdrawn in the meantime, this older version would wrongly count as
+    // delivered.
     const bool is_overtaken = is_waiting() && covers(plan.view, *sent, plan.version.record);
     if (is_overtaken || (other && !is_called_off(*other) && other->find(field) != nullptr &&
                          text_of(*other, field) == text_of(plan.version.value(), field)))
@@ -236,7 +238,8 @@ std::optional<ExportReport> ExportChange::check_output(
       return lost;
     return std::nullopt;
   }
-  // Tryton's adapter starts a draft, and cannot see that it has been released before.
+  // The Tryton adapter would start a production order that is a draft, and cannot detect that its
+  // release was revoked.
   const auto was_released = [](const RecordVersion& one) {
     return text_of(one.value(), "status") != "planned";
   };
@@ -272,7 +275,7 @@ ExportReport ExportChange::unsent_rest() const {
                       record_name())};
 }
 
-// The version makes each change a new report.
+// The text includes the version, so that each change counts as a separate report.
 ExportReport ExportChange::unsent_change(bool can_be_sent) const {
   if (!can_be_sent)
     return {ExportReport::Kind::letter,
@@ -337,6 +340,7 @@ bool ExportChange::is_remapped() const {
          text_of(now, "mapping") != text_of(earlier, "mapping");
 }
 
+// Returns whether the change has just happened, as opposed to being read again or caught up on.
 bool ExportChange::is_live() const {
   if (cause != ExportCause::feed) return cause == ExportCause::preview;
   return !is_remapped() && author_of(plan.view, plan.version) != Author::recovered_message;

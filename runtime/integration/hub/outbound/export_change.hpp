@@ -1,8 +1,9 @@
-// One version of a record on its way through one export, and the report if something is amiss.
+// ExportChange holds the context for passing one record version through one [[export]], and stores
+// a report if the change cannot be sent correctly.
 //
-// Each record and mapping has at most one such report. A change that has just happened gets a dead
-// letter. Anything older gets a notice, so that neither an upgrade nor a resync raises alerts.
-// Pure.
+// Each pair of record and mapping has at most one report. For a change that has just happened, the
+// report is a dead letter. For an older change it is a notice, so that neither an upgrade nor a
+// resync raises alerts. Nothing here commits: all writes are added to the plan.
 #pragma once
 
 #include <functional>
@@ -36,54 +37,63 @@ class ExportChange {
   const ExportPlan& plan;
   const AdapterDefinition& definition;
   const ExportDefinition& exported;
-  const std::optional<RecordVersion>& before;  // What the export has handled last, if known.
+  // The version that the export handled last, if known.
+  const std::optional<RecordVersion>& before;
   ExportCause cause;
   bool may_be_known;  // The other region may have handled it already.
   Send send;
 
-  // Whether `before` is the preceding version.
+  // Returns whether `before` is an earlier version, and the change is not a replay.
   bool follows_before() const;
-  // Whether the version comes from the same message as `before`, through another mapping.
+  // Returns whether the version comes from the same message as `before`, through another inbound
+  // mapping.
   bool is_remapped() const;
-  // Whether only the hub's own progress tells the version from `before`.
+  // Returns whether the version differs from `before` only in derived fields.
   bool is_derived() const;
   bool has_open_letter() const;
-  // Whether a person has been told about the record, even if they have since dismissed that.
+  // Returns whether the record has been reported to an operator, even if the report was dismissed
+  // since.
   bool was_reported() const;
   // Whether an operator has replayed a dead letter that asks for a decision.
   bool is_approved() const;
   bool is_waiting() const;
   // Whether an operator has replayed the report's dead letter.
   bool is_replayed() const;
-  // The preceding version if it fits. If the export may have skipped some, the newest that fits.
+  // Returns the preceding version if it satisfies `fits`. If `may_skip` is set or the export may
+  // have skipped versions, returns the newest earlier version that does.
   std::optional<RecordVersion> last_version(const std::function<bool(const RecordVersion&)>& fits,
                                             bool may_skip = false) const;
 
-  // The newest operation that this record has caused under the effect's key.
+  // Returns the newest operation that this record has caused under the key of `effect`.
   std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
-  // The same, unless an operator has discarded the only one.
+  // Returns whether such an operation exists, unless it is the only one and an operator has
+  // discarded it.
   bool was_sent(const MappedEffect& effect) const;
-  // Whether the receiver was last told this, and not a change or a withdrawal of it.
+  // Returns whether the receiver holds this content, which means that no change or withdrawal was
+  // sent after it.
   bool is_held(const Mapped& mapped) const;
-  // Why a revision would replace another document that has the same number, or "".
+  // Returns why a revision would replace another document that has the same number, or "".
   std::string number_clash(const Mapped& mapped) const;
-  // The operations of `earlier` that have sent a job to another MQTT topic than `now` would.
+  // Returns the operations in `earlier` that sent a production order to a different MQTT topic than
+  // `now` would.
   Mapped left_behind(Mapped earlier, const Mapped& now) const;
-  // A report if the output of a production order cannot be confirmed as it is mapped.
+  // Returns a report if the output of a production order cannot be confirmed as mapped.
   std::optional<ExportReport> check_output(const Mapped& now,
                                            const std::function<Mapped()>& map_before) const;
 
   std::string record_name() const;
   ExportReport unsent_withdrawal(bool is_new) const;
+  // Returns the notice for an order that was not sent because work on it had already begun.
   ExportReport unsent_rest() const;
-  // For a later version of an order that has got unsent_rest().
+  // Returns the report for a later version of an order that was reported with unsent_rest().
   ExportReport unsent_change(bool can_be_sent) const;
-  // For a closed order that was sent: a notice if the receiver may still work on it.
+  // Returns a notice if a sent order is closed but the receiver may still be working on it.
   ExportReport check_closed_order() const;
   void note_moved_job() const;
-  // For a mapping that posts totals: a notice if the operations lack a lot of the delivery.
+  // For a mapping that sends line totals, returns a notice if the operations omit a lot of the
+  // delivery.
   ExportReport unsent_lots(const json::Value& delivery, const Mapped& mapped) const;
-  // Plans the rows for the report.
+  // Adds the writes that store the report to the plan.
   void file(const ExportReport& report) const;
 
  private:
@@ -94,7 +104,7 @@ class ExportChange {
   void note(const std::string& detail) const;
 };
 
-// The values that fill the placeholders of an operation's MQTT topic.
+// Returns the values that fill the placeholders of an operation's MQTT topic.
 json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
                          const json::Value& document);
 // Whether a line of the order has a quantity above 0 at this pointer.
@@ -102,10 +112,11 @@ bool has_line_with(const json::Value& order, const char* pointer);
 bool has_effect_like(const Mapped& mapped, const MappedEffect& effect);
 bool has_effect_key(const Mapped& mapped, const std::string& key);
 
-// In instruction_export.cpp and record_export.cpp. Errors: those of the mapping.
+// These functions export one change, and are defined in instruction_export.cpp and
+// record_export.cpp. export_record() passes on the errors of the mapping.
 ExportReport export_instruction(const ExportChange& change);
 Result<ExportReport> export_record(const ExportChange& change);
-// Whether an export without a filter may give one partner's documents to another.
+// Returns whether an export without a filter could send one partner's documents to another partner.
 bool may_reach_other_partners(const ExportDefinition& exported);
 void note_other_partners(const ExportChange& change);
 

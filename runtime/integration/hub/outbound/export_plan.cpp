@@ -15,7 +15,8 @@ using record::Action;
 
 namespace {
 
-// The fields of external systems have no room for a version's range.
+// After a restore, versions continue in a much higher range. The range is stripped, because such
+// numbers do not fit into the fields of external systems.
 record::Version exported_version(const record::Record& record) {
   return record.version < record::restored_revisions / 2
              ? record.version
@@ -37,8 +38,9 @@ bool has_same_effects(const Mapped& first, const Mapped& second) {
                     });
 }
 
-// A mapping can fail on a missing field before it reads /_record/removed. The record's earlier
-// values show what it would have made of that flag.
+// Returns whether the mapping may treat deletions specially. A mapping can fail on a missing field
+// before it reads /_record/removed, so it is tested on the record's earlier values with that flag
+// set.
 bool may_describe_deletion(const ExportPlan& plan) {
   auto earlier = version_before(plan.view, plan.version);
   if (!earlier) return true;
@@ -107,7 +109,8 @@ void ExportPlan::add(Action action) const {
 }
 
 void ExportPlan::note(const Notice& notice) const {
-  // An earlier version in the same step may have planned another state of the notice.
+  // An earlier version in the same step may have planned a write to the same notice, which is
+  // removed first.
   if (std::ranges::find(actions, hub::states, &Action::collection) != actions.end())
     for (const Action& row : notice_changes(view, adapter, {{notice.kind, notice.document, "?"}}))
       std::erase_if(actions, [&row](const Action& planned) {
@@ -128,7 +131,8 @@ LetterRow ExportPlan::letter(LetterClass kind, std::string reason) const {
   letter.kind = to_string(kind);
   letter.reason = std::move(reason);
   letter.body = json::to_text(document_of(version));
-  if (!fits_in_letter(letter.body)) letter.body.clear();  // The record itself can be read.
+  // The body can be omitted, because the record is still readable.
+  if (!fits_in_letter(letter.body)) letter.body.clear();
   letter.content_type = "application/json";
   letter.mapping = mapping.label();
   letter.attempts = 1;

@@ -1,4 +1,5 @@
-// The input of an export mapping, and the rows that the export has planned but not committed. Pure.
+// ExportPlan builds the input of an export mapping, and collects the rows that the export has
+// planned but not yet committed.
 #pragma once
 
 #include <optional>
@@ -14,20 +15,20 @@ namespace mainstay::integration {
 
 struct Notice;
 
-// Why an export looks at a version.
+// The reason why an export processes a record version.
 enum class ExportCause : std::uint8_t {
   feed,
   catch_up,
   replay,
-  retry,    // Its dead letter waits for an order or an item.
-  review,   // Nothing is sent.
+  retry,    // Its dead letter was waiting for an order or an item.
+  review,   // It is only checked, and nothing is sent.
   preview,  // Nothing is committed.
 };
 
-// The record's value, with its metadata under /_record.
+// Returns the mapping's input: the record's value, with its metadata under /_record.
 json::Value document_of(const RecordVersion& version);
 
-// One version of a record on its way through one export.
+// The plan for one record version and one export.
 struct ExportPlan {
   const record::StateReader& view;
   std::vector<record::Action>& actions;
@@ -40,10 +41,10 @@ struct ExportPlan {
   // Whether the version is a deletion, and the mapping treats it like any empty record.
   bool is_ignored_deletion() const;
 
-  // These return the planned row if there is one, and otherwise the stored row.
+  // These functions return the planned row if there is one, and otherwise the stored row.
   std::optional<json::Value> row(const char* collection, const std::string& key) const;
   std::optional<EffectRow> effect(const std::string& key) const;
-  // Replaces any planned action for the same row.
+  // Adds a write, replacing any planned write to the same row.
   void add(record::Action action) const;
   void note(const Notice& notice) const;
 

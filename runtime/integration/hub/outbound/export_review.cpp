@@ -1,4 +1,4 @@
-// The part of Exporter that looks at records again although they have not changed.
+// The part of Exporter that re-examines records that have not changed.
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
@@ -13,7 +13,8 @@ constexpr Millis review_pause{100};
 
 }  // namespace
 
-// A round ends before the next begins, so a busy plant cannot starve the last letter.
+// Retries the dead letters that wait for an order or an item. Each round runs through all of them
+// before the next starts, so frequent changes cannot starve the last one.
 void Exporter::retry_waiting(const record::StateReader& view,
                              std::vector<record::Action>& actions) {
   if (waiting_.empty() ||
@@ -26,7 +27,8 @@ void Exporter::retry_waiting(const record::StateReader& view,
     retried_key_ = *at;
     const auto letter = find_letter(view, *at);
     const auto version = letter ? version_at(view, letter->type, letter->subject) : std::nullopt;
-    // The feed brings a later version, and compares it with its predecessor.
+    // A version beyond the cursor is left to the change feed, which compares it with its
+    // predecessor.
     if (version && version->record.revision <= cursor_.revision)
       plan(view, {*version, Change::After::unknown_version, false, false, ExportCause::retry},
            actions);
@@ -34,7 +36,9 @@ void Exporter::retry_waiting(const record::StateReader& view,
   if (at == waiting_.end()) retried_key_.clear();
 }
 
-// Two exports can plan the same record at once. After the commits, at least one sees the other.
+// Checks whether a record was just sent to several partners. Two exports can plan the same record
+// concurrently, so the check runs after the commit, when at least one of them sees the other's
+// operation.
 Result<Step> Exporter::compare_partners() {
   std::vector<record::Action> actions;
   {
@@ -49,7 +53,8 @@ Result<Step> Exporter::compare_partners() {
   return write(std::move(actions), false);
 }
 
-// Checks once what a release without the checks has exported. It writes only notices.
+// Checks, once, the records that were exported by a release without the export checks. It writes
+// only notices.
 Result<Step> Exporter::review() {
   std::vector<record::Action> actions;
   std::size_t count = 0;

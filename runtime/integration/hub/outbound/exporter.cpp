@@ -35,14 +35,15 @@ namespace {
 using json::Value;
 using record::Action;
 
-// How often it looks for released letters.
+// How often the exporter checks for replayed dead letters.
 constexpr Millis look_every{500};
 constexpr Millis shrink_every{5'000};
-constexpr Millis shrink_pause{100};           // while it finds operations that are due
-constexpr std::size_t changes_max = 5'000;    // looked at in one step
-constexpr record::Revision lag_max = 10'000;  // revisions passed before the position is written
+constexpr Millis shrink_pause{100};         // The interval while there are operations to shrink.
+constexpr std::size_t changes_max = 5'000;  // The most changes to read in one step.
+// The position is stored at least once per this many revisions.
+constexpr record::Revision lag_max = 10'000;
 
-// Each once: exported collections first.
+// Returns the distinct collections that the exporter reads, starting with the exported ones.
 std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   std::vector<std::string> all;
   for (const ExportDefinition& one : definition.exports) all.push_back(one.collection);
@@ -61,8 +62,9 @@ bool gives_context(std::string_view collection) {
          collection == "shipments";
 }
 
-// A client can repeat a lost write at any time after the verification. For an effect with
-// revisions, number_revision() decides that.
+// Returns whether the operation must be looked up before it is sent. This can be needed even after
+// the verification that follows a restore, because a client can repeat a lost write at any time.
+// For an operation with revisions, number_revision() handles that case.
 bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
   if (doubt_of(plan.view, plan.adapter)) return true;
   return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
@@ -70,8 +72,9 @@ bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
           author_of(plan.view, plan.version) == Author::client);
 }
 
-// Whether a caller has written back a calculated release that the lot's results now contradict. The
-// export corrects that record next.
+// Returns whether a client has written back a lot's calculated status "released" although the
+// quality results contradict it. That version is not exported, because the exporter corrects the
+// record next.
 bool is_outdated_release(const record::StateReader& view, const RecordVersion& version) {
   if (version.collection != "lot_status") return false;
   const auto author = record::decode_author(version.record.author.view());
@@ -83,7 +86,8 @@ bool is_outdated_release(const record::StateReader& view, const RecordVersion& v
   return text_of(lot, "status") != "released";
 }
 
-// Releases that lack the checks of record_export.cpp drop this field from the position.
+// Marks in the position row that review() has finished. Releases that lack the checks of
+// record_export.cpp drop this field.
 constexpr const char* reviewed_field = "reviewed";
 
 Action as_reviewed(const Action& position) {
@@ -125,8 +129,8 @@ Result<void> Exporter::load() {
   return {};
 }
 
-// A change that the mapping refuses: the mapping or the record must be mended, then the letter is
-// released.
+// Creates a dead letter for a change that the mapping rejects. An operator must fix the mapping or
+// the record, and then replay the dead letter.
 void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known) {
   const LetterRow letter = plan.letter(LetterClass::refused, to_string(why));
   const std::string version = version_name(placement::region_role(plan.view), plan.version.record);
@@ -158,7 +162,7 @@ void Exporter::plan_replay(const record::StateReader& view, const std::string& k
     actions.insert(actions.end(), result.begin(), result.end());
     return;
   }
-  // A version that the mapping refused has never been compared with what was sent.
+  // A version that the mapping rejected has never been compared with the operations already sent.
   const auto after = letter.kind == to_string(LetterClass::refused) ? Change::After::unknown_version
                                                                     : Change::After::same_version;
   if (const auto record = record_of(view, key, letter))
@@ -169,8 +173,8 @@ void Exporter::plan_replay(const record::StateReader& view, const std::string& k
                                    letter_patch(LetterState::resolved, time_text(port_.wall()))));
 }
 
-// Released letters: the record as it is now is mapped once more, and what follows from its facts is
-// reckoned once more.
+// Processes replayed dead letters. It maps the record's current version again, or recomputes its
+// derived fields.
 Result<Step> Exporter::try_again() {
   std::vector<Action> actions;
   Followers followers;
@@ -207,7 +211,8 @@ Result<Step> Exporter::try_again() {
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
   if (written == Step::ended || followers.records.empty()) return written;
   TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
-  if (filled != Step::idle) letters_.forget();  // some are still to be tried
+  // Reloads the dead letters, since some still need a retry.
+  if (filled != Step::idle) letters_.forget();
   return filled == Step::ended ? filled : Step::worked;
 }
 
@@ -218,7 +223,8 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
     if (!settle_undone(plan, effect)) continue;
     if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
     const std::string key = effect_key(tenure_.adapter, effect.key);
-    // The same effect has the same key: made once, whoever makes it again.
+    // The key identifies the operation, so it is created only once, however often the change is
+    // exported.
     const auto known = plan.view.find_record(hub::effects, key);
     if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
     row.adapter = tenure_.adapter;
@@ -304,7 +310,7 @@ void Exporter::take(const record::StateReader& view, const Change& change,
   if (exports(change.version.collection) && !is_outdated_release(view, change.version))
     plan(view, change, actions);
   const RecordVersion& version = change.version;
-  // A purge changes no derived field. Only the references to the record go with it.
+  // A purge does not change derived fields. Only the record's rows in `hub-references` are removed.
   Followers of_purge;
   const bool is_purged =
       is_purged_at(view, version.collection, version.key, version.record.revision);
@@ -316,8 +322,9 @@ void Exporter::take(const record::StateReader& view, const Change& change,
   followers.references.merge(of_purge.references);
 }
 
-// A region that returns after a take-over may have sent a version that has lost since. The
-// counterpart then needs the current version again.
+// Handles an operation that arrives from a region that has returned after a take-over. That region
+// may have sent a record version that has since lost a conflict. The external system then needs the
+// current version again.
 void Exporter::check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
                                  std::vector<Action>& actions) {
   if (seen.change->collection != hub::effects) return;
@@ -326,7 +333,7 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   if (!effect || is_shrunk(row) || effect->adapter != tenure_.adapter || effect->content.empty())
     return;
   const auto source = view.find_record(effect->source_collection, effect->source_key);
-  // The feed has yet to reach a later version.
+  // A later version of the record is still ahead in the feed, and will be exported then.
   if (!source || source->revision >= seen.commit->revision) return;
   const RecordVersion current{effect->source_collection, effect->source_key, *source};
   const Change change{current, Change::After::same_version, true, false, ExportCause::replay};
@@ -344,8 +351,8 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
         put_export_position(tenure_.adapter, cursor_, port_.wall(), definition_.exports));
   if (with_position && review_at_ == read_.size()) actions.back() = as_reviewed(actions.back());
   if (actions.empty()) return Step::idle;
-  // One commit of records may make more intents than one commit can hold. The position goes with
-  // the last: intents that are there already are not made again.
+  // One source commit can cause more operations than fit into one commit. The position goes into
+  // the last commit. This is safe after a crash, because existing operations are not created again.
   ActionGroups groups;
   for (Action& action : actions) groups.push_back({std::move(action)});
   for (std::vector<Action>& some : packed(std::move(groups))) {
@@ -368,8 +375,8 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
                   "the integration hub cannot save its changes, because the record store rejected "
                   "the write: " +
                       outcome.detail);
-    // A commit of an earlier worker, whose outcome nobody knew, came through since this was
-    // planned: it is planned anew, from what is committed.
+    // A previous worker's commit with an unknown outcome has succeeded in the meantime. The
+    // exporter reloads and plans again from the committed state.
     loaded_ = false;
     return Step::worked;
   }
@@ -407,14 +414,16 @@ Result<Step> Exporter::shrink() {
   next_shrink_ = port_.monotonic() + shrink_every;
   if (command.actions.empty()) return Step::idle;
   command.checks.insert(command.checks.begin(), check_of(tenure_));
-  // If a repair has reopened one of the operations, the others shrink in the next round.
+  // The commit fails if a repair has reopened one of the operations. The others are then shrunk in
+  // the next round.
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
   if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
   next_shrink_ = port_.monotonic() + shrink_pause;
   return Step::worked;
 }
 
-// A commit like anybody's: follow() meets it in the feed, behind all changes before it.
+// Sends the heartbeat as an ordinary commit, so that follow() reads it from the feed after all
+// earlier changes.
 Result<Step> Exporter::send_heartbeat() {
   next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   path_.next = time_text(port_.wall());
@@ -430,14 +439,15 @@ Result<Step> Exporter::follow() {
   std::size_t looked_at = 0;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    // The host stops a paused adapter only at its next tick.
+    // The adapter host stops a paused adapter only at its next tick, so the exporter checks for
+    // itself.
     if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused)
       return Step::idle;
     const placement::RegionRole role = placement::region_role(*view);
     const auto wants = [&](const std::string& collection) {
       return role.take_over || std::find(read_.begin(), read_.end(), collection) != read_.end();
     };
-    // A commit is planned whole or not at all; its revision is the position behind it.
+    // Each commit is planned completely or not at all, so that its revision is a valid position.
     const auto scanned = record::scan_changes_of(
         wants, *view, cursor_.revision, 0, [&](const record::ChangeView& seen) {
           const bool begins = seen.position == 0;
@@ -473,12 +483,12 @@ Result<Step> Exporter::follow() {
     if (reached == cursor_) return Step::idle;
     reached = position_at(*view, reached.revision);
   }
-  // Before the position moves over the facts.
+  // The derived fields must be written before the position moves past their facts.
   TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
   if (filled != Step::idle) return filled;
   cursor_ = reached;
   note_progress(path_, port_.wall());  // The next heartbeat stores it.
-  // The lanes take it from here.
+  // The delivery workers pick up the heartbeat from this row.
   if (beats && !path_.next.empty()) {
     path_.sent = std::exchange(path_.next, "");
     path_.arrived = time_text(port_.wall());

@@ -1,6 +1,7 @@
-// The worker that turns changes of records into effects: reads the change feed behind its position
-// and commits the intents together with the position, so that each change is exported once.
-// Passive; one thread.
+// Exporter is the worker that turns record changes into outbound operations (effects). It reads the
+// change feed after its stored position. It commits the operations, in the state `intent`, together
+// with that position, so each change is exported once. It has no thread of its own, and is not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -25,24 +26,26 @@
 namespace mainstay::integration {
 
 struct ExporterCounts {
-  std::uint64_t changes = 0;  // of exported collections
+  std::uint64_t changes = 0;  // Changes to exported collections.
+  // Operations created.
   std::uint64_t intents = 0;
-  std::uint64_t parked = 0;  // changes that the mapping could not take
+  std::uint64_t parked = 0;  // Changes that became dead letters.
 };
 
 class Exporter {
  public:
-  // All must outlive it. REQUIRES: the definition has exports. `is_idempotent`: of its adapter.
-  // `may_shrink` tells whether the cluster version allows shrinking.
+  // All references must outlive the Exporter, and the definition must have exports. `is_idempotent`
+  // is the adapter's trait. `may_shrink` returns whether the cluster version allows old operations
+  // to be shrunk (purge/shrink.hpp).
   Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
            bool is_idempotent = false, std::function<bool()> may_shrink = {});
 
-  // Errors: as of Source::step.
+  // Does one piece of work. The errors are those of Source::step().
   Result<Step> step();
   const ExporterCounts& counts() const { return counts_; }
-  // The revision up to which everything is exported.
+  // Returns the revision up to which all changes are exported.
   record::Revision seen() const { return cursor_.revision; }
-  // The rows of the effects and dead letters that this version of a record would cause.
+  // Returns the writes for the operations and dead letters that this record version would cause.
   std::vector<record::Action> preview(const record::StateReader& view,
                                       const std::string& collection, const std::string& key,
                                       const record::Record& record) {
@@ -53,19 +56,19 @@ class Exporter {
 
  private:
   struct Change {
-    // What the export knows about the record's last version.
+    // Which version of the record the export handled last.
     enum class After : std::uint8_t { previous_version, same_version, unknown_version };
 
     RecordVersion version;
     After after = After::previous_version;
     bool may_be_known = false;  // The other region may have handled it already.
-    bool only_added = false;    // It is only for the exports that were added.
+    bool only_added = false;    // Whether only the exports in `added_` process it.
     ExportCause cause = ExportCause::feed;
   };
 
   Result<void> load();
-  // Takes the place of the feed when its position is gone or an export was added: every record
-  // there is.
+  // Scans all records instead of the change feed. This is needed if the feed no longer reaches back
+  // to the position, or if an export was added.
   Result<Step> catch_up();
   Result<Step> try_again();
   void plan_replay(const record::StateReader& view, const std::string& key, const LetterRow& letter,
@@ -81,7 +84,7 @@ class Exporter {
   void plan_export(const ExportPlan& plan, const ExportDefinition& exported, const Change& change,
                    const std::optional<RecordVersion>& before);
   bool exports(std::string_view collection) const;
-  // Plans its effects, and finds what follows from it in the records that are exported.
+  // Plans the operations for a change, and collects the records whose derived fields depend on it.
   void take(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions, Followers& followers);
   void check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
@@ -98,39 +101,44 @@ class Exporter {
   bool find_orphans(const record::StateReader& view);  // Returns whether the scan has ended.
   void report_orphan(const record::StateReader& view, const EffectRow& newest,
                      std::vector<record::Action>& actions);
-  // The version that the letter under `key` sends when it is replayed.
+  // Returns the record version that a replay of the dead letter under `key` sends.
   std::optional<record::Record> record_of(const record::StateReader& view, const std::string& key,
                                           const LetterRow& letter) const;
 
   const AdapterDefinition& definition_;
   const Tenure tenure_;
   cluster::Port& port_;
-  const bool is_blind_;  // see revisions.hpp
+  // Whether the adapter is idempotent but cannot compare content (see revisions.hpp).
+  const bool is_blind_;
   const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
   bool loaded_ = false;
-  ExportPosition cursor_;                // everything up to here is planned and committed
-  ExportPosition committed_;             // the cursor as the row has it
-  const std::vector<std::string> read_;  // collections: exported ones, and the facts behind them
+  ExportPosition cursor_;     // All changes up to here are planned and committed.
+  ExportPosition committed_;  // The position that is stored in the row.
+  // The exported collections, and those that their derived fields depend on.
+  const std::vector<std::string> read_;
   RowFeed letters_;
-  std::set<std::string> asked_;  // letters that people want to have tried again
+  std::set<std::string> asked_;  // The keys of the dead letters that an operator has replayed.
   MonotonicTime next_look_{};
   MonotonicTime next_heartbeat_{};
-  PathRow path_;  // as committed
+  PathRow path_;  // The export's heartbeat row, as last committed.
   bool catching_up_ = false;
-  std::size_t catch_up_at_ = 0;  // in read_
+  std::size_t catch_up_at_ = 0;  // An index into `read_`.
   std::string catch_up_key_;
-  std::vector<const ExportDefinition*> added_;  // They have yet to see the existing records.
-  // By collection and key of a record that is gone: the order and row key of its newest operation.
+  // Added exports that have not processed the existing records yet.
+  std::vector<const ExportDefinition*> added_;
+  // For each record that no longer exists, the order and row key of its newest operation.
   std::map<std::pair<std::string, std::string>, std::pair<SourceOrder, std::string>> orphans_;
   ReturnWatch return_watch_;
   MonotonicTime next_shrink_{};
   std::string shrink_cursor_;
-  std::set<std::string> waiting_;  // The letters that wait for an order or an item.
-  bool has_new_context_ = false;   // Their causes may have gone since the round of retries began.
-  std::string retried_key_;        // How far that round has come.
-  std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;  // With the record's key.
-  std::size_t review_at_ = 0;  // In read_. At its end, no review is due.
+  std::set<std::string> waiting_;  // The dead letters that wait for an order or an item.
+  // Whether their causes may be resolved since the last round of retries began.
+  bool has_new_context_ = false;
+  std::string retried_key_;  // The last key retried in the current round.
+  // The exports and record keys for compare_partners().
+  std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;
+  std::size_t review_at_ = 0;  // An index into `read_`. It equals the size if no review is due.
   std::string review_key_;
   MonotonicTime next_review_{};
 };

@@ -58,7 +58,8 @@ class WholeInstruction final : public Mapping {
            collection_ == "production_orders";
   }
 
-  // Progress is left out, or each pick would send the order to the warehouse again.
+  // Removes progress fields and translates units. Otherwise, each pick would send the order to the
+  // warehouse again.
   Result<void> tidy(Value& object) const {
     if (moved_field(collection_) != nullptr)
       for (const char* name : {"order_extension", "warehouse"}) object.erase(name);
@@ -118,7 +119,8 @@ void erase_stand_ins(Instruction& instruction) {
       const_cast<Value*>(json::find(instruction.document, field.object))->erase(field.name);
 }
 
-// The status, and the field of a line, that announce goods.
+// Returns the name of both the status and the line field of goods that are announced but have not
+// moved.
 const char* announced_name(std::string_view collection) {
   return collection == "receipts" ? "expected" : "requested";
 }
@@ -127,7 +129,8 @@ bool selects_status(const ExportDefinition& exported, const std::string& status)
   return std::ranges::count(exported.where, Where::value_type{"/status", status}) != 0;
 }
 
-// Once the warehouse works on a shipment, its shipping order can only be cancelled.
+// Sets the action for a shipping order. Once the warehouse has started on a shipment, the order can
+// only be cancelled.
 void make_shipping_order(Instruction& instruction, std::string_view collection) {
   instruction.defect.clear();
   instruction.due = is_called_off(instruction.document) ? Due::withdrawal : Due::nothing;
@@ -135,7 +138,8 @@ void make_shipping_order(Instruction& instruction, std::string_view collection) 
     instruction.due = Due::start;
 }
 
-// Such a mapping reports what was made, so the rules for handing out a job do not apply to it.
+// Returns whether the mapping reports a production order's output, judging by the fields that it
+// reads. The rules for dispatching production orders do not apply to such a mapping.
 bool confirms_output(const Mapping& mapping) {
   const Value job = Value::object({{"finished", Value::boolean(true)},
                                    {"action", Value::string("new")},
@@ -177,7 +181,7 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
     if (text_of(table, "type") != exported.collection) continue;
     const auto has = [&table](const char* name) { return table.find(name) != nullptr; };
     Value head = table;
-    head.erase("lines");  // A withdrawal has none.
+    head.erase("lines");  // A withdrawal has no lines.
     const auto names = [text = json::to_text(head)](const char* source) {
       return text.find(source) != std::string::npos;
     };
@@ -186,7 +190,8 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
     if (kind == "odbc") return !has("replace") || !has("lines");
     if (kind == "postgres") return has("document") && text_of(table, "document").empty();
     if (kind == "file") return has("columns") && !names("\"action\"");
-    // A body may still carry the lists of lines, but nothing says what an empty one means.
+    // An HTTP body may include the lists of lines, but an empty list does not clearly mean a
+    // withdrawal.
     return kind == "http" && (has("body") || text_of(table, "form") == "empty");
   }
   return false;
@@ -200,7 +205,7 @@ bool sends_shipping_orders(const ExportDefinition& exported) {
 Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
                        const ExportDefinition& exported, const RecordVersion& version)
     : mapping_{exported.mapping.get()} {
-  // `judge` takes the findings of the filter.
+  // The filter records its findings in `judge`.
   const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
     if (one.record.tombstone) return Instruction{};
     Fact record{one.key, one.value()};
@@ -218,10 +223,11 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   if (sends_shipping_orders(exported)) {
     if (made.due != Due::start || !selects_status(exported, text_of(made.document, "status")))
       make_shipping_order(made, version.collection);
-    // The ERP's request turns into a copy when the hub posts the shipment. That withdraws nothing.
+    // When the hub posts a shipment to the ERP, the ERP's request becomes a copy of that shipment.
+    // This must not count as a withdrawal.
     if (original_of(view, version.collection, version.key, version.value()))
       made.document = Value::object();
-    // The warehouse has dropped a withdrawn order, and cannot change it.
+    // The warehouse has dropped a withdrawn order, so it is sent with the action "new" again.
     if (const auto before = version_before(view, version); before && made.due == Due::start) {
       Instructed ignored = *this;
       const Instruction earlier = instruct(*before, ignored);
@@ -233,7 +239,8 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   instruction_ = std::make_shared<const Instruction>(std::move(made));
 }
 
-// A condition on an unknown field is undecided, unless another condition already fails.
+// Evaluates the export's filter. A condition on an unknown field leaves the result undecided, which
+// sets `obstacle_`, unless another condition already fails.
 bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
                        const std::vector<UnknownField>& unknown) {
   if (MUTANT(rule_route_ignored) && exported.collection == "purchase_orders") return true;

@@ -1,4 +1,5 @@
-// Applies an export's mapping to an instruction (canonical/instruction.hpp). Pure.
+// Applies an export's mapping to an instruction, which is the enriched form of a record that
+// canonical/instruction.hpp defines. Nothing here writes to the store.
 #pragma once
 
 #include <memory>
@@ -10,23 +11,26 @@
 
 namespace mainstay::integration {
 
-// The mapping of an export that names none. `units` is the definition's table.
+// Returns the default mapping of an export, which sends the whole instruction. `units` is the
+// definition's [units] table.
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
                                                          const json::Value& units);
 
-// Whether an export without a mapping writes only some fields of the instruction, so that its
-// receiver would take a withdrawal for another posting.
+// Returns whether an export with the default mapping writes only some fields of the instruction, so
+// that its receiver could not distinguish a withdrawal from a further posting.
 bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported);
 
-// Whether the export asks a warehouse to ship or to expect goods, before they have moved.
+// Returns whether the export asks a warehouse to ship or expect goods, rather than reporting goods
+// that have moved.
 bool sends_shipping_orders(const ExportDefinition& exported);
 
-// The export's mapping, bound to the instruction for one version. Of the document that apply()
-// gets, only /_record is used. The action follows from the revision, and is "new" while that is not
-// known yet. So an operation's content does not change just because it has been sent.
+// An export's mapping, bound to the instruction for one record version. apply() uses only /_record
+// from its `document` argument. The field `action` is derived from the revision number, and is
+// "new" while that number is unknown. An operation's content therefore does not change merely
+// because it has been sent.
 class Instructed final : public Mapping {
  public:
-  // `exported` must outlive it.
+  // `exported` must outlive this object.
   Instructed(const record::StateReader& view, const AdapterDefinition& definition,
              const ExportDefinition& exported, const RecordVersion& version);
 
@@ -34,18 +38,19 @@ class Instructed final : public Mapping {
   std::uint64_t version() const override { return mapping_->version(); }
   Result<Mapped> apply(const json::Value& document, const MapContext& context) const override;
 
-  // A copy that gives this action whatever the revision is.
+  // Returns a copy that uses this action regardless of the revision number.
   Instructed with_action(const char* action) const;
 
   bool is_selected() const { return !instruction_->document.is(json::Type::null); }
-  // Whether the filter selects by party, and only the lack of one has excluded something.
+  // Returns whether the filter selects by party, and excluded the record only because it names no
+  // party.
   bool lacks_party() const { return lacks_party_; }
-  // Whether only its party has excluded an order that came from the receiver.
+  // Returns whether an order that came from the receiver was excluded only because of its party.
   bool skips_own_order() const { return skips_own_order_; }
   Due due() const { return instruction_->due; }
   const json::Value& document() const { return instruction_->document; }
   const std::string& guessed_line() const { return instruction_->guessed_line; }
-  // Why the result would be a guess, or "".
+  // Returns why the operation cannot be built without guessing, or "".
   const std::string& obstacle() const { return obstacle_; }
 
  private:
@@ -59,15 +64,16 @@ class Instructed final : public Mapping {
   bool lacks_party_ = false, skips_own_order_ = false;
 };
 
-// The operations that an export can have made of a version, as this revision.
+// Returns the operations that an export may have created for this record version and revision
+// number.
 std::vector<MappedEffect> possible_operations(const record::StateReader& view,
                                               const AdapterDefinition& definition,
                                               const ExportDefinition& exported,
                                               const RecordVersion& version, std::uint64_t revision);
 
-// The instruction for a sample record, or null if nothing is due. Without a cluster, orders and
-// items are unknown, so the sample's own numbers and quantities stand in, and no filter applies.
-// If `collection` is "", the sample shows it.
+// Returns the instruction for a sample record, or null if nothing is due. It runs without a
+// cluster, so the sample's own numbers and quantities replace those of orders and items, and no
+// filter applies. If `collection` is "", it is inferred from the sample.
 json::Value sample_instruction(std::string collection, const json::Value& sample,
                                const Mapping& mapping);
 

@@ -1,5 +1,7 @@
-// An export with input = "instruction". It compares each version with the previous one under the
-// current mapping, so that replacing the mapping sends nothing again.
+// Decides which operations an export with input = "instruction" sends for a record version. It maps
+// both that version and the previous one with the current mapping and compares the results, so
+// replacing the mapping does not resend anything. In this file, a job is a production order, and a
+// delivery is a shipment or a receipt.
 #include <algorithm>
 #include <set>
 
@@ -50,7 +52,7 @@ class InstructionExport {
  private:
   using Kind = ExportReport::Kind;
 
-  // What one version gives with the action "new".
+  // The result of mapping one version with the action "new".
   struct Draft {
     Instructed mapping;
     Mapped mapped;
@@ -72,7 +74,7 @@ class InstructionExport {
   Draft draft_of(const RecordVersion& version, const ExportDefinition& exported) const {
     Draft draft{{plan_.view, change_.definition, exported, version}, {}, {}};
     auto mapped = map(draft.mapping);
-    // A mapping that does not want the record needs nothing.
+    // Unknown fields are no obstacle if the mapping skips the record.
     if (!mapped || !mapped->effects.empty()) draft.obstacle = draft.mapping.obstacle();
     if (mapped)
       draft.mapped = *std::move(mapped);
@@ -81,7 +83,7 @@ class InstructionExport {
     return draft;
   }
 
-  // A restore may have lost the operation that announced the record.
+  // Returns whether a restore may have lost the operation that first sent the record.
   bool may_be_lost(const MappedEffect& effect) const {
     if (!effect.revisions || !has_lost_operations(plan_.view, plan_.adapter)) return false;
     const bool is_verifying = doubt_of(plan_.view, plan_.adapter).has_value();
@@ -89,8 +91,8 @@ class InstructionExport {
     return is_delivery_ ? is_off && is_verifying : is_off || is_verifying;
   }
 
-  // Withdraws what the draft has sent, except for the keys in `kept`. Returns nothing if there is
-  // nothing to withdraw. An operation without revisions is never repeated or reversed.
+  // Withdraws the draft's sent operations, except for the keys in `kept`. Returns nothing if there
+  // is nothing to withdraw. An operation without revisions is never repeated or reversed.
   std::optional<ExportReport> withdraw(const Draft& draft, const Mapped& kept = {}) const {
     Mapped gone = draft.mapped;
     std::erase_if(gone.effects, [&](const MappedEffect& one) {
@@ -113,7 +115,8 @@ class InstructionExport {
     return ExportReport{};
   }
 
-  // Without a version that the mapping accepts, the keys are unknown, so this searches by order.
+  // Returns whether this export has any operation for the record. It searches by order number,
+  // because the operation keys are unknown if the mapping accepts no version.
   bool has_any_operation() const {
     const std::string order =
         text_of((change_.before ? *change_.before : plan_.version).value(), "order");
@@ -130,7 +133,8 @@ class InstructionExport {
     return is_found;
   }
 
-  // The receiver sees only the content that was meant for it.
+  // Withdraws the record using its last version that was mapped for this receiver, so that the
+  // receiver sees no content that was meant for another.
   std::optional<ExportReport> withdraw_earlier(const Mapped& kept = {}) const {
     const bool was_stuck = change_.is_waiting() ||
                            (previous_ && previous_->is_active() && !previous_->obstacle.empty());
@@ -161,20 +165,22 @@ class InstructionExport {
   bool is_job() const { return plan_.version.collection == "production_orders"; }
   bool is_finished_job() const { return is_job() && flag_at(now_.mapping.document(), "finished"); }
 
-  // A mapping that copies the whole instruction reads no field by its name.
+  // Returns whether the mapping reads this field explicitly, rather than by copying the whole
+  // instruction.
   bool reads_by_name(const char* name) const {
     const json::Value sample = json::Value::object({{name, json::Value::string("1")}});
     const auto is_read = values_read_by(plan_.mapping, sample);
     return is_read(*sample.find(name)) && !is_read(sample);
   }
 
-  // An export that is new or behind reads versions from before the work began.
+  // Returns the job's current value. An added or lagging export processes old versions, which do
+  // not show that work has begun.
   json::Value current_job() const {
     return find_value(plan_.view, plan_.version.collection, plan_.version.key)
         .value_or(json::Value{});
   }
 
-  // Whether the job would ask for parts that have been made.
+  // Returns whether sending the job would order parts that have already been made.
   bool ignores_output() const {
     if (!is_job() || reads_by_name("good")) return false;
     const json::Value job = current_job();
@@ -205,8 +211,9 @@ class InstructionExport {
     return change_.left_behind(previous_->mapped, now_.mapped);
   }
 
-  // A job that moves to another topic is first withdrawn from the old one. One version of a record
-  // gives only one revision, so the withdrawal is named after the revision that it ends.
+  // Returns the operations, preceded by a withdrawal from the old topic if the job has moved to
+  // another MQTT topic. One record version yields only one revision, so the withdrawal's key is
+  // derived from the revision that it ends.
   Mapped with_withdrawals() const {
     Mapped all = now_.mapped;
     for (const MappedEffect& old : left_behind().effects) {
@@ -227,9 +234,10 @@ class InstructionExport {
     return all;
   }
 
-  // Only an ERP changes the status of an order when its work begins.
+  // Returns whether work on the order has begun. It checks quantities and derived fields, because
+  // only an ERP reflects the start of work in the order's status.
   bool has_begun() const {
-    // Trial parts do not hold back a job that a planner releases afterwards.
+    // Output from a trial run does not block a job that a planner releases afterwards.
     if (ignores_output() &&
         !(previous_ && previous_->mapping.due() == Due::withdrawal &&
           text_of(current_job(), "good") == text_of(now_.mapping.document(), "good")))
@@ -238,14 +246,15 @@ class InstructionExport {
            (has_progress(now_.mapping.document()) || (change_.is_derived() && is_repetition()));
   }
 
-  // The receiver may have got such an order from a person, who must then learn of its changes.
+  // Returns whether the previous version was withheld. A person may have entered that order at the
+  // receiver, and must then be notified of its changes.
   bool was_held_back() const {
     return is_order() && previous_ && previous_->is_active() && previous_->status() != "closed" &&
            !previous_->mapped.effects.empty() && !has_operations(previous_->mapped) &&
            (change_.was_reported() || has_progress(previous_->mapping.document()));
   }
 
-  // Whether sending a record that the receiver has never got could repeat work.
+  // Returns whether sending a record for the first time could make the receiver repeat work.
   bool must_hold_back() const {
     if (now_.mapped.effects.empty() ||
         (is_order() && change_.is_approved() && now_.status() != "closed"))
@@ -253,7 +262,7 @@ class InstructionExport {
     const bool was_reported = is_order() && change_.was_reported();
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
-    // A resync can bring a shipment before its order, whose operation must still be recovered.
+    // A resync can read a shipment before its order, whose operation must still be recovered.
     return has_begun() && (was_reported || !doubt_of(plan_.view, plan_.adapter));
   }
 
@@ -264,7 +273,7 @@ class InstructionExport {
     }
     if (is_order() && change_.was_reported() &&
         (previous_ ? previous_->mapping.is_selected() : change_.has_open_letter())) {
-      // An operator asks for the order by writing it again.
+      // An operator can request the order by writing it again unchanged.
       const bool is_news =
           previous_ && (!is_repetition() || change_.before->value() == plan_.version.value());
       return is_news ? change_.unsent_change(true) : ExportReport{Kind::unchanged};
@@ -277,7 +286,8 @@ class InstructionExport {
     return change_.unsent_rest();
   }
 
-  // Whether an operation is from another version of the mapping, so its content cannot be compared.
+  // Returns whether an operation was created by another version of the mapping, so that its content
+  // cannot be compared.
   bool has_older_mapping(const Mapped& mapped) const {
     return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
@@ -286,8 +296,8 @@ class InstructionExport {
     });
   }
 
-  // The receiver may have got the order under an earlier filter. The write that sends the order to
-  // its new receiver also withdraws it here.
+  // Handles an order that the filter excludes, but that the receiver may have got under an earlier
+  // filter. The write that sends the order to its current receiver also withdraws it from this one.
   std::optional<ExportReport> leave_earlier_filter() const {
     if (!plan_.version.collection.ends_with("orders") || !previous_ ||
         previous_->mapping.is_selected() || change_.is_derived())
@@ -317,7 +327,7 @@ class InstructionExport {
       return std::nullopt;
     }
     if (is_off) return withdraw(held);
-    // An order that has left the current filter was dealt with at that time.
+    // An order that once matched the current filter was already handled when it stopped matching.
     const auto was_selected = [this](const RecordVersion& version) {
       return change_.is_held(draft_of(version).mapped);
     };
@@ -327,6 +337,7 @@ class InstructionExport {
     return change_.unsent_withdrawal(true);
   }
 
+  // Handles a version that is deleted or that the export's filter excludes.
   ExportReport leave() const {
     if (auto report = withdraw_earlier()) return *std::move(report);
     if (was_held_back() && change_.was_reported()) return change_.unsent_change(false);
@@ -344,6 +355,7 @@ class InstructionExport {
                                       change_.record_name())};
   }
 
+  // Handles a version for which a withdrawal is due.
   ExportReport stop() const {
     if (previous_ && previous_->mapping.due() == Due::withdrawal &&
         previous_->status() == now_.status())
@@ -369,8 +381,9 @@ class InstructionExport {
                             items_at(now_.mapping.document(), "lines");
   }
 
-  // Whether the previous version has asked for the same. The arrival of a shipment changes its
-  // times, but is no news for a receiver that wants its departure.
+  // Returns whether the previous version produced the same operations. The status "delivered"
+  // changes a shipment's times, but does not count as a change for a receiver that only needs its
+  // departure.
   bool is_repetition() const {
     if (!previous_ || !previous_->is_active() || change_.is_waiting() ||
         now_.mapped.effects.empty() || previous_->obstacle != now_.obstacle ||
@@ -383,7 +396,8 @@ class InstructionExport {
     });
   }
 
-  // A step must not follow the later steps of its posting, such as a new line the invoice.
+  // Returns whether an unsent step would follow later steps of the same posting that were already
+  // sent, such as an added line after the invoice.
   bool has_late_step() const {
     std::set<std::string> subjects;
     for (const MappedEffect& effect : now_.mapped.effects) {
@@ -397,7 +411,8 @@ class InstructionExport {
     return false;
   }
 
-  // A posting stays complete if a newer mapping inserts another type of step.
+  // Returns whether a newer mapping has inserted this type of step into a posting that was already
+  // sent. That posting still counts as complete.
   bool is_added_step(const MappedEffect& effect) const {
     return std::ranges::count(now_.mapped.effects, effect.type, &MappedEffect::type) == 1 &&
            has_older_mapping(now_.mapped) && has_late_step();
@@ -410,8 +425,9 @@ class InstructionExport {
                                                            : order_of_line(value, lines.front());
   }
 
-  // The first order of a truck has no suffix. If another takes its place, an order that has been
-  // posted gets a new key.
+  // Returns whether the operation keys have shifted. In a shipment with several orders, only the
+  // first order's key has no suffix. If another order becomes the first, an order that was already
+  // posted gets a different key.
   bool has_shifted_keys() const {
     bool has_new_key = false, has_other_trace = false;
     for (const MappedEffect& effect : now_.mapped.effects) {
@@ -428,8 +444,9 @@ class InstructionExport {
     return has_new_key && (has_other_trace || change_.last_version(was_posted_otherwise, true));
   }
 
-  // A revision is due again only if it was discarded or lost, or if a corrected factor or order has
-  // changed what a delivery means.
+  // Handles a version that produces the same operations as before. A revision is sent again only if
+  // it was discarded or lost, or if a corrected conversion factor or order has changed the
+  // delivery's meaning.
   ExportReport repeat() const {
     Mapped again = now_.mapped;
     bool is_whole = true;
@@ -455,7 +472,8 @@ class InstructionExport {
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
     if (is_repetition() && (is_known || now_.status() == "delivered")) return repeat();
-    // A new inbound mapping can add what an old delivery lacked, such as its order.
+    // A changed inbound mapping can add data that an old delivery lacked, such as its order. That
+    // must not send the delivery.
     if (is_delivery_ && !is_known && previous_ && !change_.is_waiting() && change_.is_remapped() &&
         text_of(change_.before->value(), "status") == now_.status())
       return repeat();
@@ -512,8 +530,9 @@ class InstructionExport {
     return {};
   }
 
-  // The totals of the order lines leave out goods that nobody has ordered. If the whole instruction
-  // is sent, the adapter or the receiver may still use only the totals.
+  // Adds a notice about shipped goods that were not ordered, because the totals in `order_lines`
+  // omit them. Even if the whole instruction is sent, the adapter or the receiver may use only the
+  // totals.
   void note_extra_lines(const std::function<bool(const json::Value&)>& is_read) const {
     const json::Value& document = now_.mapping.document();
     for (const json::Value& order : items_at(document, "orders"))

@@ -24,21 +24,24 @@ namespace {
 using json::Value;
 using record::Action;
 
-// Subjects that are worked on between two commits; what takes longer is put back.
+// The limits on the calls between two commits. Operations that are not started within `batch_time`
+// return to the state `intent`.
 constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
-constexpr std::size_t released_max = 50;  // letters, in one step
+constexpr std::size_t released_max = 50;  // The most dead letters to release in one step.
 constexpr Millis idle_pause{500};
 constexpr Millis renewal_pause{250};
 
-// The external system may have archived old operations. Similar keys usually have a similar age, so
-// the search starts with the longest common prefix. A shrunk operation is the last resort, because
-// a lookup may need its document.
+// Finds a recently acknowledged operation of the same type, with which the adapter can test its
+// lookup. The external system may have archived old operations. Similar keys usually have a similar
+// age, so the search starts with the longest common prefix. A shrunk operation is the last resort,
+// because a lookup may need its document.
 std::optional<Effect> applied_near(const record::StateReader& view, const std::string& adapter,
                                    const Effect& effect) {
-  constexpr std::size_t rows_max = 100;  // for each prefix
+  constexpr std::size_t rows_max = 100;  // The limit for each prefix.
   std::optional<EffectRow> latest, shrunk;
-  // Only an operation from before this one's call shows whether objects were removed since then.
+  // An operation that finished before this call is preferred, because only that can show whether
+  // objects were removed since.
   const std::string sent = text_of(
       find_value(view, hub::effects, effect_key(adapter, effect.key)).value_or(Value{}), "sent");
   const auto rank = [&sent](const EffectRow& row) {
@@ -67,7 +70,7 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
 }  // namespace
 
 bool is_parkable(const Value& document, std::size_t bytes) {
-  // As a text within a text it is at most twice as long.
+  // Escaping JSON text as a JSON string at most doubles its size.
   if (3 * bytes <= effect_bytes_max) return true;
   std::string text;
   json::append_string(text, json::to_text(document));
@@ -114,6 +117,7 @@ Millis Lane::call_lasts_at_most() const {
   return call_begins_within + times * definition_.effects.call_timeout + definition_.effects.settle;
 }
 
+// Returns for how much longer the operation's last call can take effect.
 Millis Lane::left_of_call(const record::StateReader& view, const std::string& key,
                           const EffectRow& row) const {
   const Millis most = call_lasts_at_most();
@@ -125,7 +129,7 @@ Millis Lane::left_of_call(const record::StateReader& view, const std::string& ke
   return std::clamp(std::chrono::duration_cast<Millis>(safe - port_.wall()), Millis{0}, most);
 }
 
-// Whether a cluster or a region that was lost may have sent an effect whose row shows no call.
+// Returns whether a lost cluster or region may have sent an operation whose row shows no call.
 bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& row) const {
   if (row.source_revision < restored_) return !MUTANT(effects_not_looked_up_in_doubt);
   if (!role_.take_over || MUTANT(region_old_intent_not_looked_up)) return false;
@@ -147,10 +151,12 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
     places_.erase(known);
     return;
   }
-  if (known != places_.end()) return;  // what it became is known here first
+  // For a known operation, the state in memory is the newer one.
+  if (known != places_.end()) return;
   Waiting waiting;
   waiting.row = *std::move(row);
-  // Somebody began a call and did not come back: until it can come true no more, nobody knows.
+  // An earlier worker started a call without recording its result. The lookup must wait until that
+  // call can no longer take effect.
   if (waiting.row.state != EffectState::intent) {
     waiting.look = !MUTANT(unknown_repeated_blindly);
     if (!adapter_.traits().idempotent && !waiting.row.sent.empty())
@@ -164,8 +170,8 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
   effects_.emplace(place, std::move(waiting));
 }
 
-// A letter of an effect blocks its subject until it is released; then it is the effect again, and
-// the letter is kept until there is a receipt.
+// Tracks an outbound dead letter. It blocks its ordering key until it is released, which queues its
+// operation again. The dead letter stays open until the operation has a receipt.
 void Lane::take_letter(const std::string& key, const LetterRow& letter) {
   if (letter.adapter != tenure_.adapter || letter.direction != "out" || !is_ours(letter.subject))
     return;
@@ -195,7 +201,8 @@ Result<void> Lane::load() {
     const Millis lasts = call_lasts_at_most() - call_begins_within;
     const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, tenure_.adapter));
     const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
-    // The short wait leaves no room for an error of this node's clock, so it counts from now.
+    // The short wait has no margin for an error in this node's wall clock, so it is counted from
+    // the current time.
     const auto wait = short_wait_for_peer(*view, definition_, lasts);
     has_short_wait_ = wait && *wait < most && left > Millis{0};
     quiet_at_ = port_.monotonic() + (has_short_wait_ ? *wait : std::clamp(left, Millis{0}, most));
@@ -219,7 +226,8 @@ Result<void> Lane::load() {
 Result<void> Lane::follow() {
   {
     TRY_ASSIGN(const auto view, port_.view());
-    // What is in memory is out of date if the other region has worked on the effects meanwhile.
+    // If the region's term has changed, the other region may have worked on the operations, so
+    // everything is reloaded.
     const bool followed = placement::region_role(*view).term == role_.term &&
                           feed_.follow(*view, [&](const std::string& collection,
                                                   const std::string& key, const Value& value) {
@@ -236,16 +244,16 @@ Result<void> Lane::follow() {
   return load();
 }
 
-// The export passes it on with its own row.
+// Picks up the next heartbeat from the exporter's heartbeat row.
 void Lane::take_heartbeat(const record::StateReader& view) {
   const auto record = view.find_record(hub::paths, path_key(tenure_.adapter, export_path));
   const auto value = record && !record->tombstone ? json::parse(record->value.view())
                                                   : Result<Value>{fail(Errc::not_found, "")};
   const auto row = value ? path_row(*value) : Result<PathRow>{Failure{value.error()}};
-  // One that is on its way arrives first: under load a newer one would never get its turn.
+  // A pending heartbeat is never replaced, because under load no heartbeat would ever arrive.
   if (!row || row->sent.empty() || row->sent <= path_.sent || heartbeat_) return;
   SourceOrder source = order_of(role_, *record);
-  // The peer's clock can put the timestamps of earlier changes ahead of ours.
+  // The peer's clock can give earlier changes later timestamps than this heartbeat.
   if (role_.is_paired() && !effects_.empty())
     source = std::max(source, effects_.rbegin()->first.source);
   heartbeat_ = Heartbeat{row->sent, source, {}, 0};
@@ -254,7 +262,7 @@ void Lane::take_heartbeat(const record::StateReader& view) {
 bool Lane::heartbeat_is_next(const std::vector<Place>& places) const {
   if (!heartbeat_ || heartbeat_->due > port_.monotonic()) return false;
   if (places.empty()) return true;
-  // Whether effects go through again is told best by an effect.
+  // While the circuit breaker is not closed, a real operation is the better trial call.
   return breaker_.state(port_.monotonic()) == Breaker::State::closed &&
          (heartbeat_->source < places.front().source || MUTANT(heartbeat_overtakes_effects));
 }
@@ -279,7 +287,7 @@ Result<Step> Lane::pass_heartbeat() {
     breaker_.succeeded();
     trouble_.clear();
   }
-  // Without a question only calls can tell that the counterpart is there again.
+  // If the adapter has no probe, only a real call can close the circuit breaker.
   if (breaker_.state(now) != Breaker::State::closed || (!answered && can_ask)) {
     heartbeat_->due = port_.monotonic() + backoff_.after(heartbeat_->failures++);
     return Step::worked;
@@ -299,7 +307,7 @@ Result<Step> Lane::pass_heartbeat() {
   return step;
 }
 
-// For every node to see.
+// Logs the circuit breaker's state and stores it, so that every node can report it.
 Result<Step> Lane::tell_breaker(bool open) {
   path_.breaker = open ? "open" : "closed";
   path_.trouble = open ? trouble_ : "";
@@ -311,7 +319,7 @@ Result<Step> Lane::tell_breaker(bool open) {
   return commit_actions(port_, tenure_, {put_path(path_)});
 }
 
-// The first effect of each subject that waits for nothing.
+// Returns the first operation of each ordering key that is unblocked and due.
 std::vector<Lane::Place> Lane::ready() const {
   std::vector<Place> places;
   const MonotonicTime now = port_.monotonic();
@@ -324,9 +332,11 @@ std::vector<Lane::Place> Lane::ready() const {
   return places;
 }
 
-// Operations normally go by age. Old ones that keep failing would then use up every call, so they
-// take turns after such a failure, and untried ones come first. A lookup keeps its place: if it
-// fails too, the whole external system may be down, and more calls would leave more outcomes open.
+// Reduces `places` to the next batch. Operations normally go oldest first, but old ones that keep
+// failing would then use up all calls. After a repeated failure, untried operations therefore go
+// first, and failing ones rotate. An operation that needs a lookup keeps its position. If its
+// lookup fails too, the whole external system may be down, and more calls would only add unknown
+// outcomes.
 void Lane::keep_next(std::vector<Place>& places) const {
   const MonotonicTime now = port_.monotonic();
   const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
@@ -339,7 +349,8 @@ void Lane::keep_next(std::vector<Place>& places) const {
   places.resize(std::min(places.size(), is_trial ? 1 : batch_));
 }
 
-// Plans the writes of the later steps. The caller writes the refused one.
+// Maps a rejected operation and the later steps of its posting again. It adds the writes for the
+// later steps, and the caller writes `refused`.
 void Lane::map_posting_again(const record::StateReader& view, EffectRow& refused,
                              ActionGroups& groups) {
   std::vector<EffectRow> steps = later_steps(view, refused);
@@ -355,7 +366,8 @@ void Lane::map_posting_again(const record::StateReader& view, EffectRow& refused
   }
 }
 
-// Letters that people release: the effect takes its place again, with the body as it is now.
+// Releases the dead letters that an operator has replayed. Each operation returns to its position
+// in the queue, with the dead letter's current body as its document.
 Result<ActionGroups> Lane::release_asked() {
   ActionGroups released;
   if (asked_.empty()) return released;
@@ -378,11 +390,11 @@ Result<ActionGroups> Lane::release_asked() {
       released.push_back({patch_action(hub::letters, key, parked)});
       continue;
     }
-    // It may have happened before it was parked: the counterpart is asked first.
+    // An operation that was called before may have been applied, so it is looked up first.
     row->document = *document;
     row->state = row->attempt == 0 ? EffectState::intent : EffectState::unknown;
     row->detail.clear();
-    // Nothing leaves the dead letters before its receipt.
+    // The dead letter stays open until the operation has a receipt.
     const LetterState next =
         MUTANT(letter_gone_before_receipt) ? LetterState::resolved : LetterState::released;
     Value patch = letter_patch(next, now);
@@ -404,8 +416,8 @@ Result<Step> Lane::step() {
     TRY(follow());
   std::vector<Action> announcement;
   {
-    // The host stops a paused adapter only at its next tick. Check after follow(), so that no
-    // change written after the pause is sent.
+    // The adapter host stops a paused adapter only at its next tick. The lane checks after
+    // follow(), so that it sends no change that was written after the pause.
     TRY_ASSIGN(const auto view, port_.view());
     if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused) {
       pause_ = idle_pause;
@@ -439,14 +451,16 @@ Result<Step> Lane::step() {
   return Step::idle;
 }
 
-// The commit that must succeed before any call.
+// Makes the commit that must succeed before any call. It checks both the adapter's epoch and the
+// region's term.
 Result<Step> Lane::note_calls(std::vector<Action> actions) {
   std::vector<record::RecordCheck> checks;
   if (role_.term != 0) checks.push_back(placement::check_of_term(role_.term));
   return commit_actions(port_, tenure_, std::move(actions), std::move(checks));
 }
 
-// The answer to the commit may have taken so long that somebody else has taken over.
+// Returns the deadline for starting calls. The commit may have taken so long that another node has
+// already taken over.
 Result<MonotonicTime> Lane::calls_begin_until(MonotonicTime begun) {
   Millis within = call_begins_within;
   if (role_.is_paired()) {
@@ -457,7 +471,8 @@ Result<MonotonicTime> Lane::calls_begin_until(MonotonicTime begun) {
 }
 
 Result<Step> Lane::work(const std::vector<Place>& places) {
-  // First what is going to be called is written down, with one commit: its time is short.
+  // All operations are first marked as `sent` in a single commit, because the calls must start soon
+  // afterwards.
   std::vector<Action> before;
   std::size_t bytes = 0;
   std::vector<Waiting*> chosen;
@@ -465,7 +480,8 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   const std::string now = time_text(port_.wall());
   for (const Place& place : places) {
     Waiting& waiting = effects_.at(place);
-    if (!waiting.look || adapter_.traits().idempotent) {  // a look changes nothing
+    // A lookup has no side effects, and needs no commit.
+    if (!waiting.look || adapter_.traits().idempotent) {
       EffectRow row = waiting.row;
       row.state = EffectState::sent;
       row.attempt += 1;
@@ -482,7 +498,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
     TRY_ASSIGN(const Step step, note_calls(std::move(before)));
     if (step == Step::ended) return step;
   }
-  ActionGroups after;  // of each effect
+  ActionGroups after;  // The writes for the results, in one group per operation.
   TRY_ASSIGN(const MonotonicTime until, calls_begin_until(begun));
   bool paced = false;
   std::size_t called = 0;
@@ -492,7 +508,8 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
     paced = paced || (!stop && !take_call(port_.monotonic()));
     if (stop || paced) {
-      // Not called: back to where it was. An earlier call stays known until it is looked at.
+      // An operation that was not called returns to `intent`. One that awaits a lookup keeps its
+      // state.
       if (looks) continue;
       waiting->row.state = EffectState::intent;
       waiting->row.attempt -= 1;

@@ -1,18 +1,19 @@
-// The worker that carries effects out at a counterpart, each once, in order within a subject:
+// A Lane is a delivery worker. It applies outbound operations (effects) in an external system, each
+// once, and in order within an ordering key (subject). An operation passes through these states:
 //
-//   intent ──sent──► (call) ──► acknowledged, with a receipt
-//                      │ transient: back to intent, after a pause, for as long as it takes
-//                      │ refused, unparsable: parked, the subject waits, others go on
-//                      ▼
-//                   unknown ──► when nothing can come true any more: look, then acknowledge or
-//                               repeat
+//   intent ──► sent ──► (call) ──► acknowledged, with a receipt
+//                         │ transient: back to intent after a backoff, by default forever
+//                         │ refused, unparsable: parked as a dead letter, which blocks its key
+//                         ▼
+//                      unknown ──► once the call can no longer take effect, a lookup decides
+//                                  whether to acknowledge or to repeat it
 //
-// After a restore or a take-over (doubt.hpp) effects begin as unknown.
+// After a restore or a region take-over, operations start in the state `unknown` (doubt.hpp).
 //
-// Each state is committed before what follows from it, so that whoever takes over knows what may
-// have happened; and a call that does not begin soon after that does not begin at all, so that they
-// know when nothing can happen any more. Subjects are spread over the lanes of an adapter by their
-// hash. Passive; one thread.
+// Each state is committed before the action that follows from it, so a successor on another node
+// knows which calls may have happened. A call starts either soon after its commit or not at all, so
+// the successor also knows when no call can take effect any more. Ordering keys are assigned to an
+// adapter's lanes by hash. A Lane has no thread of its own, and is not thread-safe.
 #pragma once
 
 #include <compare>
@@ -41,55 +42,57 @@ namespace mainstay::integration {
 struct LaneCounts {
   std::uint64_t calls = 0;
   std::uint64_t lookups = 0;
-  std::uint64_t found = 0;  // by a lookup: it had happened
+  std::uint64_t found = 0;  // Lookups that found the operation applied.
   std::uint64_t acknowledged = 0;
   std::uint64_t transient = 0;
   std::uint64_t unknown = 0;
   std::uint64_t parked = 0;
 };
 
-// Of an effect together with its document once more as a letter's text.
+// The limit on an operation's row plus the copy of its document in a dead letter.
 inline constexpr std::size_t effect_bytes_max = limits::record_value_bytes_max - 128 * limits::kib;
-// Whether an effect can become a dead letter, whatever its counterpart answers: both are committed
-// together. `bytes`: of its row, without an answer.
+// Returns whether the operation is small enough to be committed together with a dead letter,
+// whatever the response is. `bytes` is the size of its row without a response.
 bool is_parkable(const json::Value& document, std::size_t bytes);
 
-// From writing down that a call begins, commit included; whoever takes over waits so much longer.
+// A call must start within this time after the lane begins to commit the state `sent`. A successor
+// adds this time to its wait.
 inline constexpr Millis call_begins_within{2'000};
 
 class Lane {
  public:
-  // Lane `number` of `definition.effects.lanes`. All must outlive it.
+  // Creates lane `number` out of `definition.effects.lanes`. All references must outlive the Lane.
   Lane(const AdapterDefinition& definition, Tenure tenure, std::size_t number, Adapter& adapter,
        cluster::Port& port, Random& random);
 
-  // Errors: as of Source::step.
+  // Does one piece of work. The errors are those of Source::step().
   Result<Step> step();
   Millis pause() const { return pause_; }
   const LaneCounts& counts() const { return counts_; }
   std::size_t waiting() const { return effects_.size(); }
-  Millis oldest_age() const;  // of what waits; 0: nothing
+  Millis oldest_age() const;  // Returns the age of the oldest pending operation, or 0.
   Breaker::State breaker() const { return breaker_.state(port_.monotonic()); }
   const std::string& trouble() const { return trouble_; }
 
  private:
-  // The order within a subject: that of the changes that made the effects.
+  // The sort key of operations, which follows the order of the changes that caused them.
   struct Place {
     SourceOrder source;
     std::uint64_t position = 0;
-    std::string key;  // of the effect's record
+    std::string key;  // The key of the operation's row.
     auto operator<=>(const Place&) const = default;
   };
   struct Waiting {
     EffectRow row;
     MonotonicTime due{};
-    std::uint32_t failures = 0;            // in a row
-    bool look = false;                     // before it is repeated
-    bool timed_out = false;                // The last call may still be at work.
-    std::optional<EffectRow> result = {};  // What the application is to learn with the next commit.
-    std::uint32_t declined = 0;            // Calls that certainly had no effect.
+    std::uint32_t failures = 0;  // The number of consecutive failures.
+    bool look = false;           // Whether it must be looked up before the next call.
+    bool timed_out = false;      // Whether the last call timed out and may still be running.
+    // The result to write to the export's results collection with the next commit.
+    std::optional<EffectRow> result = {};
+    std::uint32_t declined = 0;  // Calls that certainly had no effect.
   };
-  // A heartbeat on its way: behind the effects of earlier changes.
+  // A pending heartbeat. It is queued after the operations of earlier changes.
   struct Heartbeat {
     std::string sent;
     SourceOrder source;
@@ -146,28 +149,32 @@ class Lane {
   Backoff backoff_;
   Breaker breaker_;
   RateLimit rate_;
-  std::uint32_t owed_calls_ = 0;  // Lookups that the adapter has added, and the rate has not seen.
+  // Lookups that the adapter made on its own, and that are not yet charged to the rate limit.
+  std::uint32_t owed_calls_ = 0;
   bool loaded_ = false;
-  // The first revision since the last restore; 0: there was none. What changes before it ask for
-  // may have been sent in the lost time.
+  // The first revision after the last restore, or 0. Operations for earlier changes may have been
+  // sent during the lost period.
   record::Revision restored_ = 0;
-  placement::RegionRole role_;  // as it was when the effects were loaded
-  // After a take-over, calls of the other region can take effect until then.
+  placement::RegionRole role_;  // The region's role when the operations were loaded.
+  // After a take-over, calls of the other region can take effect until this time.
   MonotonicTime quiet_at_{};
-  bool has_short_wait_ = false;       // That time also covers the calls that the rows show.
-  std::map<Place, Waiting> effects_;  // not finished, ours
-  std::map<std::string, std::set<Place>> subjects_;       // the same, by subject
-  std::map<std::string, Place> places_;                   // the same, by record key
-  std::map<std::string, std::set<std::string>> blocked_;  // subjects with letters that hold up
-  std::set<std::string> released_;  // letters whose effects are on their way again
-  std::set<std::string> asked_;     // letters that people want to have released
-  PathRow path_;                    // as committed
+  // Whether `quiet_at_` also covers the calls that the other region recorded in rows.
+  bool has_short_wait_ = false;
+  std::map<Place, Waiting> effects_;                 // This lane's unfinished operations.
+  std::map<std::string, std::set<Place>> subjects_;  // An index of `effects_` by ordering key.
+  std::map<std::string, Place> places_;              // An index of `effects_` by row key.
+  // The dead letters that block each ordering key.
+  std::map<std::string, std::set<std::string>> blocked_;
+  std::set<std::string> released_;  // Replayed dead letters whose operations are queued again.
+  std::set<std::string> asked_;     // Replayed dead letters that are not released yet.
+  PathRow path_;                    // The lane's heartbeat row, as last committed.
   std::optional<Heartbeat> heartbeat_;
   Millis pause_{};
-  // How many effects are written down at once: as many as are called in time. Those that are not
-  // must be looked at if this worker dies.
+  // How many operations one commit marks as `sent`. It adapts to the number of calls that start in
+  // time, because each marked operation needs a lookup if this worker dies.
   std::size_t batch_ = 1;
-  MonotonicTime take_turns_until_{};  // Set when an operation fails again. See keep_next().
+  // Until this time, failing operations are sent in rotation. See keep_next().
+  MonotonicTime take_turns_until_{};
   std::string trouble_;
 };
 

@@ -1,4 +1,6 @@
-// The part of Lane that calls the external system for one effect and records the result.
+// The part of Lane that calls the external system for one outbound operation (effect) and records
+// the result. A restore or a region take-over can lose the record of operations that were sent, so
+// much of this file checks for such operations.
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -27,16 +29,19 @@ using json::Value;
 using record::Action;
 
 constexpr Millis conflict_pause{500};
-constexpr std::uint32_t conflicts_max = 20;  // then somebody must look
-constexpr std::uint32_t unanswered_max = 5;  // for a line from which a job has been moved
+// After this many conflicts, the operation becomes a dead letter.
+constexpr std::uint32_t conflicts_max = 20;
+// The limit on unanswered calls to a production line from which a job has been moved.
+constexpr std::uint32_t unanswered_max = 5;
 constexpr std::size_t receipt_bytes_max = 60 * limits::kib;
 constexpr std::size_t detail_bytes_max = 4 * limits::kib;
-// One that was acknowledged and is repeated for a repair may be refused then: it has a receipt, and
-// as its letter a reason, of which each byte may take six (\u001f).
+// In the worst case, an acknowledged operation is repeated for a repair and then rejected. It then
+// has a receipt, and a reason in both its row and its dead letter. JSON escaping can turn each byte
+// of the reason into six (\u001f).
 static_assert(effect_bytes_max + receipt_bytes_max + 2 * 6 * detail_bytes_max + 16 * limits::kib <=
               limits::record_value_bytes_max);
 
-// Whatever the counterpart answers: of a whole page the beginning must do.
+// Truncates an oversized receipt, because an external system may respond with a whole web page.
 Value kept_receipt(Value receipt) {
   const std::string text = json::to_text(receipt);
   if (text.size() <= receipt_bytes_max) return receipt;
@@ -44,7 +49,8 @@ Value kept_receipt(Value receipt) {
                         {"bytes", Value::number(text.size())}});
 }
 
-// Operations are kept for ever, so only a result has the whole of a long HTTP response.
+// Removes a long HTTP response from the receipt. Operation rows are kept forever, so only the
+// record in the results collection has the full response.
 void drop_long_response(Value& receipt, bool keeps_beginning) {
   if (!receipt.is(json::Type::object)) return;
   std::string text = text_of(receipt, "text");
@@ -64,14 +70,17 @@ void note_operation(const record::StateReader& view, const EffectRow& row, const
     after.push_back(std::move(action));
 }
 
-// A lookup finds a key, but does not show its content. Reading a lost message again gives the same
-// one-time operations, while a poll may skip the states that the lost revisions had.
+// Returns whether a key that a lookup has found may have different content, which the lookup does
+// not show. For an operation without revisions, this applies to a fresh change, because a recovered
+// message gives the same content. For a revision, it applies if the change's origin is unknown,
+// because a poll may skip the states that the lost revisions had.
 bool may_hide_other_content(const record::StateReader& view, const EffectRow& row) {
   if (!has_lost_operations(view, row.adapter) || repeats_undone(view, row)) return false;
   return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
 }
 
-// Whether an HTTP lookup asks only for the object, whoever has created it.
+// Returns whether the HTTP lookup only checks that the object exists, and not which operation
+// created it.
 bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& row) {
   const std::string number = row.key.substr(row.key.rfind('/') + 1);
   if (definition.kind != "http") return false;
@@ -91,7 +100,8 @@ bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& 
   return !asked.empty() && asked.find("{key}") == std::string::npos;
 }
 
-// The first revision can follow an operation from before the mapping had revisions.
+// Returns whether an earlier operation exists for the same object. Even revision 1 can follow an
+// operation from before the mapping had revisions.
 bool follows_earlier_revision(cluster::Port& port, const EffectRow& row) {
   if (row.content.empty()) return false;
   const auto view = port.view();
@@ -104,7 +114,8 @@ std::string key_numbered(const EffectRow& row, std::uint64_t number) {
   return row.key.substr(0, row.key.rfind('/') + 1) + std::to_string(number);
 }
 
-// The revisions of one object can have several types, such as an order and its cancellation.
+// Returns the other operation types that the object's revisions can have, such as an order and its
+// cancellation.
 std::set<std::string> other_types_of(const record::StateReader& view,
                                      const AdapterDefinition& definition, const EffectRow& row) {
   std::set<std::string> types;
@@ -137,7 +148,7 @@ bool has_revision(Adapter& adapter, const EffectRow& row, const std::string& typ
   return knows_key(adapter, effect).value_or(false);
 }
 
-// Whether a revision's number was used in the lost time, but for another type.
+// Returns whether an operation of another type used this revision number during the lost period.
 bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
                            const AdapterDefinition& definition, const EffectRow& row,
                            std::uint64_t number) {
@@ -149,7 +160,7 @@ bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
   const auto has = [&](const std::string& type, std::uint64_t asked) {
     return has_revision(adapter, row, type, asked);
   };
-  // A lookup that finds revision 0 does not go by the key, and proves nothing.
+  // Revision 0 never exists. A lookup that finds it ignores the key, and proves nothing.
   return std::ranges::any_of(types, [&](const std::string& type) {
     return has(type, number) && !has(type, 0) && !has(row.type, number);
   });
@@ -177,13 +188,16 @@ Result<void> Lane::call_or_look(Waiting& waiting, ActionGroups& after) {
   return {};
 }
 
-// An operation that gives way to the next revision has no result of its own.
+// Queues the operation's result for the results collection. An operation that is skipped in favor
+// of the next revision has no result.
 void Lane::note_result(Waiting& waiting) const {
   EffectRow& row = waiting.row;
   row.results = results_collection(definition_, row.source_collection, row.mapping);
   if (!row.results.empty() && row.content != other_content) waiting.result = row;
 }
 
+// Returns true, and records why, if the operation must not be sent yet after a restore or a
+// take-over.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
   if ((restored_ == 0 && !role_.take_over) ||
       released_.contains(letter_key(tenure_.adapter, "out", effect.key)))
@@ -225,11 +239,12 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
                  "the lookup cannot tell this revision from an earlier one. If the external system "
                  "lacks it, replay the dead letter. Otherwise, discard it");
   const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
-  // Asking again cannot help, so an operator decides about an operation that may have been sent.
+  // Repeating this lookup cannot help, so an operator must decide about an operation that may have
+  // been sent.
   if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
     const bool is_replayed = released_.contains(letter_key(tenure_.adapter, "out", effect.key));
     call_succeeded();
-    if (may_be_earlier) waiting.row.attempt = 0;  // A replay must call instead of asking again.
+    if (may_be_earlier) waiting.row.attempt = 0;  // A replay must call instead of looking up again.
     if (was_called || (!is_replayed && is_repetition(waiting)))
       return park(waiting, LetterClass::conflict, found.error().message, after);
     found = std::optional<Value>{};
@@ -238,7 +253,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
     const Errc why = found.error().code;
     if (why == Errc::invalid_argument)
       return park(waiting, LetterClass::refused, found.error().message, after);
-    // Where nobody can ask, people end the doubt.
+    // If the adapter has no lookup, the operation waits until an operator ends the verification.
     const auto view = port_.view();
     if (why == Errc::unsupported && view && !doubt_of(**view, tenure_.adapter))
       found = std::optional<Value>{};
@@ -273,7 +288,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
           "external system has applied it twice, remove the duplicate and increase 'settle'",
           after);
   waiting.look = false;
-  // That it answers questions does not say that it carries anything out.
+  // The backoff continues, because a working lookup does not prove that calls work.
   if (waiting.failures > 0) waiting.due = port_.monotonic() + backoff_.after(waiting.failures - 1);
   waiting.row.state = EffectState::intent;
   waiting.row.detail =
@@ -337,7 +352,8 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   if (!released_.contains(letter)) return;
   after.push_back(patch_action(hub::letters, letter,
                                letter_patch(LetterState::resolved, waiting.row.finished)));
-  // The export decides whether a part of the correction is still unsent.
+  // The correction's dead letter is replayed, so that the exporter checks whether part of it is
+  // still unsent.
   const auto view = port_.view();
   if (const std::string correction = view ? used_correction(**view, waiting.row) : "";
       !correction.empty())
@@ -345,8 +361,9 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
                                  letter_patch(LetterState::replay, waiting.row.finished)));
 }
 
-// The counterpart knows this number from the lost time, for another state of the thing: the export
-// makes the next one of the record as it is.
+// Skips a revision number that the external system received during the lost period with different
+// content. The operation is acknowledged, and a dead letter in the state `replay` makes the
+// exporter send the current record as the next revision.
 void Lane::number_on(Waiting& waiting, Value receipt, std::vector<Action>& after) {
   EffectRow& row = waiting.row;
   LetterRow letter =
@@ -358,7 +375,7 @@ void Lane::number_on(Waiting& waiting, Value receipt, std::vector<Action>& after
                        port_.wall());
   letter.state = LetterState::replay;
   row.content = other_content;
-  row.set_source_order({});  // nothing that the record says now is told by it
+  row.set_source_order({});  // The operation no longer covers any version of the record.
   acknowledge(waiting, std::move(receipt), after);
   after.push_back(
       put_action(hub::letters, letter_key(tenure_.adapter, "export", row.key), to_value(letter)));
@@ -378,7 +395,7 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
     after.push_back(put_action(hub::letters, key, to_value(letter)));
     return;
   }
-  // The same letter again, with what people made of it.
+  // A replayed dead letter is patched instead of replaced, to keep the operator's edits.
   Value again = letter_patch(LetterState::parked, letter.last);
   again.set("class", Value::string(letter.kind));
   again.set("reason", Value::string(reason));
@@ -391,14 +408,17 @@ void Lane::call_succeeded() {
   trouble_.clear();
 }
 
-// What surely did not happen waits for as long as it takes, unless the definition bounds it.
+// Returns whether the failures exceed the setting `attempts_max`, or `otherwise` if that setting is
+// 0.
 bool Lane::fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const {
   const std::uint32_t most = definition_.effects.attempts_max;
   return waiting.failures > (most != 0 ? most : otherwise);
 }
 
-// A line that is gone would keep its job from the next line for ever. Only a person can tell
-// whether it has stopped. Exports of records predate this limit, and keep waiting.
+// Returns whether to stop retrying an unresponsive production line whose job has moved to another
+// line. The retries would block the job forever, and only a person can check whether the old line
+// has stopped. The limit applies only to instruction exports. Record exports predate it, and keep
+// retrying.
 bool Lane::strands_moved_job(const Waiting& waiting) const {
   const EffectRow& row = waiting.row;
   const std::uint32_t most = definition_.effects.attempts_max;
@@ -418,7 +438,8 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
   });
 }
 
-// A new revision can equal the lost one of the same number, although later ones were sent too.
+// Returns whether the external system also has the next revision. A fresh revision can equal the
+// lost one of the same number, although later ones were sent too.
 bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
   if (!waiting.look || !compares_content(definition_)) return false;
@@ -428,8 +449,10 @@ bool Lane::is_overtaken(const Waiting& waiting) {
          is_used_by_other_type(port_, adapter_, definition_, row, next);
 }
 
-// After a conflict, a document that none of the operation's calls can have created is another one.
-// Master data is expected to exist. Returns whether the call is settled.
+// After a conflict, checks whether the external system has a different document with the same
+// number. This is the case if a lookup finds one although no call of this operation can have
+// created it. Master data is not checked, because it is expected to exist. Returns whether the
+// result has been handled.
 bool Lane::meets_other_document(Waiting& waiting, std::vector<Action>& after) {
   EffectRow& row = waiting.row;
   const std::string& source = row.source_collection;
@@ -454,11 +477,13 @@ bool Lane::meets_other_document(Waiting& waiting, std::vector<Action>& after) {
   return true;
 }
 
-// The document of a repeated change differs at most in the version and time of the write.
+// Returns whether the lost cluster or region had the same change. Its document then differs at most
+// in the version and time of the write.
 bool Lane::is_repetition(const Waiting& waiting) const {
   const auto view = port_.view();
   if (!view) return false;
-  // An old record can get its first operation long after the restore, such as from an added export.
+  // An old record can get its first operation long after the restore, for example from an added
+  // export.
   if (waiting.row.source_revision < restored_ && !doubt_of(**view, tenure_.adapter)) return false;
   return novelty_of(**view, waiting.row) == Novelty::repeated;
 }
@@ -519,7 +544,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
             after);
       waiting.row.state = EffectState::unknown;
       waiting.look = !MUTANT(unknown_repeated_blindly);
-      // The call is over for us, but what it set off may still be under way.
+      // The call has returned, but the external system may still be processing it.
       waiting.due = now + (adapter_.traits().idempotent ? backoff_.after(waiting.failures - 1)
                                                         : definition_.effects.settle);
       break;

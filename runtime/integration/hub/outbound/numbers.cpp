@@ -11,14 +11,15 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t tries_max = 100;  // against other workers that count the same series
-// Left out after a restore or a take-over: those of the lost time were used, and nobody knows how
-// many.
+// The limit on retries after conflicts with other workers that use the same series.
+constexpr std::size_t tries_max = 100;
+// At least this many numbers are skipped after a restore or a take-over, because an unknown amount
+// was used during the lost period.
 constexpr std::uint64_t lost_numbers_max = 100'000;
-// Two restores of one backup know nothing of each other, so only the time keeps their numbers
-// apart.
+// The jump also grows by one number per this interval. Two restores of the same backup share no
+// state, so only the time keeps their numbers apart.
 constexpr Millis time_per_number{250};
-// The beginning of a series that may have begun in the lost time.
+// The assumed start of a series that may have begun during the lost period.
 constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};
 
 std::uint64_t number_after_loss(std::uint64_t last, WallTime since, WallTime now) {
@@ -27,7 +28,7 @@ std::uint64_t number_after_loss(std::uint64_t last, WallTime since, WallTime now
   return last + lost_numbers_max <= by_time ? by_time : last + by_time;
 }
 
-// What the records say of a series; `version` 0: nothing yet.
+// The stored state of a series. `version` is 0 if it has no row yet.
 struct Series {
   std::string key;
   std::uint64_t last = 0;
@@ -67,8 +68,8 @@ void add(const Series& series, record::Command& command) {
                                                       {"since", Value::string(series.since)}})));
 }
 
-// An effect that was called before its series began, by a release that did not count: it keeps the
-// number that it may have gone out with.
+// Returns whether the operation was first called before its series began, by a release without
+// counters. It must keep the number with which it may have been sent.
 bool is_older(const record::StateReader& view, const std::string& adapter, const std::string& name,
               const Series& series) {
   const auto stored = find_value(view, hub::effects, effect_key(adapter, name));
@@ -100,7 +101,7 @@ Result<void> HubNumbers::begin(const std::string& series) {
     add(known, command);
   }
   TRY_ASSIGN(const bool unused, commit(std::move(command)));
-  static_cast<void>(unused);  // it has begun either way
+  static_cast<void>(unused);  // The series exists even if another worker created it.
   return {};
 }
 
@@ -120,7 +121,7 @@ Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& se
       if (const auto known = find_value(*view, hub::numbers, key))
         return std::optional<std::uint64_t>{std::stoull(known->find("number")->text())};
       Series counted = series_of(*view, tenure_.adapter, key_part(series), port_.wall());
-      // Without the collection the cluster is still led by a release that does not count.
+      // The collection is missing while the cluster's leader runs a release without counters.
       if (!view->find_collection(hub::numbers) || is_older(*view, tenure_.adapter, name, counted))
         return std::optional<std::uint64_t>{};
       number = ++counted.last;

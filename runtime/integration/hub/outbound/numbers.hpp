@@ -1,6 +1,6 @@
-// Numbers that are counted up, such as the control numbers of interchanges. They are kept in the
-// records: whoever runs the adapter next goes on counting, and what was named once keeps its number
-// however often it is sent.
+// Allocates sequential numbers, such as the control numbers of EDI interchanges. The counters are
+// replicated records, so they continue on whichever node runs the adapter next. A document keeps
+// its number however often it is sent.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,13 @@ class Numbers {
  public:
   virtual ~Numbers() = default;
 
-  // From now on a series is counted. May be left out: number_of does it, too.
+  // Starts counting a series. The call is optional, because number_of() also starts it.
   virtual Result<void> begin(const std::string& series) = 0;
 
-  // The number of an effect (by its key), or of whatever else is sent under a name: one above the
-  // last of its series at the first question, and the same ever after. Nothing: it may have gone
-  // out before the series was counted, under the number that it had then. Errors: of the port.
+  // Returns the number for `name`, which is the key of an outbound operation or the name of another
+  // document. The first call allocates the series' next number, and later calls return the same
+  // one. Returns nothing if the document may have been sent before the series was started, and must
+  // keep the number that it had then. Errors: those of the port.
   virtual Result<std::optional<std::uint64_t>> number_of(const std::string& series,
                                                          const std::string& name) = 0;
 
@@ -30,19 +31,20 @@ class Numbers {
   virtual Result<bool> has_begun(const std::string&) { return false; }
 };
 
-// An adapter that wants numbers is one of these beside an Adapter: it gets them before its first
-// call. They outlive it.
+// An additional base class for an adapter that needs numbers. take_numbers() is called before the
+// adapter's first call, and `numbers` outlives the adapter.
 class Numbered {
  public:
   virtual ~Numbered() = default;
   virtual void take_numbers(Numbers& numbers) = 0;
 };
 
-// Rows of hub-numbers: `<series>` has the last number, `<series>/<adapter>/<name>` the one of a
-// name. After a restore or a take-over a series goes on higher up.
+// Stores the numbers in `hub-numbers`. The row `<series>` holds the last number, and
+// `<series>/<adapter>/<name>` holds the number of one name. After a restore or a take-over, a
+// series jumps forward.
 class HubNumbers final : public Numbers {
  public:
-  // `port` must outlive it.
+  // `port` must outlive this object.
   HubNumbers(Tenure tenure, cluster::Port& port) : tenure_{std::move(tenure)}, port_{port} {}
 
   Result<void> begin(const std::string& series) override;
@@ -51,7 +53,7 @@ class HubNumbers final : public Numbers {
   Result<bool> has_begun(const std::string& series) override;
 
  private:
-  Result<bool> commit(record::Command command);  // false: somebody else was first
+  Result<bool> commit(record::Command command);  // Returns false if a concurrent writer came first.
 
   const Tenure tenure_;
   cluster::Port& port_;

@@ -38,7 +38,8 @@ struct Remapped {
   record::Version version = 0;
 };
 
-// What the step's export makes of a version of its record. A withdrawal gives nothing.
+// Maps the version `number` of the step's source record with the step's export. A withdrawal yields
+// no operations.
 Remapped map_source(const record::StateReader& view, const AdapterDefinition& definition,
                     const EffectRow& step, const std::string& number, std::uint64_t revision) {
   constexpr int versions_max = 100;
@@ -69,9 +70,9 @@ void take_document(EffectRow& step, const Remapped& made) {
     return;
   EffectRow next = step;
   next.document = found->document;
-  // The source's revision stays, because it is the step's place in the queue.
+  // `source_revision` is not changed, because it determines the step's position in the queue.
   next.source_version = made.version;
-  // A revision keeps the mapping that its `content` was made with.
+  // A revision keeps the name of the mapping with which its `content` hash was computed.
   if (!is_revision) next.mapping = made.mapping;
   if (is_parkable(next.document, json::to_text(to_value(next)).size())) step = std::move(next);
 }
@@ -112,7 +113,8 @@ LetterRow letter_of_step(const EffectRow& step, LetterClass kind, const std::str
   return letter;
 }
 
-// Other kinds may have applied a part: Tryton's adapter would finish the draft that it has begun.
+// Other kinds of adapter may have applied part of the operation. For example, the Tryton adapter
+// would finish the draft that it has already created.
 bool may_map_again(const record::StateReader& view, const AdapterDefinition& definition,
                    const LetterRow& letter, const EffectRow& step) {
   return (definition.kind == "http" || compares_content(definition)) &&

@@ -1,5 +1,6 @@
-// A posting is the operations that one version of a record has caused under one ordering key, such
-// as "set the quantities" and "post the goods issue". Each step relies on those before it. Pure.
+// Finds and remaps the steps of a posting. A posting is the sequence of outbound operations that
+// one record version causes under one ordering key, such as "set the quantities" and "post the
+// goods issue". Each step depends on the earlier ones. The functions only read the view.
 #pragma once
 
 #include <string>
@@ -11,24 +12,24 @@
 
 namespace mainstay::integration {
 
-// The steps without revisions that wait behind this one, in their order.
+// Returns the open steps after this one, in order. Operations with revisions are not included.
 std::vector<EffectRow> later_steps(const record::StateReader& view, const EffectRow& step);
 
-// The dead letter of a parked operation. Its reason is the operation's `detail`.
+// Builds the dead letter for a failed operation. Its reason is the operation's `detail`.
 LetterRow letter_of_step(const EffectRow& step, LetterClass kind, const std::string& now);
 
-// Whether the letter's operation has left nothing in the external system, so that a replay may give
-// it other content.
+// Returns whether the dead letter's operation has had no effect in the external system, so that a
+// replay may change its content.
 bool may_map_again(const record::StateReader& view, const AdapterDefinition& definition,
                    const LetterRow& letter, const EffectRow& step);
 
-// Gives the steps of one posting the documents of the current mapping. They are made of the
-// record's correction if a dead letter holds that back, and otherwise of the same version as
-// before. A step that the mapping no longer gives stays as it is.
+// Rebuilds the documents of a posting's steps with the current mapping. If a later version of the
+// record is held back by a dead letter, that correction is mapped. Otherwise the original version
+// is. A step that the mapping no longer produces stays unchanged.
 void map_again(const record::StateReader& view, const AdapterDefinition& definition,
                std::vector<EffectRow>& steps);
 
-// The key of that dead letter if map_again() has used its correction, or "".
+// Returns the key of the correction's dead letter if map_again() has used that correction, or "".
 std::string used_correction(const record::StateReader& view, const EffectRow& step);
 
 }  // namespace mainstay::integration

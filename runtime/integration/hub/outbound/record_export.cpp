@@ -1,6 +1,6 @@
-// An export whose mapping receives the record as it is. Such a mapping cannot see orders or items,
-// so the hub checks its result. To learn what a mapping does with a field, a check changes that
-// field and maps the record again.
+// Handles an export whose mapping receives the plain record instead of an instruction. Such a
+// mapping cannot look up orders or items, so the hub checks its output. To find out whether a
+// mapping uses a field, a check changes that field and maps the record again.
 #include <algorithm>
 #include <map>
 
@@ -37,7 +37,7 @@ Mapped map_variant(const ExportPlan& plan, const Value& value) {
   return plan.map(version_with(plan.version, value)).value_or(Mapped{});
 }
 
-// The record in the status in which mappings usually send it.
+// Returns a copy of the record with the status in which mappings usually send it.
 Value in_sendable_status(std::string_view collection, Value value) {
   constexpr std::pair<std::string_view, const char*> statuses[] = {{"orders", "confirmed"},
                                                                    {"purchase_orders", "confirmed"},
@@ -52,7 +52,8 @@ Value in_sendable_status(std::string_view collection, Value value) {
   return value;
 }
 
-// The usual codes of UN/ECE Recommendation 21 and X12. Recommendation 20 puts an X before them.
+// Returns whether the unit is a package, according to the common codes of UN/ECE Recommendation 21
+// and X12. Recommendation 20 has the same codes with the prefix X.
 bool is_package(std::string_view unit) {
   constexpr std::string_view codes[] = {"BA", "BE", "BG", "BO", "BX", "CA", "CR", "CS", "CT", "DR",
                                         "PA", "PF", "PK", "PL", "PX", "RL", "RO", "SA", "TU"};
@@ -77,14 +78,14 @@ class LineCheck {
       if (!is_read_(lines[i]) && reads(lines[i], moved_)) check(i, lines[i]);
   }
 
-  // Why the receiver would book something wrong, or "".
+  // Returns why the receiver would certainly book something wrong, or "".
   std::string fault() const {
     return effect_of(quantities_).value_or(effect_of(numbers_).value_or(""));
   }
 
   bool posts_to_order_lines() const { return posts_to_order_lines_; }
 
-  // Why it might, or "".
+  // Returns why the receiver might book something wrong, or "".
   std::string doubt() const {
     if (!orders_.empty() && plan_.version.collection == "shipments" && uses_only_line_numbers_)
       if (const auto whole = check_requested_lines(plan_.view, record_.value, plan_.adapter);
@@ -96,7 +97,8 @@ class LineCheck {
   }
 
  private:
-  // A corrected record, which matters only if the mapping makes other documents of it.
+  // A copy of the record in which suspect fields are altered. The suspicion matters only if the
+  // mapping produces different documents from that copy.
   struct Correction {
     Value value;
     std::string reason;
@@ -157,7 +159,8 @@ class LineCheck {
         uses_only_line_numbers_ || (reads(line, "line") && !reads(line, "item"));
   }
 
-  // Without an order line, an item's first unit counts as the expected one.
+  // Checks a quantity whose unit the mapping ignores. If there is no order line, the unit of the
+  // item's first line is taken as the expected one.
   void check_unit(std::size_t index, const Value& line, const Decimal& quantity,
                   const Value* ordered) {
     const std::string item = text_of(ordered != nullptr ? *ordered : line, "item");
@@ -173,7 +176,8 @@ class LineCheck {
         mistrust_quantity(unproven_, index, quantity, base);
       return;
     }
-    // A piece may well weigh one kilogram, and PCE may mean C62. A box rarely holds one piece.
+    // Without a conversion factor, two units may still be equal, such as PCE and C62. A package
+    // unit and a non-package unit hardly ever are.
     const bool may_be_equal = !meant && is_package(unit) == is_package(expected);
     mistrust_quantity(may_be_equal ? unproven_ : quantities_, index, quantity, expected);
   }
@@ -186,6 +190,7 @@ class LineCheck {
         correction, index,
         fmt::format("line '{}' is counted in {} instead of {}, but the mapping ignores the unit",
                     text_of(line, "line"), unit, expected))
+        // The quantity is doubled only to test whether the mapping's output depends on it.
         .set(moved_, Value::string(quantity.plus(quantity).value_or(Decimal{}).to_string()));
   }
 
@@ -261,7 +266,7 @@ class RecordExport {
            (std::ranges::any_of(map_variant(plan_, value).effects, is_sent) ||
             std::ranges::any_of(map_sendable(value).effects, is_sent));
   }
-  // Whether an earlier version has caused the same operations.
+  // Returns whether an earlier version has already caused the same operations.
   bool is_old(const Mapped& mapped) const {
     if (!change_.before || change_.has_open_letter() || !has_operations(mapped)) return false;
     const Mapped earlier = map_variant(plan_, earlier_value());
@@ -277,7 +282,8 @@ class RecordExport {
                 .effects.empty();
   }
 
-  // Whether the hub's own write would send an order that `since` or an earlier filter has skipped.
+  // Returns whether an update of derived fields would send an order for the first time, although
+  // the setting `since` or an earlier filter had skipped it.
   bool starts_by_progress(const Mapped& mapped) const {
     const ExportDefinition& exported = change_.exported;
     if ((exported.since <= WallTime{} && exported.where.empty() && exported.except.empty()) ||
@@ -287,14 +293,15 @@ class RecordExport {
            has_effect_like(map_variant(plan_, earlier_value()), mapped.effects.front());
   }
 
-  // Returns whether a reused key has become a dead letter.
+  // Plans the operations. Returns whether a reused operation key has caused a dead letter.
   bool send(const ExportPlan& plan, const Mapped& mapped) const {
     if (change_.cause == ExportCause::review) return false;
     change_.send(plan, mapped);
     return report_reused_keys(plan, mapped, change_.before, change_.may_be_known);
   }
 
-  // A mapping receives an array or a scalar as an empty object.
+  // Returns whether the mapping would use the content of a record that is an array or a scalar. A
+  // mapping receives such a record as an empty object.
   bool needs_content(const Mapped& mapped) const {
     Value shown = Value::object({{"", value_}});
     if (value_.is(Type::array))
@@ -331,7 +338,8 @@ class RecordExport {
     return suspect(doubt);
   }
 
-  // An EDI partner sees no revision number, so only the document can say that it is a change.
+  // Returns whether a changed shipping order would be sent like an original. An EDI partner gets no
+  // revision number, so the document itself must mark the change.
   bool repeats_original(const Mapped& mapped) const {
     const MappedEffect& effect = mapped.effects.front();
     return change_.definition.kind == "edi" && effect.revisions &&
@@ -391,7 +399,7 @@ class RecordExport {
     if (send(plan_, mapped)) return {};
     const Value sendable = in_sendable_status(collection_, value_);
     const Mapped active = map_variant(plan_, sendable);
-    // Only then does `active` show what the mapping says about a valid record.
+    // `active` shows the mapping's output for an uncancelled record only if this holds.
     const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
     const auto tells = [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
@@ -406,7 +414,8 @@ class RecordExport {
     return change_.unsent_withdrawal(!is_called_off(earlier));
   }
 
-  // To the mapping, a record that leaves the filter looks like a deletion.
+  // Handles a record that is deleted or no longer matches the filter. The mapping receives both
+  // cases as a deletion.
   Result<ExportReport> leave() const {
     const bool is_deleted = plan_.version.record.tombstone;
     const auto last =
@@ -416,7 +425,7 @@ class RecordExport {
       return other.collection == collection_ && other.mapping->name() == plan_.mapping.name() &&
              takes_part(earlier_value(), other.where, other.except);
     };
-    // It was sent under an earlier filter.
+    // The cancelled record was sent under an earlier filter.
     if (has_filter && !last && is_called_off(value_) && change_.follows_before() &&
         !is_called_off(earlier_value()) &&
         std::ranges::none_of(change_.definition.exports, has_sent_it) &&
@@ -440,7 +449,8 @@ class RecordExport {
     const std::string status = text_of(earlier, "status");
     if (!last || is_called_off(earlier)) return ExportReport{Kind::unchanged};
     if (!is_known || status == "closed" || status == "completed") return ExportReport{};
-    // Users delete finished documents and master data to tidy up, but an open order would be made.
+    // Deleting a finished document or master data is only cleanup. A deleted open order gets a dead
+    // letter, because the receiver would still carry it out.
     const bool is_open_work = collection_.ends_with("orders") && !status.empty() &&
                               due_of(collection_, earlier) != Due::withdrawal;
     return change_.unsent_withdrawal(!is_deleted || is_open_work);
@@ -466,8 +476,9 @@ bool may_reach_other_partners(const ExportDefinition& exported) {
           moved_field(name) != nullptr);
 }
 
-// Partners that were set up from one example share the mapping's name and the operation's key. The
-// names of the X12 and EDIFACT examples differ after their first word.
+// Adds a notice if another adapter has sent the same record to its partner. Adapters that were set
+// up from the same example share the mapping's name and the operation's key. For EDI, only the
+// name's first word is compared, because the X12 and EDIFACT examples differ after it.
 void note_other_partners(const ExportChange& change) {
   const ExportPlan& plan = change.plan;
   Mapped mapped = map_variant(plan, plan.version.value());

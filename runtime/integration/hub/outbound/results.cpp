@@ -21,7 +21,8 @@ std::string result_letter_key(const LetterRow& letter) {
 
 Value result_value(const record::StateReader& view, const EffectRow& effect, bool is_looked_up) {
   std::string state{to_string(effect.state)};
-  // Nobody must compensate for an operation whose correction is about to be sent.
+  // The state "superseded" keeps applications from compensating for an operation whose correction
+  // is about to be sent.
   if (effect.state == EffectState::refused)
     state = has_later_revision(view, effect) ? "superseded" : "discarded";
   Value result = Value::object({{"adapter", Value::string(effect.adapter)},
@@ -38,7 +39,8 @@ Value result_value(const record::StateReader& view, const EffectRow& effect, boo
   return result;
 }
 
-// Returns "" if the write would succeed. A dry run does not look at homes.
+// Returns why the write would fail, or "". The home region is checked separately, because a dry run
+// ignores it.
 std::string obstacle_to_result(const record::StateReader& view, const Action& put) {
   if (put.collection.empty()) return "the export has no setting 'results'";
   const record::Outcome outcome = record::dry_run(view, record::single(put));
@@ -53,7 +55,8 @@ std::string obstacle_to_result(const record::StateReader& view, const Action& pu
   return "the collection has its home in the other region";
 }
 
-// The letter's body is the result.
+// Stores the result, which is the body of `letter`. If that would fail, it stores the dead letter
+// instead.
 std::vector<Action> store_result(const record::StateReader& view, const std::string& collection,
                                  LetterRow letter) {
   const std::string key = result_letter_key(letter);
@@ -73,7 +76,8 @@ std::vector<Action> store_result(const record::StateReader& view, const std::str
 
 }  // namespace
 
-// The only export of a collection may have got another mapping since.
+// If no export has this mapping but the collection has only one export, its mapping is assumed to
+// have been replaced.
 std::string results_collection(const AdapterDefinition& definition, const std::string& source,
                                std::string_view mapping) {
   std::vector<std::string> others;
@@ -90,7 +94,7 @@ std::vector<Action> result_changes(const record::StateReader& view, const Effect
   if (effect.results.empty()) return {};
   const Value result = result_value(view, effect, is_looked_up);
   const Action put = put_action(effect.results, effect_key(effect.adapter, effect.key), result);
-  // A repair sends an acknowledged operation again, which is no news to whoever asked for it.
+  // A repair sends an acknowledged operation again, which must not produce a second result.
   if (const auto known = find_value(view, put.collection, put.key);
       known &&
       (*known == result || text_of(*known, "state") == to_string(EffectState::acknowledged)))

@@ -1,5 +1,6 @@
-// The records in which applications and actors learn what has become of outbound operations. An
-// export names their collection with `results`. Pure.
+// Writes the result records from which applications and actors read the outcome of outbound
+// operations. An export names their collection in its setting `results`. The functions only read
+// the view and return writes.
 #pragma once
 
 #include <string>
@@ -12,17 +13,18 @@
 
 namespace mainstay::integration {
 
-// The collection for the results of what this mapping (by its label) made of a record of `source`,
-// or "".
+// Returns the results collection of the export that maps `source` with the mapping labelled
+// `mapping`, or "".
 std::string results_collection(const AdapterDefinition& definition, const std::string& source,
                                std::string_view mapping);
 
-// The actions that store the result of an operation that is acknowledged, parked or discarded. If
-// `effect.results` would reject it, they keep it in a dead letter instead.
+// Returns the writes that store the result of an operation that was acknowledged, discarded or
+// turned into a dead letter. If the collection `effect.results` would reject the result, it is kept
+// in a dead letter instead.
 std::vector<record::Action> result_changes(const record::StateReader& view, const EffectRow& effect,
                                            const std::string& now, bool is_looked_up = false);
 
-// The actions for the replay of such a dead letter. Empty for any other dead letter.
+// Returns the writes for the replay of such a dead letter, or no writes for any other dead letter.
 std::vector<record::Action> replay_result(const record::StateReader& view,
                                           const AdapterDefinition& definition,
                                           const std::string& key, LetterRow letter, WallTime now);

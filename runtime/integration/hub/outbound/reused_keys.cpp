@@ -18,7 +18,7 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t reported_keys_max = 200;  // in one letter
+constexpr std::size_t reported_keys_max = 200;  // The most keys in one dead letter.
 
 const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
   const auto found = std::find_if(mapped.effects.begin(), mapped.effects.end(),
@@ -26,7 +26,7 @@ const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
   return found == mapped.effects.end() ? nullptr : &*found;
 }
 
-// Compares `sent` with `now`, except where `now` differs from `later`.
+// Compares `sent` with `now`, ignoring the values in which `now` differs from `later`.
 bool agrees_where_stable(const Value& sent, const Value& now, const Value& later) {
   if (now == later || now.type() != later.type()) return sent == now;
   if (sent.type() != now.type()) return false;
@@ -46,8 +46,8 @@ bool agrees_where_stable(const Value& sent, const Value& now, const Value& later
          });
 }
 
-// A document may carry the version or time of the write, which is not content. Mapping the same
-// value as a much later write shows these fields.
+// Returns whether the documents are equal apart from the version and time of the write. To find the
+// fields that hold these, the same value is mapped again as if it had been written much later.
 bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& sent) {
   if (effect.type != sent.type) return false;
   if (effect.document == sent.document) return true;
@@ -58,6 +58,7 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   RecordVersion rewritten = plan.version;
   rewritten.record.version += 1;
   rewritten.record.revision += 1;
+  // The offset changes every component of a formatted time.
   rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
   const Mapped again = plan.map(rewritten).value_or(Mapped{});
   const MappedEffect* later = effect_named(again, effect.key);
@@ -70,7 +71,8 @@ bool is_of_export(const ExportPlan& plan, const EffectRow& effect) {
          (effect.mapping.empty() || effect.mapping.starts_with(plan.mapping.name() + "@"));
 }
 
-// Files reuse the IDs of their messages. Two ledger entries are two moves, even if they are equal.
+// Returns whether the key was used by another stock move whose message had the same ID, as can
+// happen with files. Two ledger entries are separate moves even if their contents are equal.
 bool is_of_other_move(const ExportPlan& plan, const EffectRow& sent) {
   if (sent.source_collection != "stock_moves" || sent.source_key == plan.version.key) return false;
   const Value move = plan.version.value();
@@ -78,8 +80,8 @@ bool is_of_other_move(const ExportPlan& plan, const EffectRow& sent) {
   return id != nullptr && id->is(Type::string) && sent.key.ends_with(id->text());
 }
 
-// A record can return to the content of an earlier operation. Returns the key of an operation that
-// has told the external system something else since, or "".
+// A record can return to the content of an earlier operation. Returns the key of a later operation
+// that has sent different content in the meantime, or "".
 std::string overriding_key(const ExportPlan& plan, const Mapped& mapped, const EffectRow& sent,
                            const std::vector<std::string>& candidates) {
   SourceOrder newest;
@@ -112,8 +114,8 @@ Mapped map_earlier(const ExportPlan& plan, const std::optional<RecordVersion>& b
   return plan.map(earlier).value_or(Mapped{});
 }
 
-// Returns the keys that cannot be sent, each with its overriding key or "". `reported` is the last
-// such result.
+// Returns a JSON object of the keys that cannot be sent, each with its overriding_key() or "".
+// `reported` is the previous result.
 Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
                   const std::function<Mapped()>& map_before, const Value& reported) {
   Value unsent = Value::object();
@@ -208,7 +210,8 @@ std::string outdated_operation(const ExportPlan& plan) {
   const Mapped mapped = plan.map(plan.version).value_or(Mapped{});
   for (const MappedEffect& effect : mapped.effects) {
     const auto sent = effect.revisions ? std::nullopt : plan.effect(effect.key);
-    // The digest of a shrunk operation cannot tell a new timestamp from new content.
+    // A shrunk operation is skipped, because its digest cannot distinguish a changed timestamp from
+    // changed content.
     if (!sent || sent->document.is(Type::null) || sent->mapping != plan.mapping.label() ||
         covers(plan.view, *sent, plan.version.record) || has_same_content(plan, effect, *sent))
       continue;

@@ -1,6 +1,7 @@
-// An operation without revisions is sent once. If its record changes and the mapping gives the same
-// key again, the change cannot be sent. One dead letter for each record and mapping says so, until
-// the external system has the record's content again. Pure.
+// Reports record changes that cannot be sent because their operation key is already used. An
+// outbound operation without revisions is sent only once, so a change that maps to the same key
+// would be lost. One dead letter per record and mapping reports this, until the record matches the
+// sent content again. The functions only read the view and plan writes.
 #pragma once
 
 #include <functional>
@@ -15,23 +16,25 @@ namespace mainstay::integration {
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,
                               const std::string& key, const std::string& mapping);
 
-// Creates, updates or resolves that letter, and returns whether it has written an open one. Only
-// operations that differ from those of `before` count, so that neither a new mapping nor an old
-// difference causes a letter. `may_be_known`: the other region may have judged this version.
+// Creates, updates or resolves that dead letter, and returns whether it has written an open one.
+// Only operations that differ from those of `before` count, so neither a changed mapping nor an old
+// difference causes a dead letter. `may_be_known` means that the other region may have handled this
+// version already.
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known);
-// The same, where `map_before` gives the operations of that version.
+// Does the same, with a function that returns the operations of the earlier version.
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::function<Mapped()>& map_before, bool may_be_known);
 
 // Returns the key of an operation that the same mapping has sent with other content, or "".
 std::string outdated_operation(const ExportPlan& plan);
 
-// Returns new letters for the keys under which the two regions have sent different content.
+// Returns the writes for dead letters about operation keys under which the two regions have sent
+// different content.
 std::vector<record::Action> report_keys_of_both_regions(const record::StateReader& view,
                                                         const std::string& adapter, WallTime now);
 
-// A letter that asks for the effect's record to be exported again.
+// Builds a dead letter whose replay exports the operation's source record again.
 LetterRow letter_about_key(const EffectRow& effect, std::string reason, WallTime now);
 
 }  // namespace mainstay::integration

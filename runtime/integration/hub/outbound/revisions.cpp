@@ -35,8 +35,8 @@ std::string revision_series_key(const ExportPlan& plan, const std::string& key) 
   return "%revision/" + effect_key(plan.adapter, key);
 }
 
-// The highest number that follows `key` in the keys of an adapter's effects, looked for one by one:
-// as texts 10 stands before 2, and long keys end with a hash.
+// Returns the highest number that follows `key` in the adapter's operation keys. All candidates are
+// scanned, because "10" sorts before "2" and long keys end in a hash.
 std::uint64_t highest_number(const record::StateReader& view, const std::string& adapter,
                              const std::string& key) {
   const std::string low = effect_key(adapter, key + "/2");
@@ -57,9 +57,10 @@ std::uint64_t highest_number(const record::StateReader& view, const std::string&
   return highest;
 }
 
-// The newest revision, planned or committed, or 0. A series has no gaps and is never trimmed, so a
-// binary search finds its end. Effects that were numbered in another way, such as by the record's
-// version, have no `content`, and the revisions begin above them.
+// Returns the number of the newest planned or committed revision, or 0. A series has no gaps and
+// its rows are never deleted, so a binary search finds its end. Operations that were numbered
+// differently, such as by the record's version, have no `content`. The revisions then start above
+// their highest number.
 std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, std::uint64_t start) {
   const auto first = plan.effect(revision_key(key, start));
   const std::uint64_t base =
@@ -86,7 +87,8 @@ MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect
   return effect;
 }
 
-// A condition can exclude the first revision, so that only an object that was sent is withdrawn.
+// Returns whether the mapping produces this operation as revision 1. A mapping can exclude that
+// case, so that only an object that was sent gets a withdrawal.
 bool may_be_first(const ExportPlan& plan, const MappedEffect& effect) {
   const auto first = plan.map(plan.version, 1);
   return !first || std::ranges::any_of(first->effects, [&effect](const MappedEffect& one) {
@@ -94,14 +96,16 @@ bool may_be_first(const ExportPlan& plan, const MappedEffect& effect) {
   });
 }
 
-// What makes a revision: type and document, but for its number.
+// Returns the hash that identifies a revision's content. It covers the type and the document, which
+// is mapped without a revision number.
 std::string content_of(const std::string& type, Value document) {
-  // A mapping may send the record as it is.
+  // A mapping may pass on the record's metadata, which is not content.
   if (document.is(Type::object)) document.erase("_record");
   return hex_of(xxh3_128(type + "\n" + json::canonical_text(document)));
 }
 
-// Whether the external system has this content, or something newer if the change is read again.
+// Returns whether the newest revision has this content, or was created from this or a later version
+// of the record.
 bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std::string& content,
                   std::uint64_t number, const EffectRow& newest) {
   bool same = newest.content == content;
@@ -113,7 +117,8 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
                ? newest.type == effect.type && has_document(row, document)
                : content_of(newest.type, newest.document) == content_of(effect.type, document);
   }
-  // An operator discarded it, and then somebody wrote the record again.
+  // The same content is sent again if the record was rewritten after an operator discarded the
+  // operation.
   const bool given_up =
       newest.state == EffectState::refused &&
       plan.view.find_record(hub::effects, effect_key(plan.adapter, newest.key))->revision <
@@ -121,7 +126,8 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
   return (same && !given_up) || covers(plan.view, newest, plan.version.record);
 }
 
-// Releases before 0.7.0 look beyond a gap only if the first revision has no `content`.
+// Removes `content` from revision 1, because releases before 0.7.0 search beyond a gap in the
+// numbers only if that field is missing.
 void show_gap(const ExportPlan& plan, const std::string& key) {
   const auto first = plan.effect(revision_key(key, 1));
   if (first && !first->content.empty() && !is_open(first->state) &&
@@ -136,7 +142,8 @@ bool is_written_since_loss(const ExportPlan& plan, const char* collection, const
   return stored && !precedes_loss(plan.view, *stored);
 }
 
-// When the verification has ended, every object that a lost message created is known again.
+// Returns whether the object may have revisions that were lost. After the verification, all objects
+// that lost messages had created are known again, so only a client's object can still be unknown.
 bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
   return newest != 0 || doubt_of(plan.view, plan.adapter) ||
          author_of(plan.view, plan.version) == Author::client;
@@ -154,8 +161,8 @@ bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
   return may_reuse_earlier_number(plan.view, planned);
 }
 
-// A restored cluster cannot tell whether the lost time had another restore, after which the
-// numbers jumped.
+// Adds a notice when a lost revision is sent again. A restored cluster cannot tell whether the
+// numbers jumped during the lost period because of another restore.
 void note_lost_jump(const ExportPlan& plan, const std::string& key) {
   if (restored_at(plan.view, placement::region_role(plan.view)) != 0 &&
       doubt_of(plan.view, plan.adapter))
@@ -165,19 +172,21 @@ void note_lost_jump(const ExportPlan& plan, const std::string& key) {
                "compare its data with the record. Otherwise, dismiss this notice"});
 }
 
-// The SQL adapters say so in the receipt. A file has a hash only if the call has written it.
+// Returns whether the external system already had the operation. The SQL adapters state this in the
+// receipt. A file's receipt has a hash only if the call wrote the file.
 bool was_already_there(const EffectRow& row) {
   return json::flag_at(row.receipt, "repeated") ||
          (!text_of(row.receipt, "file").empty() && text_of(row.receipt, "hash").empty());
 }
 
-// Whether the revision has really been sent since the loss, so that no lost one can follow it.
+// Returns whether the revision was actually sent after the restore or take-over, which proves that
+// no lost revision has a higher number.
 bool is_ahead_of_loss(const ExportPlan& plan, const EffectRow& row) {
   return row.attempt > 0 && row.content != other_content && !was_already_there(row) &&
          is_written_since_loss(plan, hub::effects, effect_key(plan.adapter, row.key));
 }
 
-// Returns the first number of a new series.
+// Starts another series of revision numbers, and returns its first number.
 std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::uint64_t newest) {
   std::uint64_t start = newest + 1;
   if (may_have_lost_revisions(plan, newest) && plan.now > revision_epoch) {
@@ -198,11 +207,11 @@ void note_unsent_change(const ExportPlan& plan, const std::string& key, const Ef
       novelty_of(plan.view, plan.version) != Novelty::fresh || is_ahead_of_loss(plan, newest) ||
       undone_operation(plan, key))
     return;
-  // An actor repeats its lost turns.
+  // An actor repeats its lost turns, so its write is not a correction.
   if (const auto writer = record::decode_author(version.author.view());
       writer && writer->kind == record::AuthorKind::actor)
     return;
-  // A revision of a new change skips the lost numbers when it is sent.
+  // A pending revision of a fresh change will skip the lost numbers when it is sent.
   if (is_open(newest.state) && is_news(plan.view, newest)) return;
   plan.note({unsent_change_notice, key,
              "the record was written again but not sent, because its last known revision has the "
@@ -230,7 +239,7 @@ bool has_later_revision(const record::StateReader& view, const EffectRow& row) {
 }
 
 void adopt_revision(const ExportPlan& plan, const std::string& key, EffectRow undone) {
-  undone.set_source_order({});  // Its version of the record is gone.
+  undone.set_source_order({});  // The restore has undone its record version.
   if (!plan.effect(undone.key))
     plan.add(put_action(hub::effects, effect_key(plan.adapter, undone.key),
                         shrunk_row(plan.view, to_value(undone), false)));
@@ -261,10 +270,11 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     note_unsent_change(plan, effect.key, *newest);
     return false;
   }
-  // The series row may have been committed without its first effect.
+  // The series row may have been committed without its first operation.
   std::uint64_t next = std::max(number + 1, start);
   bool is_adopted = series && json::flag_at(*series, "adopted");
-  // A recovered message may have been corrected, so that its number stands for other content.
+  // A recovered message may have been corrected, so the undone revision with this number may have
+  // different content.
   if (auto undone = undone_operation(plan, effect.key);
       undone && !undone->content.empty() && undone->content != row.content) {
     const std::uint64_t last = revision_number(*undone);
@@ -280,7 +290,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
     if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
       next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
-    // The lanes ask the external system until one revision has really been sent since the loss.
+    // The delivery workers look up each revision until one has actually been sent after the restore
+    // or take-over.
     const bool is_ahead = newest && is_ahead_of_loss(plan, *newest);
     if (!is_blind && !is_ahead && may_have_lost_revisions(plan, number))
       row.state = EffectState::unknown;

@@ -22,7 +22,8 @@ constexpr const char* undone_prefix = "%undone/";
 constexpr const char* discarded_prefix = "%gaveup/";
 constexpr const char* undone_notice = "undone_operation";
 constexpr std::size_t undone_compared_max = 50;
-constexpr Millis undone_grace{3'000};  // Actors and derived fields follow the last message.
+// Gives actors and derived fields time to process the last recovered message.
+constexpr Millis undone_grace{3'000};
 
 std::string unnumbered_key(const EffectRow& row) {
   return row.content.empty() ? row.key : row.key.substr(0, row.key.rfind('/'));
@@ -72,21 +73,21 @@ bool is_calculated_change(const ExportPlan& plan) {
          !(writer && writer->is_caller());
 }
 
-// Decides about a revision whose content differs from the undone one.
+// Returns whether a revision may be sent although its content differs from the undone one.
 bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, EffectRow undone) {
   const Author author = author_of(plan.view, plan.version);
   const auto writer = record::decode_author(plan.version.record.author.view());
   const bool is_by_actor = writer && writer->kind == record::AuthorKind::actor;
   const bool is_derived = is_calculated_change(plan);
   const bool is_lot = plan.version.collection == "lot_status";
-  // A block never waits.
+  // A status that blocks a lot is never delayed.
   if (is_lot && text_of(plan.version.value(), "status") != "released") return true;
   if (undone_letter_state(plan, effect.key) == LetterState::parked)
     return !is_derived && !is_by_actor;
   const auto own = newest_operation(plan, effect.key);
   const std::uint64_t next = own ? revision_number(*own) + 1 : 1, last = revision_number(undone);
   if (next > last || (own && has_content_of(*own, effect))) return true;
-  // A new object may have got the number of a lost one.
+  // A newly created object may have received the document number of a lost one.
   if (!own && author == Author::client) note_undone(plan, effect.key);
   const bool reuses_number = !own && is_by_actor && has_compared_undone(plan);
   const bool may_lift_hold =
@@ -98,7 +99,8 @@ bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, Effe
   return false;
 }
 
-// Returns false if the row is no longer needed, because the hub has caught up with it.
+// Reports one listed operation if necessary. Returns false if its row is no longer needed, because
+// the hub has created the operation again.
 bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
                    const json::Value& row) {
   EffectRow undone = effect_row(row).value_or(EffectRow{});
@@ -119,7 +121,8 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
     note_undone(plan, key);
     return true;
   }
-  // A repeated change must be sent if somebody waits for its result.
+  // The content is marked as different so that a repeated change is sent, because an application
+  // waits for its result.
   if (is_disputed ||
       !results_collection(definition, undone.source_collection, undone.mapping).empty())
     undone.content = other_content;
@@ -140,7 +143,8 @@ void list_undone(const record::StateReader& restored, const std::string& row_key
       sent->content == other_content)
     return;
   const std::string key = undone_key(sent->adapter, unnumbered_key(*sent));
-  // The cluster of an earlier restore acknowledges old operations again, often by a mere lookup.
+  // A cluster from an earlier restore acknowledges old operations again, often only through a
+  // lookup. These must not replace the listed row.
   if (const auto listed = list.find(key); listed != list.end()) {
     const EffectRow known = effect_row(json::parse(listed->second.value.view()).value()).value();
     if (sent->key == known.key ? sent->attempt == 0
@@ -210,7 +214,8 @@ bool has_compared_undone(const ExportPlan& plan) {
 }
 
 bool precedes_undone(const record::StateReader& view, const EffectRow& row) {
-  constexpr std::uint64_t skipped_max = 1'000;  // A series that has jumped cannot be walked.
+  // A jump in the numbers is too large to skip one by one.
+  constexpr std::uint64_t skipped_max = 1'000;
   if (row.content.empty()) return false;
   const auto undone =
       effect_row(find_value(view, hub::states, undone_key(row.adapter, unnumbered_key(row)))
@@ -243,9 +248,11 @@ bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
     return false;
   else if (undone_letter_state(plan, effect.key) == LetterState::parked &&
            is_calculated_change(plan))
-    return true;  // A passed retest ends this block, but must not end an undone hold.
+    // A passed retest lifts the current block, but must not lift a hold that the restore has
+    // undone.
+    return true;
   if (!is_open(undone_letter_state(plan, effect.key))) return true;
-  // The letter may be only planned, so a patch would find no row.
+  // The dead letter may only be planned so far, and a patch would then find no row.
   const std::string key = undone_letter_key(plan.adapter, effect.key);
   json::Value letter = plan.row(hub::letters, key).value();
   json::merge(letter, letter_patch(LetterState::resolved, time_text(plan.now)));

@@ -1,8 +1,9 @@
-// A restore to an earlier time forgets operations that the external systems keep. The archived log
-// still shows them, so the restore lists them in hub-states. After the resyncs, the export reports
-// those that it has not made again. Earlier releases ignore these rows. Pure.
+// Reports outbound operations that a point-in-time restore has undone, but that the external
+// systems still have. The restore finds them in the archived log and lists them in `hub-states`.
+// After the resyncs, the exporter reports each listed operation that it has not created again.
+// Earlier releases ignore these rows. The functions only read the view and plan writes.
 //
-//   %undone/<adapter>         how far the export has compared, until it has finished
+//   %undone/<adapter>         the progress of the comparison, until it has finished
 //   %undone/<adapter>/<key>   the shrunk row of an operation, or of an object's last revision
 //   %gaveup/<adapter>/<key>   marks an operation that an operator had discarded
 #pragma once
@@ -14,34 +15,38 @@
 
 namespace mainstay::integration {
 
-// Adds a row of hub-effects to the list if it is acknowledged or discarded. Call it in the order of
-// the log.
+// Adds a row of `hub-effects` to the list if it is acknowledged or discarded. The rows must be
+// passed in log order.
 void list_undone(const record::StateReader& restored, const std::string& row_key,
                  std::string_view row, std::map<std::string, record::Action>& list);
 
-// Marks the revisions that a later cluster has replaced since the list was `earlier`. That cluster
-// may have been a test with its own external systems.
+// Marks the revisions of the list `earlier` that the log of a later cluster has replaced in `list`.
+// It is unclear which of them the external system has, because the later cluster may have been a
+// test with its own external systems.
 void mark_disputed(const std::map<std::string, record::Action>& earlier,
                    std::map<std::string, record::Action>& list);
 
-// The last undone operation under this key, which has no revision number.
+// Returns the last undone operation under `key`, which must not include a revision number.
 std::optional<EffectRow> undone_operation(const ExportPlan& plan, const std::string& key);
 
-// Compares the next few operations. The export has handled the changes up to `exported`.
+// Compares the next batch of listed operations, and returns the writes for the reports. `exported`
+// is the revision up to which the exporter has handled changes.
 std::vector<record::Action> compare_undone(const record::StateReader& view,
                                            const AdapterDefinition& definition,
                                            record::Revision exported, WallTime now);
 
 bool has_compared_undone(const ExportPlan& plan);
-// Whether the operation is an amendment, and the external system has got a later one.
+// Returns whether the operation is a revision after the first, and the external system has received
+// a later, undone one.
 bool precedes_undone(const record::StateReader& view, const EffectRow& row);
-// Whether an operator had discarded the operation in the undone time.
+// Returns whether an operator discarded the operation after the restore point.
 bool was_discarded(const record::StateReader& view, const EffectRow& row);
-// Whether the external system got the same document under this key in the undone time.
+// Returns whether the external system received the same document under this key after the restore
+// point.
 bool repeats_undone(const record::StateReader& view, const EffectRow& row);
 
-// Updates the reports about the effect's key. Returns false if the effect must wait for a dead
-// letter, because it would replace an undone revision although nobody has decided that.
+// Updates the reports about the operation's key. Returns false if the operation must not be
+// created, because replacing the undone revision needs an operator's decision on a dead letter.
 bool settle_undone(const ExportPlan& plan, const MappedEffect& effect);
 
 }  // namespace mainstay::integration

@@ -19,7 +19,7 @@ constexpr std::size_t mail_actions_max = 220;
 constexpr std::size_t mail_bytes_max = 256 * limits::kib;
 constexpr int unrouted_pages_max = 100;
 
-// Whether nodes have reported their definitions, and none has the kind.
+// Returns whether nodes have reported their definitions, and none of them defines this actor kind.
 bool is_retired_kind(const record::StateReader& view, const std::string& kind) {
   bool is_retired = false;
   record::scan_rows(
@@ -57,7 +57,8 @@ void ActorMail::read_queues() {
   }
 }
 
-// docs/formats/actors.md describes the position. A rule's ID is "COLLECTION METHOD POINTER".
+// docs/formats/actors.md describes the position row. A rule's ID has the form "COLLECTION METHOD
+// POINTER".
 bool ActorMail::read_feed() {
   const auto own = view_.find_record("hub-service-positions", kind_).value_or(record::Record{});
   const auto shared = view_.find_record("hub-follows", kind_).value_or(record::Record{});

@@ -1,6 +1,6 @@
-// Removes the mail that would bring a purged or deleted actor back: its timers, messages and dead
-// letters, and the answers that it has asked for. Receipts stay, so that a retry does not run
-// again. Pure.
+// Removes the stored mail that would recreate a purged or deleted durable actor: its timers,
+// messages and dead letters, and the replies that it has requested. Receipts are kept, so that a
+// retried call does not run again. The class only reads the view and returns commands.
 #pragma once
 
 #include <map>
@@ -14,23 +14,26 @@ namespace mainstay::integration {
 
 class ActorMail {
  public:
-  // A command that leaves room for a few more actions.
+  // The result of a removal. Its command leaves room for a few more actions.
   struct Removal {
     record::Command command;
     std::size_t bytes = 0, timers = 0;
     bool is_complete = true;
-    bool drops_work = false;  // It affects more than pending timers.
-    // It changes the mail of other actors, so it must not share a command with their removals.
+    bool drops_work = false;  // Whether it removes more than pending timers.
+    // Whether it changes the mail of other actors. It then must not share a command with their
+    // removals.
     bool affects_others = false;
   };
 
-  // The view must outlive this object. `kind` may be any collection.
+  // The view must outlive this object. `kind` may be any collection, and has no mail unless it is
+  // an actor kind.
   ActorMail(const record::StateReader& view, std::string kind);
 
   Removal remove(const std::string& key);
-  // For all actors of the kind. It also removes the receipts.
+  // Removes the mail of all actors of the kind, including their receipts.
   Removal remove_all();
-  // Whether a followed change for the actor may not have become a message yet.
+  // Returns whether a change to a record that the actor follows may not have been turned into a
+  // message yet.
   bool awaits_change(const std::string& key);
 
  private:
@@ -38,17 +41,19 @@ class ActorMail {
     std::string kind, name;
   };
   void read_queues();
-  // Returns false if further actors may be concerned.
+  // Fills `unrouted_`. Returns false if that set may be incomplete.
   bool read_feed();
-  // An empty key stands for all actors. Returns false if the removal is full.
+  // Adds the removal of one mail row. An empty key stands for all actors. Returns false if the
+  // removal is full.
   bool add(Removal& removal, const Place& place, const std::string& key) const;
 
   const record::StateReader& view_;
   const std::string kind_;
   const bool is_kind_;
   bool has_read_queues_ = false, has_read_feed_ = false, knows_feed_ = false;
-  std::set<std::string> unrouted_;                    // The keys of actors.
-  std::map<std::string, std::vector<Place>> queued_;  // By the key of the actor that they concern.
+  std::set<std::string> unrouted_;  // The actors with changes that are not messages yet.
+  // The mail rows, by the key of the actor concerned.
+  std::map<std::string, std::vector<Place>> queued_;
 };
 
 }  // namespace mainstay::integration

@@ -32,7 +32,8 @@ constexpr std::size_t erase_matches_max = 100;
 constexpr std::size_t erase_scanned_max = 20'000;
 constexpr std::size_t erase_read_bytes_max = 4 * limits::mib;
 
-// A dead letter has JSON inside a JSON string, so an escape can have any number of backslashes.
+// Returns the text with its case folded and its JSON escapes removed. A dead letter stores JSON
+// inside a JSON string, so an escape can have any number of backslashes.
 std::string searchable(std::string_view text) {
   std::string plain;
   std::uint32_t high = 0;  // The first half of a surrogate pair.
@@ -53,7 +54,8 @@ std::string searchable(std::string_view text) {
   return folded_case(plain);
 }
 
-// Appends the character that the lowercase `text` starts with, and returns the bytes that it takes.
+// Decodes the URL or XML escape, or the plain byte, at the start of the lower-case `text`, and
+// appends it to `plain`. Returns the number of bytes consumed.
 std::size_t append_unescaped(std::string& plain, std::string_view text) {
   std::uint32_t code = 0;
   const auto is_code = [&code](std::string_view digits, int base) {
@@ -96,7 +98,8 @@ bool has_match(std::string_view text, std::string_view wanted, bool as_word) {
   return false;
 }
 
-// Messages have the escapes of XML and URLs. The hub escapes a key again inside its own keys.
+// Returns whether the text contains `wanted`. It removes several layers of XML and URL escapes,
+// because messages contain such escapes, and the hub escapes a key again inside its own keys.
 bool mentions(std::string_view text, const std::string& wanted, bool as_word = false) {
   constexpr int layers_max = 3;
   std::string plain = searchable(text);
@@ -110,7 +113,8 @@ bool mentions(std::string_view text, const std::string& wanted, bool as_word = f
   return true;
 }
 
-// The account li.nan is not li.na.
+// Returns whether `wanted` is only part of a longer name. For example, the account li.nan is not
+// li.na.
 bool is_longer_name(std::string_view name, const std::string& wanted) {
   return mentions(name, wanted) && !mentions(name, wanted, true);
 }
@@ -122,7 +126,8 @@ bool has_in_author(const Bytes& encoded, const std::string& wanted) {
           mentions(author->note, wanted));
 }
 
-// A field name counts only `with_names`, and as a whole word. A string may hold a JSON document.
+// Searches the values of a JSON document, including JSON inside strings. If `with_names` is set,
+// field names also match, but only as whole words.
 bool has_in_values(const Value& value, const std::string& wanted, bool with_names = false) {
   const auto has = [&](const Value& part) { return has_in_values(part, wanted, with_names); };
   if (value.is(json::Type::array)) return std::ranges::any_of(value.items(), has);
@@ -155,7 +160,8 @@ std::optional<Value> without_copy(const record::StateReader& view, const std::st
     row.set("reason", Value::string("the content of this dead letter was erased"));
     row.set("subject", Value::string(""));
     row.erase("trace");
-    row.set("edited", Value::boolean(true));  // It still stands for its message.
+    // The row still counts as proof that its message was received.
+    row.set("edited", Value::boolean(true));
     return row;
   }
   if (collection != hub::discrepancies || state != "resolved") return std::nullopt;
@@ -164,13 +170,15 @@ std::optional<Value> without_copy(const record::StateReader& view, const std::st
   return row;
 }
 
-// A person is named "ACCOUNT" or "NAME (ACCOUNT)". Only the account rules out a namesake.
+// Returns whether `wanted` is the person's account. A person is recorded as "ACCOUNT" or "NAME
+// (ACCOUNT)". Only the account is compared, because two people can have the same name.
 bool is_whole_name(const std::string& given, const std::string& wanted) {
   const std::string name = searchable(given);
   return name == wanted || name.ends_with(" (" + wanted + ")");
 }
 
-// Calls `visit(subject, name)` for each sign-in, the oldest first.
+// Calls `visit(subject, name)` for each sign-in in the audit log, oldest first. `subject` is the
+// OpenID Connect subject.
 template <class Visit>
 void each_sign_in(const record::StateReader& view, const Visit& visit) {
   // The target of a sign-in is "ID (ROLE, subject SUBJECT)".
@@ -188,7 +196,7 @@ void each_sign_in(const record::StateReader& view, const Visit& visit) {
                     });
 }
 
-// The latest name of each subject that has signed in with this account.
+// Returns the latest name of each subject that has signed in with this account.
 std::map<std::string, std::string> people_in_audit(const record::StateReader& view,
                                                    const std::string& wanted) {
   std::map<std::string, std::string> names;
@@ -208,7 +216,8 @@ class Eraser {
     const auto declared = view_.find_record(record::system_collection::collections, collection);
     const auto declaration = record::parse_declaration(declared ? declared->value.view() : "");
     const bool keeps_history = declaration && declaration->history_ms != 0;
-    // Only a schema tells the field "price" from a person of that name.
+    // Without a schema, a field name such as "price" could also be a person's name, so field names
+    // are searched too.
     has_free_fields_ = !collection.starts_with('_') && !record::is_internal(collection) &&
                        !(declaration && declaration->schema);
     view_.scan_records(collection, "", after,
@@ -233,7 +242,7 @@ class Eraser {
            has_in_values(json::parse(version.value.view()).value_or(Value{}), wanted_,
                          has_free_fields_);
   }
-  // These two and the functions that call them return whether the text is then gone.
+  // put(), remove() and the functions that call them return whether the text is gone afterwards.
   bool put(const Value& row) {
     record::append(page.command, record::guarded_put(view_, collection_, key_, row));
     return !has(key_) && !has_in_values(row, wanted_);
@@ -243,7 +252,8 @@ class Eraser {
     return true;
   }
 
-  // Returns whether the record has the text.
+  // Erases the text from the current version where possible. Returns whether the record contained
+  // the text.
   bool erase_current(const record::Record& stored) {
     const bool is_in_author = has_in_author(stored.author, wanted_);
     if (!is_in_author && !has(key_) && !is_in_value(stored)) return false;
@@ -270,7 +280,8 @@ class Eraser {
     return true;
   }
 
-  // Returns whether the person had discarded this dead letter, or explained this discrepancy.
+  // Erases the person's name as the operator who discarded this dead letter or explained this
+  // discrepancy. Returns whether the name was there.
   bool erase_operator(Value& row) const {
     const bool is_letter = collection_ == hub::letters;
     const char* field = is_letter ? "detail" : "explained_by";
@@ -282,8 +293,8 @@ class Eraser {
     return true;
   }
 
-  // A record that still has the text may be about somebody else, such as a person with a longer
-  // name.
+  // Returns whether the operation's source record still contains the text. The operation is then
+  // kept, because it may be about someone else, such as a person with a longer name.
   bool is_in_source(const Value& row) const {
     const auto effect = effect_row(row);
     if (!effect || effect->source_collection.empty() || effect->source_key.empty()) return false;
@@ -300,13 +311,15 @@ class Eraser {
     const bool is_erased = !has(key_) && !has_in_values(*rest, wanted_);
     if ((has(key_) || has_in_values(row, wanted_)) && (is_erased || has_in_copy(row, wanted_)))
       put(*rest);
-    // Any new version replaces the author, but an unshrunk operation would count as a delivery.
+    // Rewriting the row replaces its author. An operation must be shrunk for that, or the write
+    // would count as a delivery.
     else if (is_in_author)
       put(collection_ == hub::effects ? *rest : row);
     return is_erased;
   }
 
-  // Whether the token is a person's session, or was revoked. Only the audit log may know of either.
+  // Returns whether the token is a person's session or was revoked. The audit log may be the only
+  // remaining evidence of either.
   bool has_erasable_name(const std::string& token) {
     if (view_.find_record(record::people_collection, token)) return true;
     if (!erasable_) {
@@ -327,7 +340,8 @@ class Eraser {
       erasable_->insert(text_of(row, is_sign_in ? "token" : "target"));
   }
 
-  // The entry keeps its action, its time and the ID of its token. A denied sign-in has no token.
+  // Erases the person from an audit entry. The entry keeps its action, its time and its token ID. A
+  // denied sign-in has no token.
   bool erase_audit_entry(Value row) {
     const std::string id = text_of(row, "token"), what = text_of(row, "what");
     const bool is_caller = is_whole_name(text_of(row, "who"), wanted_) &&
@@ -335,7 +349,7 @@ class Eraser {
     if (is_caller)
       for (const char* name : {"who", "from"}) row.set(name, Value::string("(erased)"));
     if (is_caller && what == "sign in") row.set("target", Value::string(id));
-    // The target of a new token is "ID (NAME, ROLE)".
+    // The target of an entry about a created token is "ID (NAME, ROLE)".
     const std::string target = text_of(row, "target");
     const std::size_t begin = target.find(" ("), end = target.rfind(", ");
     const bool is_target = what == "make token" && begin < end && end != target.npos &&
@@ -346,7 +360,8 @@ class Eraser {
     return (is_caller || is_target) && put(row);
   }
 
-  // Until it expires, a receipt must still keep its call from running again.
+  // An unexpired receipt is only cleared, not deleted, because it must still keep its call from
+  // running again.
   bool erase_receipt(const record::Record& stored) {
     const cluster::mail::Row before = cluster::mail::row_of(key_, stored.value.view());
     if (!before.is(cluster::mail::Lane::receipt)) return false;
@@ -380,7 +395,7 @@ class Eraser {
   const record::StateReader& view_;
   const std::string wanted_;
   const bool ends_history_;
-  std::string collection_, key_;  // Of the record that is being looked at.
+  std::string collection_, key_;  // The record that is being examined.
   bool has_free_fields_ = false;
   std::optional<std::set<std::string>> erasable_;
   std::size_t rows_ = 0, bytes_ = 0;
@@ -403,7 +418,8 @@ bool is_account(const record::StateReader& view, std::string_view text) {
   return is_found;
 }
 
-// A new name alone may be a marriage, and a new subject alone may be a person who was hired again.
+// Two people must differ in both name and subject. A changed name alone may be a marriage, and a
+// changed subject alone may be a person who was rehired.
 std::vector<std::string> holders_of_account(const record::StateReader& view,
                                             std::string_view text) {
   std::set<std::string> seen;
@@ -414,7 +430,8 @@ std::vector<std::string> holders_of_account(const record::StateReader& view,
   return names;
 }
 
-// A name that was used again later is no former one, so two names never wait for each other.
+// A name that was used again later does not count as former. Two names can therefore never be
+// former names of each other.
 std::vector<std::string> former_names(const record::StateReader& view, std::string_view text) {
   const std::string wanted = searchable(text);
   const auto people = people_in_audit(view, wanted);
@@ -435,7 +452,7 @@ std::vector<std::string> former_names(const record::StateReader& view, std::stri
 std::vector<std::string> tokens_made_by(const record::StateReader& view, std::string_view text) {
   const std::string wanted = searchable(text);
   std::vector<std::pair<std::string, std::string>>
-      made;  // Each token follows its creator's subject.
+      made;  // Pairs of a creator's subject and a token.
   std::set<std::string> subjects;
   scan_rows(view, record::system_collection::tokens, "",
             [&](std::string_view id, const Value& row) {
@@ -459,7 +476,8 @@ bool author_mentions(const Bytes& author, std::string_view text) {
 
 ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
                      bool ends_history) {
-  // A declaration needs a commit of its own. The cursor "/" lies before all collections.
+  // The collection must first be declared, in a separate commit. The cursor "/" sorts before all
+  // collections.
   if (ends_history && !view.find_collection(record::erasures_collection))
     return {{},
             record::declare_rows(record::erasures_collection,

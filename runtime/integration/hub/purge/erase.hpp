@@ -1,6 +1,7 @@
-// Searches all collections for a text, such as a phone number, and removes it from the hub's
-// finished operations, closed dead letters and resolved discrepancies, and from the receipts of
-// actors. The whole account name of a person also erases that person as an author. Pure.
+// Erases personal data. It searches all collections for a text, such as a phone number, and removes
+// it from the hub's finished operations, closed dead letters and resolved discrepancies, and from
+// the receipts of actors. If the text is a person's complete account name, that person is also
+// erased as an author. The functions only read the view and return commands.
 #pragma once
 
 #include <string>
@@ -14,30 +15,33 @@ namespace mainstay::integration {
 struct ErasePage {
   struct Match {
     std::string collection, key;
-    bool is_erased = false;      // The record no longer has the text after the command.
-    bool is_in_history = false;  // Only old versions have it, which outlast the retention window.
+    bool is_erased = false;  // Whether the command removes the text from the record.
+    // Whether the text occurs only in old versions that outlast the retention window.
+    bool is_in_history = false;
   };
   std::vector<Match> matches;
   record::Command command;
-  std::string next;  // "" after the last page.
+  std::string next;  // The cursor for the next page, or "" after the last one.
 };
 
-// A shorter text matches only whole words, and erases only the account with that name.
+// A text shorter than this matches only whole words, and erases only the account with that name.
 inline constexpr std::size_t erased_text_bytes_min = 4;
 
 // Whether a person with this account has signed in.
 bool is_account(const record::StateReader& view, std::string_view text);
-// The whole names of the people who have had this account, if there are several.
+// Returns the full names of the people who have used this account. The list is empty unless there
+// are several.
 std::vector<std::string> holders_of_account(const record::StateReader& view, std::string_view text);
-// The other names under which the person with this account signed in earlier.
+// Returns the other names under which the person with this account has signed in earlier.
 std::vector<std::string> former_names(const record::StateReader& view, std::string_view text);
-// The names and IDs of the tokens that the person with this account has created.
+// Returns the names and IDs of the tokens that the person with this account has created.
 std::vector<std::string> tokens_made_by(const record::StateReader& view, std::string_view text);
-// Whether a caller's name or note has the text.
+// Returns whether the author is an API caller whose name or note contains the text.
 bool author_mentions(const Bytes& author, std::string_view text);
 
-// The search ignores the case of letters and the escapes of JSON. REQUIRES: `text` is UTF-8.
-// With `ends_history`, the old versions of such records expire after the retention window.
+// Plans one page of an erasure, starting after the cursor `after`. `text` must be UTF-8. The search
+// ignores letter case and JSON escapes. If `ends_history` is set, the old versions of matching
+// records expire after the retention window.
 ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
                      bool ends_history = false);
 

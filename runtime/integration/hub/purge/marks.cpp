@@ -23,10 +23,13 @@ std::string record_digest(std::string_view collection, const json::Value& value)
   return hex_of(xxh3_128(without_origin(without_derived(collection, value)))).substr(0, 16);
 }
 
-// Tells a recall whether it misses the record. `lots` were used or shipped, and `items` were so
-// without a lot, from `start` to `time`. `job` is the production order whose output the record
-// names. An order's `items` count only if the moves of the order `listed_by` name no lot for them.
-// A search also needs the record's own `lot`.
+// Adds the fields from which a recall or a search can tell that it is missing this purged record:
+//
+//   lots        the lots that were used or shipped
+//   items       the items that were used or shipped without a lot, between `start` and `time`
+//   lot         the record's own lot
+//   job         the production order that produced `lot`
+//   listed_by   a production order; `items` count only if its moves name no lot for them
 void add_lot_uses(std::string_view collection, const json::Value& value, json::Value& row) {
   const bool is_shipment = collection == "shipments", is_plan = collection == "production_orders";
   const bool has_lines = is_shipment || collection == "receipts";
@@ -71,7 +74,8 @@ record::Action put_purge_mark(std::string_view collection, std::string_view key,
   auto row =
       json::Value::object({{"digest", json::Value::string(record_digest(collection, value))}});
   record::set_if_any(row, "sequence", sequence_of(value));
-  // The hub may have kept this time from an earlier message.
+  // The record may have kept this time from an earlier message. repeats_purged() needs it to match
+  // the digest.
   if (text_of(value, "status") == "delivered")
     record::set_if_any(row, "shipped_at", text_of(value, "shipped_at"));
   if (names_lots && collection == "orders")
@@ -85,7 +89,8 @@ bool is_purged_at(const record::StateReader& view, std::string_view collection,
   if (!view.find_collection(hub::purged)) return false;
   const auto mark = view.find_record(hub::purged, purge_mark_key(collection, key));
   if (!mark || mark->revision < revision) return false;
-  // The mark of a returning region also arrives if its deletion loses against a later write.
+  // The mark from a returning region also arrives if its deletion has lost a conflict against a
+  // later write.
   const auto current = view.find_record(collection, key);
   return !current || current->revision >= mark->revision;
 }

@@ -1,6 +1,8 @@
-// A purge deletes a record that the external systems keep. The same commit writes the row
-// hub-purged/<collection>/<key>, so every backup and region has both or neither, with equal
-// revisions. That mark never expires. Pure.
+// Purge marks record that a record was purged. A purge deletes a record that the external systems
+// still have, so the hub must not import it again or export its deletion. The purge's commit also
+// writes the mark hub-purged/<collection>/<key>. Every backup and region therefore has both the
+// deletion and the mark, at the same revision, or neither. Marks never expire. The functions only
+// read the view and return writes.
 #pragma once
 
 #include <optional>
@@ -18,24 +20,26 @@ namespace hub {
 inline constexpr const char* purged = "hub-purged";  // The first purge declares it.
 }  // namespace hub
 
-// Earlier releases understand neither marks nor shrunk operations.
+// The cluster version that purging requires. Earlier releases understand neither marks nor shrunk
+// operations.
 inline constexpr record::ClusterVersion purge_version = 4;
-// From this version, a mark names the lots and the order date of its record. Earlier releases
-// ignore them.
+// From this cluster version on, a mark also stores the lots and the order date of its record.
+// Earlier releases ignore these fields.
 inline constexpr record::ClusterVersion marked_lots_version = 5;
 
 record::Action put_purge_mark(std::string_view collection, std::string_view key,
                               const json::Value& value, bool names_lots);
 
-// Whether a purge has removed this revision of the record, or is this revision.
+// Returns whether this revision of the record was removed by a purge, or is the purge's own
+// deletion.
 bool is_purged_at(const record::StateReader& view, std::string_view collection,
                   std::string_view key, record::Revision revision);
 // Returns the mark of a record that was purged and has not been written since.
 std::optional<record::Record> purge_mark(const record::StateReader& view,
                                          std::string_view collection, std::string_view key);
 
-// Whether an update is older than the purged record, or has its content. An update that
-// `may_be_known` counts as a repetition unless it has a higher sequence.
+// Returns whether an update is older than the purged record or has the same content. If
+// `may_be_known` is set, any update without a higher sequence counts as a duplicate.
 bool repeats_purged(const record::Record& mark, const MappedRecord& update, bool may_be_known);
 
 }  // namespace mainstay::integration

@@ -1,4 +1,5 @@
-// The work that the hub or a person still has to do for records, which rules out their purge. Pure.
+// Collects the unfinished work that prevents records from being purged, such as pending operations,
+// open dead letters and unexported changes. It only reads the view.
 #pragma once
 
 #include <map>
@@ -13,13 +14,14 @@ namespace mainstay::integration {
 
 class OpenWork {
  public:
-  // `adapters` names all that may run again, and `undefined` those of them that no node defines.
-  // Errors: conflict, if there is too much open work to tell which records it concerns.
+  // `adapters` lists all adapters that may run again, and `undefined` those among them that no node
+  // defines. Errors: conflict, if there is too much open work to check.
   static Result<OpenWork> read(const record::StateReader& view, const Definitions& definitions,
                                const std::set<std::string>& adapters,
                                std::set<std::string> undefined = {});
 
-  // Returns why the record must stay, or "". `number` is its business number, or "".
+  // Returns why the record must not be purged, or "". `number` is its business number, such as an
+  // order number, or "".
   std::string about(const RecordVersion& version, const std::string& number) const;
 
  private:
@@ -29,9 +31,10 @@ class OpenWork {
   std::string held_by(const std::string& adapter, const char* what) const;
 
   std::set<std::string> undefined_;
-  // By collection and adapter: the revision up to which it is exported.
+  // The revision up to which each collection is exported, by collection and adapter.
   std::map<std::pair<std::string, std::string>, record::Revision> exported_;
-  // By collection and key. Under the collection "" are the names that may mean any record.
+  // The reasons, by collection and key. An entry with the collection "" holds a name that may refer
+  // to a record in any collection.
   std::map<std::pair<std::string, std::string>, std::string> reasons_;
 };
 

@@ -8,7 +8,8 @@ namespace mainstay::integration {
 
 namespace {
 
-// Rules out most documents without parsing them: those whose header has their only order number.
+// Returns false if the document's only order number is in its header. This text search rules out
+// most documents without parsing them.
 bool may_list_other_orders(std::string_view stored) {
   constexpr std::string_view field = "\"order\"";
   const std::size_t first = stored.find(field);

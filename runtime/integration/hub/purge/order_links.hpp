@@ -1,6 +1,7 @@
-// The references to orders that no index holds: from the lines of shipments and receipts, and from
-// the ERP's copies. A collection is read once, and then followed through the timeline, so that the
-// pages of a purge do not read it again. Keys may be outdated, so check the records that they name.
+// An in-memory index of the references to orders that no stored index covers. These come from the
+// lines of shipments and receipts, and from the ERP's copies of orders. Each collection is scanned
+// once and then followed through the change feed, so the pages of a purge need not scan it again.
+// The keys may be outdated, so the caller must check the records.
 #pragma once
 
 #include <map>
@@ -15,10 +16,11 @@ namespace mainstay::integration {
 
 class OrderLinks {
  public:
-  // Threads that share the object hold this lock from before they open their view.
+  // Threads that share the object must take this lock before they open their view, and hold it
+  // during keys().
   std::unique_lock<std::mutex> lock() { return std::unique_lock{mutex_}; }
-  // The records that name an order. `name` is its number, or for the collection `orders` also its
-  // key.
+  // Returns the keys of the records in `collection` that refer to an order. `name` is the order's
+  // number or, for the collection `orders`, may also be its key.
   std::set<std::string> keys(const record::StateReader& view, const std::string& collection,
                              const std::string& name);
 
@@ -29,7 +31,7 @@ class OrderLinks {
              std::string_view stored);
 
     record::Revision seen = 0;
-    std::map<std::string, std::set<std::string>> keys;  // By the order's name.
+    std::map<std::string, std::set<std::string>> keys;  // Keyed by the order's number or key.
   };
 
   std::mutex mutex_;

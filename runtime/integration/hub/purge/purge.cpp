@@ -29,7 +29,8 @@ using json::Value;
 
 namespace {
 
-// A page ends when it has reached one of these. Each record takes two actions.
+// A page ends at the first of these limits. Each record takes two actions, its deletion and its
+// mark.
 constexpr std::size_t purge_actions_max = 240;
 constexpr std::size_t purge_bytes_max = 512 * limits::kib;
 constexpr std::size_t purge_scanned_max = 1'000;
@@ -37,7 +38,7 @@ constexpr std::size_t purge_scanned_max = 1'000;
 struct Ownership {
   const char* owners;
   const char* facts;
-  const char* by;  // The field that has the number in both collections.
+  const char* by;  // The field that holds the number in both collections.
 };
 constexpr Ownership ownerships[] = {{"orders", "shipments", "order"},
                                     {"orders", "order_responses", "order"},
@@ -49,7 +50,8 @@ bool has_status(const Value& value, std::initializer_list<std::string_view> stat
   return std::ranges::find(statuses, std::string_view{text_of(value, "status")}) != statuses.end();
 }
 
-// Only the order's own system knows of returns, so its count overrules the hub's.
+// Returns whether the line still has an open quantity. The shipped quantity from the order's own
+// system overrides the hub's, because only that system accounts for returns.
 bool awaits_delivery(Value line, std::string_view status) {
   if (const Value* stated = json::find(line, "/extension/shipped");
       stated != nullptr && stated->is(json::Type::string))
@@ -58,7 +60,8 @@ bool awaits_delivery(Value line, std::string_view status) {
   return !progress || !progress->open.is_zero();
 }
 
-// `counted` is the stored order with its progress filled in.
+// Returns whether the order still expects deliveries. `counted` is the stored order with its
+// progress filled in.
 bool awaits_deliveries(const Value& stored, const Value& counted) {
   const json::Array& lines = json::items_at(stored, "lines");
   for (std::size_t i = 0; i < lines.size(); ++i)
@@ -123,11 +126,12 @@ class PurgePlanner {
 
  private:
   using Versions = std::vector<RecordVersion>;
-  // The records that must go in one commit, and the numbers by which their facts name them.
+  // Records that must be purged in one commit, and the numbers by which their facts refer to them.
   struct Group {
     Versions records;
     std::set<std::string> numbers;
-    Versions facts;  // Those under a number that a remaining record also has.
+    // Facts that are listed individually, because a remaining record has the same number.
+    Versions facts;
     std::string obstacle;
   };
 
@@ -143,14 +147,15 @@ class PurgePlanner {
            (!selection_.where || selection_.where(version.record.value.view()));
   }
   bool is_done(const RecordVersion& version) const {
-    // Master data is in use however old it is, so its age alone does not select it.
+    // Master data stays in use however old it is, so its age alone does not select it.
     for (const char* master : {"items", "locations", "parties"})
       if (version.collection == master && selection_.key.empty() && !selection_.where)
         return selection_.any_status;
     return selection_.any_status || is_finished_document(version.collection, version.value()) ||
            (version.collection == "orders" && has_shipped(version));
   }
-  // The stored lines show the progress only while an adapter exports the orders.
+  // Returns whether the order is completely shipped. The progress is computed here, because the
+  // stored lines show it only while an adapter exports the orders.
   bool has_shipped(const RecordVersion& version) const {
     const Value stored = version.value();
     Value order = without_derived("orders", stored);
@@ -188,7 +193,8 @@ class PurgePlanner {
            std::ranges::none_of(lines,
                                 [](const Value& line) { return line.find("quantity") == nullptr; });
   }
-  // A warehouse may name the shop's number instead of the ERP's. Returns "" if that is not unique.
+  // Returns the number of the original order, which a warehouse may use instead of the number of
+  // the ERP's copy. Returns "" if that number is not unique.
   std::string alias_of(const std::optional<RecordVersion>& original) const {
     const std::string number = original ? text_of(original->value(), "order") : "";
     return !number.empty() && staying("orders", "order", number, {original->key}).empty() ? number
@@ -210,7 +216,8 @@ class PurgePlanner {
       }
     return std::nullopt;
   }
-  // Without its copy, a shop's order would count as open again, so both go together.
+  // Returns the order, such as a web shop's, of which this order is the ERP's copy. Both are purged
+  // together, because the original would count as open again without its copy.
   std::optional<RecordVersion> original_with(const RecordVersion& version) const {
     if (version.collection != "orders") return std::nullopt;
     const auto original = original_of(view_, version.collection, version.key, version.value());
@@ -220,7 +227,7 @@ class PurgePlanner {
     return "%rest/" + selection_.collection + "/" + key_part(number);
   }
 
-  // The records with this number that stay, apart from `except`.
+  // Returns the records with this number that this page does not purge, apart from `except`.
   Versions staying(const std::string& collection, const char* by, const std::string& number,
                    const std::set<std::string>& except = {}) const {
     Versions found;
@@ -234,7 +241,8 @@ class PurgePlanner {
     return found;
   }
 
-  // A shipment for several orders stays until the last of them goes.
+  // Returns why the record cannot be purged yet, or "". A shipment for several orders is kept until
+  // the last of them is purged.
   std::string obstacle_to(const RecordVersion& version, const std::string& number) const {
     for (const Ownership& ownership : ownerships) {
       if (ownership.facts != version.collection) continue;
@@ -250,7 +258,7 @@ class PurgePlanner {
     return work_.about(version, number);
   }
 
-  // These two return false if `visit` has ended the search.
+  // Both each_fact() overloads return false if `visit` has stopped the search.
   using Visit = std::function<bool(const RecordVersion&)>;
   bool each_fact(const std::string& number, const Visit& visit) const {
     bool goes_on = true;
@@ -279,7 +287,8 @@ class PurgePlanner {
   std::string number_of(const RecordVersion& version) const {
     return by_ != nullptr ? text_of(version.value(), by_) : "";
   }
-  // The other records that compete for its facts. An order that the ERP has copied gives way.
+  // Returns the rivals, which are the other records with the same number. An order that the ERP has
+  // copied is not a rival, because its facts belong to the copy.
   Versions rivals_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     if (number.empty()) return {};
@@ -288,7 +297,8 @@ class PurgePlanner {
     return rivals;
   }
 
-  // Assigns the facts as the progress does. Returns false if some may belong to a rival.
+  // Adds the record and its facts to the group, assigning facts as the derived fields do. Returns
+  // false if some facts may belong to a rival.
   bool add_to(Group& group, const RecordVersion& version) const {
     const auto original = original_with(version);
     const std::string number = number_of(version);
@@ -316,8 +326,9 @@ class PurgePlanner {
     });
   }
 
-  // A rival would inherit the facts that stay. If they cannot be divided, all rivals go together,
-  // when it is the turn of the first.
+  // Builds the record's group. Facts that are left behind would be attributed to a rival. If the
+  // facts cannot be divided, all rivals are therefore purged together, when the scan reaches the
+  // first of them.
   Group group_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     const auto can_go = [&](const RecordVersion& fact) {
@@ -345,7 +356,8 @@ class PurgePlanner {
            purge_actions_max;
   }
 
-  // Returns whether everything is old and finished, and notes open work as the obstacle.
+  // Returns whether all parts of the group are old and finished. Any open work is stored in
+  // `group.obstacle`.
   bool is_ready(Group& group) {
     const bool is_over = has_status(group.records.front().value(), {"closed", "cancelled"});
     const auto check = [&](const RecordVersion& part) {
@@ -353,7 +365,8 @@ class PurgePlanner {
       if (const std::string open = work_.about(part, ""); group.obstacle.empty() && !open.empty())
         group.obstacle =
             fmt::format("{}/{} belongs to it, and {}", part.collection, part.key, open);
-      // A request keeps its status if another system's document fulfills it.
+      // A request keeps its status when another system's document fulfills it, so it counts as
+      // finished once its order is.
       return is_old(part) && (part.collection == selection_.collection || is_done(part) ||
                               (is_over && has_status(part.value(), {"requested", "expected"})));
     };
@@ -361,7 +374,8 @@ class PurgePlanner {
            std::all_of(group.records.begin() + 1, group.records.end(), check);
   }
 
-  // Goods can leave in another unit than they came in.
+  // Returns whether any stock remains. The units are converted, because goods can leave in a
+  // different unit than they arrived in.
   bool is_left(const std::string& item, const Amounts& amounts) const {
     if (std::ranges::all_of(amounts, [](const auto& one) { return one.second <= Decimal{}; }))
       return false;
@@ -391,10 +405,11 @@ class PurgePlanner {
     });
   }
 
-  // Returns false if the record needs the next page.
+  // Adds the record to the page if it can be purged. Returns false if it must wait for the next
+  // page.
   bool consider(const RecordVersion& version, ActorMail::Removal mail) {
     if (!is_selected(version) || going_.contains({version.collection, version.key})) return true;
-    // A shop's order is finished when the ERP's copy is, and goes with it.
+    // An original order is finished when the ERP's copy is, and is purged with that copy.
     const auto copy = copy_of(version);
     const bool is_superseded = copy && is_old(*copy) && is_done(*copy);
     if (is_superseded && is_selected(*copy)) return true;
@@ -440,7 +455,8 @@ class PurgePlanner {
     return true;
   }
 
-  // Returns whether the page had room for all facts up to this revision.
+  // Purges the facts with this number up to the revision `newest`. Returns whether the page had
+  // room for all of them.
   bool take_facts(const std::string& number, record::Revision newest) {
     return each_fact(number, [&](const RecordVersion& fact) {
       if (is_full()) return false;
@@ -455,7 +471,8 @@ class PurgePlanner {
           if (row.tombstone) return true;
           const Value rest = json::parse(row.value.view()).value_or(Value{});
           const std::string owner = text_of(rest, "key"), number = text_of(rest, "number");
-          // The archive of a single record may be thrown away, so it gets no other record's facts.
+          // The archive from purging a single record may be discarded, so it must not include
+          // another record's facts.
           if (!selection_.key.empty() && selection_.key != owner) return true;
           if (!take_facts(number, row.revision)) return false;
           std::string reason;
@@ -514,7 +531,8 @@ class PurgePlanner {
   bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> going_;
-  std::vector<std::pair<std::string, std::string>> waiting_facts_;  // Every page finds them again.
+  // Blocked leftover facts, which every page finds again.
+  std::vector<std::pair<std::string, std::string>> waiting_facts_;
   std::size_t read_ = 0, bytes_ = 0;
 };
 

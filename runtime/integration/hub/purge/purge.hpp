@@ -1,8 +1,10 @@
-// Chooses the records of a purge, one commit at a time.
+// Selects the records to purge, one page and commit at a time. It only reads the view and returns
+// commands.
 //
-// An order goes together with its facts, such as its shipments. Facts never go first, because the
-// hub would derive the order's progress again and export it. If one commit cannot hold them all,
-// the row hub-purged/%rest/<collection>/<number> makes the next page continue with them. Pure.
+// An order is purged together with its facts, which are the records that refer to it, such as its
+// shipments. Facts are never purged first, because the hub would then recompute the order's
+// progress and export it. If they do not fit into one commit, the row
+// hub-purged/%rest/<collection>/<number> makes the next page continue with the remaining facts.
 #pragma once
 
 #include <cstdint>
@@ -19,24 +21,27 @@ namespace mainstay::integration {
 
 struct PurgeSelection {
   std::string collection;
-  WallTime before = WallTime::max();  // Neither the record nor a fact has changed since then.
-  std::string key = {};               // Only this record, or "".
-  std::function<bool(std::string_view value)> where = {};  // May be empty.
+  WallTime before = WallTime::max();  // The record and its facts must be unchanged since this time.
+  std::string key = {};               // If not empty, only this record is selected.
+  // An optional filter on the record's value.
+  std::function<bool(std::string_view value)> where = {};
   bool any_status = false;
   bool only_counts = false;
   std::string after = {};  // The `next` of the previous page.
   bool marks_lots = false;
-  // Whether goods at a location are still the plant's. If it is empty, stock keeps no lot's status.
+  // Returns whether goods at a location are still the plant's stock. The status of a lot that is in
+  // stock is kept. If this function is unset, stock is ignored.
   std::function<bool(const std::string& location)> holds_stock = {};
 };
 
 struct PurgePage {
   struct Part {
     std::uint64_t records = 0;
-    std::string lines;  // NDJSON, as `mainstay import` reads it.
+    std::string lines;  // The records as NDJSON, in the format of `mainstay import`.
   };
-  std::map<std::string, Part> parts;                         // By collection.
-  std::vector<std::pair<std::string, std::string>> refused;  // Keys and reasons.
+  std::map<std::string, Part> parts;  // Keyed by collection.
+  // The keys of records that cannot be purged, with the reasons.
+  std::vector<std::pair<std::string, std::string>> refused;
   std::uint64_t scanned = 0, unfinished = 0;
   record::Command command;
   std::string next;
@@ -44,10 +49,10 @@ struct PurgePage {
   std::uint64_t timers = 0;  // The pending timers of the purged actors.
 };
 
-// The collections whose records go together with those of this one.
+// Returns the collections whose records are purged together with those of `collection`.
 std::vector<std::string> fact_collections(const std::string& collection);
 
-// Pass the same `links` for all pages. Otherwise, each page reads all facts.
+// Plans one page. Pass the same `links` for all pages, because otherwise each page scans all facts.
 PurgePage plan_purge(const record::StateReader& view, const OpenWork& work,
                      const PurgeSelection& selection, OrderLinks* links = nullptr);
 

@@ -61,7 +61,8 @@ std::optional<Value> remade_document(const record::StateReader& view,
   return std::nullopt;
 }
 
-// "attempt" must go. With it, this write would count as a delivery since the last restore.
+// The field "attempt" must be dropped. Otherwise this write would count as a delivery since the
+// last restore.
 Value shrunk_row(const record::StateReader& view, const Value& row, bool is_of_ledger) {
   const EffectRow effect = effect_row(row).value_or(EffectRow{});
   const Value* old_source = row.find("source");

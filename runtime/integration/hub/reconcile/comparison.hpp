@@ -1,5 +1,5 @@
-// What differs between a record here and the same thing as its counterpart holds it, and how that
-// is told: the pure part of reconciliation.
+// The pure part of reconciliation. It compares a record in the hub ("here") with the same object in
+// the external system ("there"), and defines the rows that store the results.
 #pragma once
 
 #include <cstdint>
@@ -14,56 +14,59 @@
 
 namespace mainstay::integration {
 
-// Equal as JSON; a number also equals the text of the same number (an exact decimal: "1.50" and
-// 1.5), but two texts are equal only letter by letter.
+// Returns whether two values are equal as JSON. A number also equals a string with the same exact
+// decimal value, such as 1.5 and "1.50". Two strings are equal only if they are identical.
 bool same_value(const json::Value& here, const json::Value& there);
 
 struct FieldDifference {
   std::string pointer;
-  json::Value here;  // null: there is nothing
+  json::Value here;  // Null if the field is missing.
   json::Value there;
   bool operator==(const FieldDifference&) const = default;
 };
 
-// At these pointers, without any at every scalar and array that the counterpart's document has; and
-// at those of `also`. At most limits::discrepancy_fields_max of them.
+// Returns the differences at the pointers in `fields` and in `also`. If `fields` is empty, every
+// scalar and array in `there` is compared. At most limits::discrepancy_fields_max differences are
+// returned.
 std::vector<FieldDifference> differences(const json::Value& here, const json::Value& there,
                                          const std::vector<std::string>& fields,
                                          const std::vector<std::string>& also = {});
 
-// Pointers and texts (numbers are compared by size); of several for one pointer any.
+// A filter, as pairs of a JSON pointer and a value. Numbers are compared numerically. Several
+// values for the same pointer are alternatives.
 using Where = std::vector<std::pair<std::string, std::string>>;
-// Whether all pointers of `where` have one of their texts, and none of `except` has.
+// Returns whether the value matches `where` at each of its pointers, and matches no pair of
+// `except`.
 bool takes_part(const json::Value& value, const Where& where, const Where& except = {});
 
 enum class DifferenceKind : std::uint8_t {
-  missing_here,   // the counterpart has it, there is no record
-  missing_there,  // there is a record, the counterpart has nothing
+  missing_here,   // Only the external system has the object.
+  missing_there,  // Only the hub has the record.
   differs,
-  unexpected,  // the counterpart has it twice, or although it was removed, or it makes no sense
+  unexpected,  // The external object is duplicated, invalid, or was deleted in the hub.
 };
 std::string_view to_string(DifferenceKind kind);
 std::optional<DifferenceKind> difference_kind_of(std::string_view name);
 
 struct Difference {
   DifferenceKind kind = DifferenceKind::differs;
-  std::string key;  // of the record; of a balance: its dimensions, joined
-  std::string id;   // the counterpart's own name of it; "" if it has none
+  std::string key;  // The record's key, or a balance's joined dimensions.
+  std::string id;   // The object's ID in the external system, or "".
   std::vector<FieldDifference> fields;
   bool operator==(const Difference&) const = default;
 };
 
 inline constexpr std::size_t explanation_bytes_max = 1'024;
 
-// hub-discrepancies/<adapter>/<name>/<key>
+// One discrepancy. Its key is hub-discrepancies/<adapter>/<name>/<key>.
 struct DiscrepancyRow {
   std::string adapter;
-  std::string name;  // of the reconciliation
+  std::string name;  // The name of the reconciliation.
   Difference difference;
   std::string first;
-  std::string last;            // seen; not written for every run
-  std::string state = "open";  // open, explained (by people), resolved
-  // Of an explained one: who said so, when, and why.
+  std::string last;            // When it was last seen. Not updated by every run.
+  std::string state = "open";  // "open", "explained" (by an operator) or "resolved".
+  // For an explained discrepancy, the operator, the time and the explanation.
   std::string explained_by;
   std::string explained_at;
   std::string explanation;
@@ -72,28 +75,30 @@ json::Value to_value(const DiscrepancyRow& row);
 Result<DiscrepancyRow> discrepancy_row(const json::Value& value);
 std::string discrepancy_key(std::string_view adapter, std::string_view name, std::string_view key);
 
-// hub-reconciliations/<adapter>/<name>
+// The state of one reconciliation. Its key is hub-reconciliations/<adapter>/<name>.
 struct ReconciliationRow {
   std::string adapter;
   std::string name;
-  std::string cut;               // what changed until then was judged by the last whole run
-  std::string verified_through;  // everything up to then agreed
-  std::uint64_t compared = 0;    // = equal + pending + open + explained
+  std::string cut;               // The last complete run compared the changes up to this time.
+  std::string verified_through;  // All data agreed up to this time.
+  std::uint64_t compared = 0;    // The sum of the next four counts.
   std::uint64_t equal = 0;
-  std::uint64_t pending = 0;  // differs, and is on its way or parked
+  // Objects that differ because a change is in transit or is a dead letter.
+  std::uint64_t pending = 0;
   std::uint64_t open = 0;
   std::uint64_t explained = 0;
-  std::string accuracy;  // equal / compared
+  std::string accuracy;  // The ratio `equal` / `compared`.
   std::string last_run;
-  bool passed = false;  // the last whole run found nothing open
-  std::string every;    // how often it should run, for people and alarms: milliseconds
-  std::string detail;   // why the last run could not be made
+  bool passed = false;  // Whether the last complete run found no open discrepancy.
+  std::string every;    // The configured interval in milliseconds, for display and alerts.
+  std::string detail;   // Why the last run failed, or "".
 };
 json::Value to_value(const ReconciliationRow& row);
 Result<ReconciliationRow> reconciliation_row(const json::Value& value);
 std::string reconciliation_key(std::string_view adapter, std::string_view name);
 
-// "0.9997": rounded down, so that it is 1 only when all are equal.
+// Formats the ratio, such as "0.9997". It rounds down, so the result is 1 only if all objects are
+// equal.
 std::string accuracy_text(std::uint64_t equal, std::uint64_t all);
 
 }  // namespace mainstay::integration
