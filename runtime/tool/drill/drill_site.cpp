@@ -1,5 +1,7 @@
-// drill site: everything is lost but the repository and a key. New nodes begin with what they lead
-// to, on this machine, beside whatever else runs here.
+// The command `mainstay drill site` rehearses the loss of a whole site, after which only the backup
+// repository and a recovery key remain. It restores the backup into a temporary cluster on this
+// machine, and measures how long the recovery takes. The temporary nodes use loopback ports and a
+// low priority, so they can run next to other processes.
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -35,6 +37,8 @@ constexpr std::size_t node_file_bytes_max = 1 << 20;
 constexpr Millis ask_every{50};
 constexpr Millis answer_within{1'000};
 constexpr Millis stops_within{30'000};
+// Each wait for the nodes lasts at most `patience_min` plus the time to copy the restored data at
+// `slowest_bytes_a_second`.
 constexpr Millis patience_min{120'000};
 constexpr std::uint64_t slowest_bytes_a_second = 2 * limits::mib;
 
@@ -57,7 +61,8 @@ Result<void> not_yet(const std::string& why) {
   return fail(Errc::not_ready, why);
 }
 
-// That every node answers, is ready and votes.
+// Checks that the cluster has `nodes` nodes, and that each of them responds, is ready and is a
+// voter.
 Result<void> check_votes(const Look& seen, std::size_t nodes) {
   if (seen.nodes.size() != nodes)
     return not_yet(
@@ -70,7 +75,8 @@ Result<void> check_votes(const Look& seen, std::size_t nodes) {
   return {};
 }
 
-// That all of them have compared their records at the same entry, and agree.
+// Checks that all nodes have compared their state hashes at the same log entry, and that the hashes
+// agree.
 Result<void> check_hashes(const Look& seen) {
   std::optional<std::uint64_t> checked;
   for (const NodeStatus& node : seen.nodes) {
@@ -86,6 +92,7 @@ Result<void> check_hashes(const Look& seen) {
   return {};
 }
 
+// The temporary cluster of one drill, with the measurements that the drill reports.
 class Site {
  public:
   Site(const Run& run, const SiteOptions& options, fs::path directory, MonotonicTime began)
@@ -103,7 +110,8 @@ class Site {
     TRY(serve());
     return complete();
   }
-  // For people who look at what the nodes leave; else they are just killed.
+  // Stops the nodes cleanly, for a user who keeps their files to inspect them. Without this call,
+  // the nodes are killed on destruction.
   void stop() {
     if (lab_ == nullptr) return;
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
@@ -119,7 +127,7 @@ class Site {
     hosts.daemon = options_.daemon;
     hosts.nodes = options_.nodes;
     hosts.loopback = true;
-    // Nobody else reads these records meanwhile.
+    // Authentication keeps other users of this machine from reading the restored records.
     hosts.flags = {"--auth-enabled",
                    "true",
                    "--auth-bootstrap-token-hash",
@@ -147,7 +155,7 @@ class Site {
     return {};
   }
 
-  // The restored node, until it has acknowledged a write.
+  // Starts the restored node, and waits until it acknowledges a write.
   Result<void> serve() {
     TRY(start(1));
     Run client{run_.world, run_.version};
@@ -165,7 +173,7 @@ class Site {
     return {};
   }
 
-  // The others, until all are there.
+  // Starts the other nodes, and waits until all nodes are voters with matching state hashes.
   Result<void> complete() {
     std::vector<config::Endpoint> endpoints{lab_->endpoint(1)};
     for (std::uint32_t node = 2; node <= options_.nodes; ++node) {
@@ -196,7 +204,8 @@ class Site {
                                              [this](Millis time) { pause(time); });
   }
 
-  // Errors: the last answer of `done` when there is no patience left; that a node has ended.
+  // Polls `done` until it succeeds. Fails with `unavailable` if a node exits. Fails with
+  // `deadline_exceeded`, quoting the last error of `done`, when the timeout `patience_` has passed.
   Result<void> wait(const char* what, const std::function<Result<void>()>& done) {
     const MonotonicTime until = run_.world.clock.monotonic() + patience_;
     while (true) {
@@ -221,6 +230,7 @@ class Site {
   }
 
   Seconds elapsed() const { return run_.world.clock.monotonic() - began_; }
+  // Records the time since the start of the drill under the name `what`.
   void note(const char* what) { figures_.set(what, seconds_value(elapsed())); }
 
   const Run& run_;
@@ -244,14 +254,15 @@ std::string text_of_passed(const OpenedSource& source, const json::Value& figure
       cell("last_write_age_seconds"), cell("restorable_until"));
 }
 
-// Where there must be room.
+// Returns the directory in which the drill creates its own directory. It must have enough free
+// space.
 fs::path place_of(const SiteOptions& options) {
   if (!options.keep.empty()) return fs::absolute(options.keep).parent_path();
   if (!options.common.scratch.empty()) return options.common.scratch;
   return fs::temp_directory_path();
 }
 
-// Made for it, and nobody else looks into it.
+// Creates the directory for --keep, accessible only to its owner. The directory must not exist yet.
 Result<void> make_kept(const std::string& directory) {
   if (::mkdir(directory.c_str(), S_IRWXU) == 0) return {};
   if (errno == EEXIST)
@@ -260,7 +271,7 @@ Result<void> make_kept(const std::string& directory) {
   return Failure{sys::system_error("make", directory, errno)};
 }
 
-// In a directory that is there already.
+// Runs the drill in `directory`, which must exist, and reports the result.
 Result<int> practise_in(const fs::path& directory, const Run& run, const SiteOptions& options,
                         OpenedSource& source, WallTime at, MonotonicTime began) {
   sys::let_others_go_first();
@@ -320,7 +331,7 @@ void add_site_drill(CLI::App& drill, Run& run) {
                       "Directory in which to keep the test nodes' files after the drill. The "
                       "directory must not exist yet.");
   add_plan(run, command);
-  command->add_option("--daemon", options->daemon)->group("");  // for tests
+  command->add_option("--daemon", options->daemon)->group("");  // This hidden option is for tests.
   on(run, command, [&run, options] { return drill_site(run, *options); });
 }
 

@@ -1,4 +1,5 @@
-// drill zone: isolates a zone of the running cluster, keeps writing, and verifies every write.
+// The command `mainstay drill zone` isolates one zone of the running cluster. It writes test
+// records during the isolation, and afterwards verifies every acknowledged write.
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -19,11 +20,13 @@ namespace mainstay::tool {
 
 namespace {
 
-// The nodes close their connections after one second, and the drill must get to see that.
+// The isolated nodes close their connections only after one second. The isolation must last long
+// enough for the drill to observe the disconnection.
 constexpr std::uint32_t zone_drill_seconds_min = 5;
 constexpr Millis zone_write_every{50};
 constexpr Millis zone_attempt_max{1'000};
-// A request to end the isolation must not overtake the message that starts it.
+// The drill waits this long before it ends an isolation early, so that the request cannot overtake
+// the message that starts the isolation.
 constexpr Millis zone_start_arrives_within{1'000};
 constexpr Millis zone_end_attempt_max{5'000};
 constexpr Millis zone_rejoin_max{120'000};
@@ -58,7 +61,8 @@ class ZoneDrill {
         session_{session},
         prefix_{"zone-" + hex_of({run.world.random.next(), run.world.random.next()}) + "-"} {}
 
-  // Errors: those that keep the drill from starting. The zone is not isolated then.
+  // Writes the first test records and then isolates the zone. An error means that the drill could
+  // not start, and that the zone is not isolated.
   Result<void> start() {
     TRY_ASSIGN(const Look seen, look_at_cluster(run_));
     if (seen.newest() != nullptr) leader_before_ = seen.newest()->leader;
@@ -82,7 +86,8 @@ class ZoneDrill {
     return Failure{std::move(started).error()};
   }
 
-  // Errors: unavailable: a signal has stopped the drill.
+  // Writes test records until the isolation ends, waits for the zone to rejoin, and verifies the
+  // writes. Fails with `unavailable` if a signal interrupts the drill.
   Result<Drilled> finish() {
     tell_notice(run_, fmt::format("zone {} is isolated for {} s", options_.zone, options_.seconds));
     write_during_isolation();
@@ -127,7 +132,8 @@ class ZoneDrill {
     return fail(Errc::unavailable, "the drill was interrupted by a signal");
   }
 
-  // The other zones cannot reach the isolated nodes, so each of them is asked directly.
+  // Ends the isolation early. The other zones cannot reach the isolated nodes, so the request goes
+  // to each isolated node directly.
   void end_isolation() {
     tell_notice(run_, "ending the isolation of zone " + options_.zone);
     run_.world.pause(zone_start_arrives_within);
@@ -145,7 +151,8 @@ class ZoneDrill {
     }
   }
 
-  // Tries the remaining nodes in turn, as a client does.
+  // Writes the next test record. After a failure, it tries the nodes outside the zone in turn, as a
+  // client would.
   Result<void> write_next() {
     const std::string key = fmt::format("{}{:06}", prefix_, ++written_);
     const http::Call call{http::Method::put,
@@ -181,7 +188,8 @@ class ZoneDrill {
     }
   }
 
-  // A node that has just taken a write must have a leader, and no connection to the zone.
+  // Checks that the isolation is in effect, by querying the node that just accepted a write. That
+  // node must have a leader outside the zone, and no connection to any node in the zone.
   void look_for_isolation() {
     const auto view = [this]() -> Result<cluster::ClusterView> {
       TRY_ASSIGN(const http::Reply reply,
@@ -270,10 +278,10 @@ class ZoneDrill {
   Run& run_;
   const ZoneDrillOptions& options_;
   client::Session& session_;
-  const std::string prefix_;                      // Of the keys of the test records.
-  std::vector<config::Endpoint> survivors_;       // The nodes outside the zone.
-  std::size_t at_ = 0;                            // The survivor that gets the next request.
-  std::map<std::string, std::string> addresses_;  // By node ID.
+  const std::string prefix_;                 // The key prefix of the test records.
+  std::vector<config::Endpoint> survivors_;  // The nodes outside the zone.
+  std::size_t at_ = 0;  // The index in `survivors_` of the node that gets the next request.
+  std::map<std::string, std::string> addresses_;  // The address of each node, by node ID.
   std::vector<std::string> isolated_;             // The IDs of the zone's nodes.
   std::set<std::string> acknowledged_;
   std::vector<std::string> stored_;
@@ -283,7 +291,8 @@ class ZoneDrill {
   std::string last_failure_;
   Millis longest_pause_{0};
   NodeId leader_before_;
-  NodeId leader_during_;  // Set when the isolation has been observed.
+  // The leader during the isolation. It stays unset until the isolation has been observed.
+  NodeId leader_during_;
   std::optional<std::chrono::duration<double>> rejoin_time_;
 };
 

@@ -17,7 +17,8 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t shown_messages_max = 3;  // of the accepted ones, and of the rejected ones
+// This limit applies separately to accepted messages and to rejected messages.
+constexpr std::size_t shown_messages_max = 3;
 constexpr std::size_t fetched_messages_max = 20;
 
 struct AdapterCheckOptions {
@@ -27,6 +28,7 @@ struct AdapterCheckOptions {
 // The values are the exit codes.
 enum class CheckResult : std::uint8_t { ok = 0, warning = 1, error = 7 };
 
+// Returns true if one of the named lists in `settings` has a table for this message type.
 bool has_table_for(const json::Value& settings, std::initializer_list<const char*> lists,
                    const std::string& type) {
   for (const char* list : lists)
@@ -35,13 +37,14 @@ bool has_table_for(const json::Value& settings, std::initializer_list<const char
   return false;
 }
 
+// Runs the checks of one adapter definition, and collects their results for the final report.
 class AdapterCheck {
  public:
   AdapterCheck(Run& run, const daemon::OneAdapter& from, integration::Adapter& adapter)
       : run_{run}, from_{from}, definition_{from.definition}, adapter_{adapter} {}
 
   void check_types();
-  bool check_connection();  // false: it has failed
+  bool check_connection();  // Returns false if the connection has failed.
   void check_tables();
   void check_waiting_messages();
   Result<void> check_sample(const AdapterCheckOptions& options);
@@ -140,7 +143,7 @@ void AdapterCheck::check_tables() {
 
 void AdapterCheck::add_messages(const std::string& subject,
                                 const std::vector<daemon::TriedMessage>& messages) {
-  std::map<std::string, FoundPaths> paths;  // by mapping
+  std::map<std::string, FoundPaths> paths;  // The keys are the names of the mappings.
   std::vector<std::string> shown;
   std::size_t accepted = 0, rejected = 0;
   const auto& types = definition_.source->types;
@@ -163,7 +166,8 @@ void AdapterCheck::add_messages(const std::string& subject,
       add(CheckResult::warning, "mapping " + mapping, empty);
 }
 
-// A backfill of a table or an API acknowledges nothing.
+// Tries the mappings on the first messages of each source. The messages are fetched with a
+// backfill, because a backfill from a table or an API does not acknowledge them.
 void AdapterCheck::check_waiting_messages() {
   if (!definition_.source || !definition_.library.empty()) return;
   for (const auto& [type, mapping] : definition_.source->types) {
@@ -179,6 +183,8 @@ void AdapterCheck::check_waiting_messages() {
     for (const integration::RawMessage& message : page->messages)
       messages.push_back({message.id, message.version, message.type, adapter_.decode(message)});
     add_messages("source of " + type, messages);
+    // A version that starts with "=" is a content hash. If it equals the ID, the item has no ID of
+    // its own.
     if (std::ranges::any_of(messages, [](const auto& one) { return one.version == "=" + one.id; }))
       add(CheckResult::warning, "source of " + type,
           "an item has no ID, so its return to an earlier state would be dropped. Set 'id'");

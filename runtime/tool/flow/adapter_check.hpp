@@ -1,4 +1,5 @@
-// adapter check: tries a definition before a node runs it. It changes nothing anywhere.
+// The command `mainstay adapter check` tests an adapter definition before a node runs it. The
+// command changes neither the cluster nor the external system.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

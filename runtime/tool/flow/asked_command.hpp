@@ -1,14 +1,16 @@
-// What an adapter of the integration hub was asked to do goes on after the request: this looks how
-// it begins, so that what fails at once, or is taken by nobody, does not pass for under way.
+// An adapter runs a command, such as a backfill, asynchronously after the API has accepted it. The
+// tool waits for the command to start. It can then report a command that fails at once, or that no
+// adapter picks up, instead of claiming that it is running.
 #pragma once
 
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
-// `asked` is the API's answer: which command of which adapter. Prints how far it came within a few
-// seconds; `look` says where to see the rest. Errors: conflict with the adapter's reason: it
-// failed.
+// Waits a few seconds for an adapter to start a command, and prints the command's state. `asked` is
+// the API's response, which names the adapter and the command. `look` is a hint that is printed
+// after the state, such as where to follow the progress. If the command has failed, returns
+// `conflict` with the adapter's reason.
 Result<int> tell_begin(Run& run, json::Value asked, const std::string& look);
 
 }  // namespace mainstay::tool

@@ -12,8 +12,10 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t copied_bytes_max = 128 * limits::mib;  // of each collection
+// The limit applies to each collection separately.
+constexpr std::size_t copied_bytes_max = 128 * limits::mib;
 
+// An in-memory copy of some of the cluster's collections. Commits change only the copy.
 class ClusterCopy final : public cluster::Port {
  public:
   explicit ClusterCopy(Run& run) : run_{run} {}
@@ -33,7 +35,7 @@ class ClusterCopy final : public cluster::Port {
   MonotonicTime monotonic() const override { return run_.world.clock.monotonic(); }
 
   Result<void> load(const std::string& collection);
-  // The keys of the loaded records that were written at or after this time.
+  // Returns the keys of the loaded records that were written at or after `since`.
   Result<std::vector<std::string>> keys_since(const std::string& collection, WallTime since);
   const record::StateReader& state() const { return *state_; }
   bool is_complete() const { return is_complete_; }
@@ -42,7 +44,8 @@ class ClusterCopy final : public cluster::Port {
   Run& run_;
   const std::shared_ptr<record::MemoryState> state_ = std::make_shared<record::MemoryState>();
   record::Declarations declarations_;
-  // By collection: the revision in the cluster, and the key.
+  // For each collection, the loaded records as sorted pairs of their revision in the cluster and
+  // their key.
   std::map<std::string, std::vector<std::pair<std::uint64_t, std::string>>> loaded_;
   bool is_complete_ = true;
 };
@@ -50,7 +53,7 @@ class ClusterCopy final : public cluster::Port {
 Result<void> ClusterCopy::load(const std::string& collection) {
   if (loaded_.contains(collection)) return {};
   auto& keys = loaded_[collection];
-  // With only its indexes declared, a ledger is copied like any other collection.
+  // Only the indexes are declared, so that a ledger can be copied like any other collection.
   json::Array indexes;
   for (const integration::DeclaredCollection& standard : integration::canonical_collections())
     if (standard.name == collection)
@@ -74,7 +77,9 @@ Result<void> ClusterCopy::load(const std::string& collection) {
   return {};
 }
 
-// A list shows no times, but they rise with the revisions.
+// A list of records has no write times, but the times increase with the revisions. This function
+// therefore does a binary search over the revisions, and reads each probed time from the record's
+// history.
 Result<std::vector<std::string>> ClusterCopy::keys_since(const std::string& collection,
                                                          WallTime since) {
   const auto& all = loaded_.at(collection);
@@ -105,7 +110,9 @@ std::vector<integration::ExportDefinition> new_exports(
   return added;
 }
 
-// `table` is a table of the settings, such as [[settings.out]] or [[settings.write.lines]].
+// Records in `paths` whether `document` has each field that `table` uses as the source of a column.
+// `table` is a table of the adapter's settings, such as [[settings.out]] or
+// [[settings.write.lines]].
 void note_columns(const json::Value& table, const json::Value& document, FoundPaths& paths) {
   const std::string list = text_of(table, "rows") + text_of(table, "each");
   const json::Value* rows = json::find(document, list);
@@ -127,6 +134,8 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
   for (const json::Value& lines : items_at(table, "lines")) note_columns(lines, document, paths);
 }
 
+// Counts one row that the exporter would write, if it is a dead letter or an outbound operation (an
+// "effect").
 void tally_row(const record::Action& action, const json::Value& settings, ExportPreview& preview) {
   const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
   if (action.collection == integration::hub::letters && preview.letters.count++ == 0)

@@ -1,5 +1,6 @@
-// What the exports of a definition would send when they start. The hub's own exporter runs on a
-// copy of the cluster's current records, so nothing is changed.
+// Previews the outbound operations that the exports of an adapter definition would send when they
+// start. The hub's own exporter runs on an in-memory copy of the cluster's current records, so
+// nothing is changed.
 #pragma once
 
 #include <map>
@@ -14,18 +15,24 @@ namespace mainstay::tool {
 struct ExportPreview {
   struct Tally {
     std::uint64_t count = 0;
+    // The first counted item, as an example.
     std::string first;
-    FoundPaths paths;  // The fields that the settings take from these documents.
+    // For each field that the adapter's settings read, whether any of these documents has it.
+    FoundPaths paths;
   };
   bool has_new_exports = false;
-  std::map<std::string, Tally> operations;  // by type
+  std::map<std::string, Tally> operations;  // The outbound operations, by type.
+  // The dead letters that the exports would cause.
   Tally letters;
   std::vector<std::pair<std::string, std::size_t>>
-      silent;               // Collections that send none of so many records.
-  bool is_complete = true;  // Otherwise, a collection was too large to copy.
+      // The collections that would send nothing, each with the number of records that were tried.
+      silent;
+  // False if a collection could not be copied completely, for example because it is too large.
+  bool is_complete = true;
 };
 
-// Leaves out the exports that run already. Errors: those of the cluster.
+// Previews only the exports that are not running yet. Fails if the cluster's records cannot be
+// read.
 Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition definition);
 
 }  // namespace mainstay::tool

@@ -1,4 +1,5 @@
-// flow: the integration hub's adapters, their dead letters and reconciliations, one order's story.
+// The `mainstay flow` commands monitor and control the integration hub's adapters, dead letters and
+// reconciliations, and trace documents. In this file, a `letter` is a dead letter.
 #include <algorithm>
 #include <ostream>
 
@@ -40,7 +41,7 @@ std::string letter_target(const FlowOptions& options, const std::string& more = 
   return adapter_target(options, "/letters/" + http::percent_encode(options.letter) + more);
 }
 
-// Adds name=value to a query; nothing for an empty value.
+// Appends name=value to the query of `target`, unless the value is empty.
 void add(std::string& target, const char* name, const std::string& value) {
   if (value.empty()) return;
   target += (target.find('?') == std::string::npos ? '?' : '&');
@@ -59,7 +60,7 @@ Result<json::Array> items_of(Run& run, const std::string& target, const std::str
   return items;
 }
 
-// Under an operation id; the node's answer.
+// Sends a write request with an idempotency key, and returns the node's JSON response.
 Result<json::Value> send(Run& run, const FlowOptions& options, http::Method method,
                          const std::string& target, const json::Value& body) {
   Write write{method, target};
@@ -72,7 +73,7 @@ Result<json::Value> send(Run& run, const FlowOptions& options, http::Method meth
   return object_of(reply);
 }
 
-// A change: told with --plan, else made.
+// Sends a change and prints `done`. In a dry run, it only prints the plan.
 Result<int> change(Run& run, const FlowOptions& options, http::Method method,
                    const std::string& target, const json::Value& body, const std::string& plan,
                    const std::string& done) {
@@ -84,7 +85,8 @@ Result<int> change(Run& run, const FlowOptions& options, http::Method method,
   return print(run, answer, done);
 }
 
-// What the adapter does in its own time.
+// Submits a command that the adapter runs asynchronously, and reports whether it has started.
+// `what` is the path after the adapter's URL.
 Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
                 const json::Value& body, const std::string& plan, const std::string& look) {
   if (run.plan)
@@ -95,9 +97,9 @@ Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
   return tell_begin(run, std::move(asked), look);
 }
 
-// --- looking ---
+// --- Commands that only read ---
 
-// Which letters are meant, by the names of the API.
+// Returns the filters that select dead letters, as pairs of API parameter name and value.
 std::vector<std::pair<const char*, std::string>> chosen_by(const FlowOptions& options) {
   return {{"direction", options.direction}, {"class", options.kind},  {"type", options.type},
           {"subject", options.subject},     {"trace", options.trace}, {"since", options.since},
@@ -137,7 +139,8 @@ Result<int> letters(Run& run, const FlowOptions& options) {
     return print_sheet(run, found,
                        {"letter", "trace", "subject", "type", "class", "state", "attempts", "first",
                         "last", "reason"});
-  // Scripts rely on the columns, so the document's number precedes the reason.
+  // Scripts rely on the set of columns. The trace ID is therefore shown as a prefix of the reason,
+  // not in a column of its own.
   for (json::Value& letter : found)
     if (const std::string trace = text_of(letter, "trace"); !run.json && !trace.empty())
       letter.set("reason", text("[" + trace + "] " + text_of(letter, "reason")));
@@ -184,7 +187,7 @@ Result<int> reconciliations(Run& run, const FlowOptions& options) {
                      {"LAST RUN", "last_run"}});
 }
 
-// --- steering ---
+// --- Commands that control an adapter ---
 
 Result<int> pause(Run& run, const FlowOptions& options) {
   return change(run, options, http::Method::post, adapter_target(options, "/pause"), {},
@@ -266,7 +269,8 @@ Result<int> reopen(Run& run, const FlowOptions& options) {
                 "the discrepancy is open again");
 }
 
-// It needs a confirmation, or only the beginning of its document is known.
+// Returns true if a replay by filters skips this dead letter. It skips a letter that needs an
+// explicit confirmation, and a letter that is not inbound and has only a truncated body.
 bool is_skipped_by_filters(const json::Value& letter) {
   return text_of(letter, "barrier").starts_with("confirm:") ||
          (letter.find("body_hash") != nullptr && text_of(letter, "direction") != "in");
@@ -315,8 +319,9 @@ Result<int> discard(Run& run, const FlowOptions& options) {
                 "letter " + options.letter + " is given up");
 }
 
-// --- the commands ---
+// --- Registration of the commands ---
 
+// Helpers that add the `flow` subcommands and their options. All subcommands share one FlowOptions.
 class Commands {
  public:
   Commands(CLI::App& flow, Run& run) : flow_{flow}, run_{run} {}
@@ -369,7 +374,8 @@ class Commands {
                      "Key of the discrepancy, as shown by `flow discrepancies`.")
         ->required();
   }
-  // Call it last: --group cannot be combined with any other way to select dead letters.
+  // Adds --group, which cannot be combined with any other way to select dead letters. Call this
+  // function last, because it excludes only the options that already exist.
   void group(CLI::App* command) {
     CLI::Option* option = command->add_option(
         "--group", options_->group,

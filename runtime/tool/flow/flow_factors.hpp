@@ -1,4 +1,5 @@
-// flow factors: lists an item's replaced conversion factors, and drops a mistyped one.
+// The command `mainstay flow factors` lists the unit conversion factors that an item had earlier.
+// It can also delete a mistyped factor.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

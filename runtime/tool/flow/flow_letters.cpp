@@ -71,6 +71,7 @@ Result<int> change_letter_group(Run& run, const std::string& adapter, const std:
                   http::percent_encode(group), verb);
   TRY_ASSIGN(const json::Value plan, post_json(run, target + "?dry_run=true", ""));
   if (run.plan) return print_planned_action(run, plan);
+  // The plan's revision limits the change to dead letters that have not changed since the plan.
   const std::string body = fmt::format(R"({{"revision":{}}})", number_at(plan, "revision"));
   std::uint64_t changed = 0;
   for (bool has_more = true; has_more;) {

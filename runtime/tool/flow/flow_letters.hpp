@@ -1,4 +1,5 @@
-// The flow commands for groups of dead letters, and the preview of a replay.
+// The `mainstay flow` commands that list, replay or discard groups of dead letters, and the command
+// that previews a replay.
 #pragma once
 
 #include <string>
@@ -8,7 +9,8 @@
 namespace mainstay::tool {
 
 Result<int> list_letter_groups(Run& run, const std::string& adapter);
-// `verb` is "replay" or "discard". With --dry-run, it only prints the plan.
+// Replays or discards all dead letters of a group. `verb` is "replay" or "discard". With --dry-run,
+// it only prints the plan.
 Result<int> change_letter_group(Run& run, const std::string& adapter, const std::string& group,
                                 const std::string& verb);
 

@@ -1,4 +1,5 @@
-// flow notices: lists and dismisses the doubtful documents of an adapter.
+// The command `mainstay flow notices` lists and dismisses an adapter's notices. A notice names a
+// document, file or table that a person should check.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

@@ -1,4 +1,4 @@
-// flow position: shows, sets or resets the read position of an adapter.
+// The command `mainstay flow position` shows, sets or resets the read position of an adapter.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

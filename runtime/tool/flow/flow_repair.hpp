@@ -1,4 +1,4 @@
-// The dry run of `flow reconcile --repair`.
+// The dry run of `mainstay flow reconcile --repair`, which shows the repairs without making them.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace mainstay::tool {
 
-// Lists the open discrepancies and what a repair would do about each. An empty `name` selects all
-// reconciliations of the adapter, and an empty `key` all their discrepancies.
+// Lists the open discrepancies and the planned repair of each. An empty `name` selects all
+// reconciliations of the adapter. An empty `key` selects all their discrepancies.
 Result<int> tell_repair_plan(Run& run, const std::string& adapter, const std::string& name,
                              const std::string& key);
 

@@ -11,7 +11,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Returns "" unless the path has left files.
+// Describes the files that are still waiting on one of an adapter's paths (its source or a
+// destination). Returns "" if there are none.
 std::string left_files_text(const json::Value& path) {
   const json::Value* oldest = json::find(path, "/files/names/0");
   if (oldest == nullptr) return "";
@@ -38,7 +39,7 @@ std::string seconds_text(std::uint64_t millis) {
   return fmt::format("{:.1f} s", static_cast<double>(millis) / 1000);
 }
 
-// The age of the oldest of its paths' newest heartbeats.
+// Each path of an adapter has its own heartbeat. Returns the age of the stalest one as text.
 std::string worst_heartbeat(const json::Value& adapter) {
   std::uint64_t age = 0;
   bool overdue = false;
@@ -56,7 +57,8 @@ bool any_open_breaker(const json::Value& adapter) {
                      [](const json::Value& path) { return text_of(path, "breaker") == "open"; });
 }
 
-// The columns of a table are members: what is nested gets a name of its own.
+// Returns the adapter's status as a table row. A column can only show a top-level JSON field, so
+// nested and computed values are added as such fields.
 json::Value flat(const json::Value& adapter) {
   json::Value row = adapter;
   const bool is_mistaken = !items_at(adapter, "mistakes").empty();
@@ -91,7 +93,8 @@ std::string path_line(const json::Value& path) {
   return line + "\n";
 }
 
-// What waits beside the pending operations and the dead letters.
+// Returns lines about waiting work other than pending operations and dead letters, such as backlogs
+// and notices.
 std::vector<std::string> waiting_lines(const json::Value& adapter) {
   std::vector<std::string> lines;
   if (text_of(adapter, "cause") == "renamed")
@@ -113,7 +116,8 @@ std::vector<std::string> waiting_lines(const json::Value& adapter) {
   return lines;
 }
 
-// The column STATE keeps its words for scripts, and does not show these states.
+// Prints notices about an adapter's problems. The STATE column does not show these problems,
+// because scripts rely on its fixed set of values.
 void tell_adapter_problem(const Run& run, const json::Value& adapter) {
   const std::string state = text_of(adapter, "state");
   if (state == "no_node" || state == "not_defined" || state == "failing")

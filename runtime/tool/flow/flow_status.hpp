@@ -1,4 +1,5 @@
-// flow status: where adapters run, and what waits.
+// The command `mainstay flow status` shows on which node each adapter runs, its state and its
+// pending work.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

@@ -13,7 +13,8 @@ struct TraceOptions {
   bool summary = false;
 };
 
-// For the table: whatever it is called in one column, whatever was said of it in another.
+// Adds the fields for the table's NAME and DETAIL columns to an event. Different kinds of event
+// keep their identifier and their description in different JSON fields.
 json::Value short_event(json::Value event) {
   std::string name = text_of(event, "collection") + "/" + text_of(event, "key");
   for (const char* member : {"effect", "letter", "id"})
@@ -31,7 +32,8 @@ std::string verdict_line(const json::Value& summary) {
   return status + ": " + (verdict != nullptr ? text_of(*verdict, "text") : "");
 }
 
-// An operation that is merely queued has no detail.
+// Returns true if the document is blocked, or is delayed for a stated reason. The verdict for an
+// operation that is merely queued has no `detail`.
 bool is_held_up(const json::Value& summary) {
   const json::Value* params = json::find(summary, "/verdict/params");
   return text_of(summary, "status") == "blocked" ||

@@ -1,4 +1,5 @@
-// flow trace: the way of one document through all systems.
+// The command `mainstay flow trace` shows the path of one document, such as an order, through all
+// connected systems.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

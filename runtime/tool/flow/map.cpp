@@ -1,5 +1,5 @@
-// map test: what a mapping makes of a document, or of a file as the counterpart sends it. Needs no
-// cluster.
+// The command `mainstay map test` applies a mapping to a sample and shows the result. The sample is
+// a JSON document or a file in the external system's own format. No cluster is needed.
 #include "runtime/tool/flow/map.hpp"
 
 #include <algorithm>
@@ -27,7 +27,8 @@ namespace {
 
 using integration::Mapping;
 
-// A document that a rule or a schema refuses, and one with fields that no rule read.
+// The exit codes. `refused_code` means that a rule or a schema rejected the document.
+// `unmapped_code` means that, with --strict, the document has fields that no rule reads.
 constexpr int refused_code = 7;
 constexpr int unmapped_code = 1;
 constexpr const char* first_revision = "1";
@@ -47,7 +48,8 @@ Result<json::Value> read_json(const Run& run, const std::string& file,
   return value;
 }
 
-// An outcome for people: a line each, and the values as JSON below.
+// Formats the outcome of a mapping as text. Each record and outbound operation gets one line,
+// followed by a line with its JSON value.
 std::string lines_of(const json::Value& document) {
   if (document.find("refused") != nullptr) return "refused: " + text_of(document, "refused");
   std::string lines;
@@ -72,15 +74,18 @@ std::string lines_of(const json::Value& document) {
   return lines;
 }
 
+// The result of applying a mapping to a document or a message, with the exit code that it calls
+// for.
 struct Trial {
-  json::Value outcome;  // for people and programs
+  json::Value outcome;  // The source of both the text output and the JSON output.
   int code = 0;
 };
 
 Trial try_document(const Mapping& mapping, const json::Value& document,
                    integration::MapContext context, bool strict, FoundPaths& paths) {
   Trial trial{daemon::try_mapping(mapping, document, std::move(context))};
-  // A document that the mapping does not want may have any shape.
+  // Paths are checked only in documents that the mapping does not skip, because a skipped document
+  // may have any shape.
   if (trial.outcome.find("refused") != nullptr || !items_at(trial.outcome, "records").empty() ||
       !items_at(trial.outcome, "effects").empty())
     integration::note_paths(mapping, document, paths);
@@ -89,7 +94,8 @@ Trial try_document(const Mapping& mapping, const json::Value& document,
   return trial;
 }
 
-// One message of a file: the documents that the mapping sees, and what it makes of them.
+// Applies the mapping to each document of one message. The outcome lists each document with its
+// result.
 Trial try_message(const Mapping& mapping, const daemon::TriedMessage& message,
                   const MapOptions& options, FoundPaths& paths) {
   Trial trial{json::Value::object({{"message", text(message.id)}, {"type", text(message.type)}}),
@@ -126,7 +132,8 @@ std::string message_lines_of(const json::Value& message) {
   return lines;
 }
 
-// The name of the mapping that the messages of a type are for; "": the one that is tried.
+// If the definition assigns messages of this type to another mapping, returns that mapping's name.
+// Returns "" if the mapping under test should be applied.
 std::string other_mapping(const integration::AdapterDefinition& definition, const Mapping& mapping,
                           const std::string& type) {
   if (!definition.source) return "";
@@ -149,7 +156,7 @@ Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping
   const std::string name = options.document == "-"
                                ? "standard-input"
                                : std::filesystem::path{options.document}.filename().string();
-  start_logging({LogLevel::error});  // what an adapter notes for its operators
+  start_logging({LogLevel::error});  // Suppresses the adapter's log messages, except for errors.
   const auto messages = daemon::try_file(adapter, mapping.name(), name, content);
   if (!messages)
     return fail(messages.error().code, options.document + ": " + messages.error().message);
@@ -189,7 +196,8 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
     if (options.adapter == MapOptions{}.adapter) options.adapter = adapter->definition.name;
     for (const auto& one : adapter->definition.exports)
       if (one.mapping->name() == (*mapping)->name()) exported = one;
-    // What goes out is made of a record, which is JSON.
+    // An inbound mapping is tested on a file in the external system's format. The input of an
+    // export mapping is a record, which is read as JSON below.
     if (!exported.mapping) return test_file(run, std::move(options), **mapping, *adapter);
   }
   TRY_ASSIGN(json::Value input,

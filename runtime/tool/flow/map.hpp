@@ -1,4 +1,5 @@
-// What `adapter check` shares with `map test`.
+// Helpers for trying a mapping on sample messages, shared by `mainstay adapter check` and `mainstay
+// map test`.
 #pragma once
 
 #include <map>
@@ -10,18 +11,20 @@
 
 namespace mainstay::tool {
 
-// "-" is standard input.
+// Returns the contents of a file. The name "-" means standard input.
 Result<std::string> read_sample(const Run& run, const std::string& file);
 
-// By path, as integration::note_paths() fills it.
+// For each path that a mapping reads, whether it was found in any sample document.
+// integration::note_paths() fills this map.
 using FoundPaths = std::map<std::string, bool>;
-// Names the paths that have found nothing, or returns "".
+// Returns a warning that names the paths which were never found, or "" if all were found.
 std::string empty_paths_text(const FoundPaths& paths);
 
 struct ShownMessage {
   std::string lines;
   bool is_rejected = false;
 };
+// Applies the mapping to one message, and returns the result as text for the user. Updates `paths`.
 ShownMessage show_message(const integration::Mapping& mapping, const std::string& adapter,
                           const daemon::TriedMessage& message, FoundPaths& paths);
 

@@ -1,6 +1,7 @@
-// bench: an open loop. Requests start at a constant rate, whatever became of those before, and each
-// latency counts from the moment at which its request was meant to start: a system that stalls does
-// not slow its own measurement down (coordinated omission).
+// The command `mainstay bench` is an open-loop load generator. Requests start at a constant rate,
+// whether or not earlier requests have finished. Each latency is measured from the request's
+// scheduled start. A stalled system therefore cannot hide its delays by slowing down the benchmark
+// (coordinated omission).
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
@@ -17,14 +18,16 @@ namespace mainstay::tool {
 namespace {
 
 constexpr std::size_t histogram_columns = 40;
-constexpr Millis start_step{1};  // those that are due are started together, this often at most
+// The pause between rounds. Each round starts all requests that are due.
+constexpr Millis start_step{1};
 
 struct BenchOptions {
   std::string collection, duration = "10s", wait = "5s";
   std::uint64_t rate = 1000, keys = 10'000, value_bytes = 128, reads = 0, in_flight_max = 2000;
 };
 
-// What the answers add up to; they come on the client's thread.
+// Collects the latencies and failures of the requests. It is thread-safe, because responses arrive
+// on the client's thread.
 class Tally {
  public:
   void started() {
@@ -58,9 +61,9 @@ class Tally {
  private:
   mutable std::mutex mutex_;
   std::condition_variable idle_;
-  Histogram histogram_;       // guarded by mutex_
-  std::size_t open_ = 0;      // guarded by mutex_
-  std::uint64_t failed_ = 0;  // guarded by mutex_
+  Histogram histogram_;       // Guarded by `mutex_`.
+  std::size_t open_ = 0;      // The number of outstanding requests. Guarded by `mutex_`.
+  std::uint64_t failed_ = 0;  // Guarded by `mutex_`.
 };
 
 class Load {
@@ -74,7 +77,8 @@ class Load {
         body_{"{\"bench\":\"" + std::string(options.value_bytes, 'x') + "\"}"},
         tally_{std::make_shared<Tally>()} {}
 
-  // Runs for `duration`; returns how long it took, the last answers included.
+  // Sends requests for `duration`. Returns the elapsed time, including the wait for the last
+  // responses.
   Millis go(Millis duration) {
     const sys::Clock& clock = run_.world.clock;
     const MonotonicTime begin = clock.monotonic();
@@ -99,7 +103,8 @@ class Load {
   void start(MonotonicTime begin) {
     const std::uint64_t n = count_++;
     const auto meant = begin + std::chrono::nanoseconds{n * 1'000'000'000 / options_.rate};
-    // What the client cannot hold counts as failed, not as never asked for.
+    // A request above the in-flight limit is not sent. It counts as failed instead of being
+    // omitted.
     if (tally_->open() >= options_.in_flight_max) {
       ++shed_;
       return;
@@ -196,7 +201,7 @@ Result<int> bench(Run& run, const BenchOptions& options) {
   TRY_ASSIGN(const Millis duration, config::parse_duration(options.duration));
   TRY_ASSIGN(const Millis wait, config::parse_duration(options.wait));
   TRY_ASSIGN(client::Session * session, run.session());
-  // Also shows whether there is such a collection, before a thousand refusals do.
+  // Checks that the collection exists, so that the command fails once instead of on every request.
   TRY(run.get(collection_target(options.collection)));
   if (run.plan)
     return tell_plan(

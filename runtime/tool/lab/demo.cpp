@@ -11,7 +11,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// A build directory has the same layout as an installation.
+// Finds the script relative to the tool. This also works in a build directory, which has the same
+// layout as an installation.
 Result<std::filesystem::path> find_demo_script(const std::filesystem::path& tool) {
   std::filesystem::path script;
   for (const char* data : {"share", MAINSTAY_DATADIR}) {
@@ -24,7 +25,8 @@ Result<std::filesystem::path> find_demo_script(const std::filesystem::path& tool
                                    "in a clone of the repository");
 }
 
-// The release archive includes an interpreter.
+// Prefers the Python interpreter that the release archive includes. Otherwise, python3 is taken
+// from PATH.
 std::string find_python(const std::filesystem::path& tool) {
   const auto included = tool.parent_path().parent_path() / "lib/mainstay/python/bin/python3";
   std::error_code ignored;

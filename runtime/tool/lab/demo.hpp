@@ -1,5 +1,6 @@
-// `mainstay demo`, which runs a local cluster with the sample plant. The demo itself is the Python
-// program in clients/demo. The tool parses the command line and then becomes that program.
+// The command `mainstay demo` runs a local cluster with the sample plant. The demo itself is the
+// Python program in clients/demo. The tool parses the command line, and then replaces its own
+// process with that program.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +15,16 @@ namespace mainstay::tool {
 
 struct DemoOptions {
   std::string action = "start";
-  std::string directory;  // "": a temporary directory
+  std::string directory;  // If this is empty, the demo uses a temporary directory.
   std::optional<std::uint32_t> node, port, orders;
   bool exit = false;
   bool json = false;
   bool regions = false;
 };
 
-// The command that runs the demo which is installed with `tool`. Errors: not_found.
+// Returns the command line that runs the demo. `tool` is the path of the `mainstay` executable, and
+// the demo is searched in the same installation. Fails with `not_found` if the demo is not
+// installed.
 Result<std::vector<std::string>> demo_command_line(const DemoOptions& options,
                                                    const std::filesystem::path& tool);
 

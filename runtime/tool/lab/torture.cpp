@@ -1,4 +1,5 @@
-// torture: a cluster of its own under load and faults, and what became of its promises.
+// The command `mainstay torture` runs a temporary cluster under load and injected faults, and
+// checks that Mainstay's guarantees hold.
 #include "runtime/tool/lab/torture.hpp"
 
 #include <atomic>
@@ -24,8 +25,9 @@ namespace fs = std::filesystem;
 
 constexpr int not_passed = 1;
 
-// A cluster remembers for two days what became of each write, and one of its disks is in memory: a
-// longer run has several clusters, one after the other.
+// A cluster keeps the outcome of each write for two days, and one of the test cluster's disks is in
+// memory. To limit memory use, a longer run is split over several clusters that run one after
+// another.
 constexpr double one_cluster_minutes_max = 20;
 constexpr Millis cleans_up_within{90'000};
 constexpr std::uint64_t verdict_bytes_max = 64ULL << 20U;
@@ -33,7 +35,7 @@ constexpr std::uint64_t verdict_bytes_max = 64ULL << 20U;
 std::atomic<bool> interrupted{false};
 static_assert(std::atomic<bool>::is_always_lock_free, "set by a signal handler");
 
-// Ctrl-C ends the run and removes what it made; a second one ends the process at once.
+// The first Ctrl-C ends the run and lets it clean up. A second Ctrl-C ends the process at once.
 void on_interrupt(int number) {
   interrupted = true;
   std::signal(number, SIG_DFL);
@@ -42,7 +44,7 @@ void on_interrupt(int number) {
 struct TortureOptions {
   OwnCluster cluster;
   double minutes = 10;
-  std::uint32_t nodes = 0;  // 0: the layout's default
+  std::uint32_t nodes = 0;  // The value 0 selects the default for the cluster layout.
   bool zones = false, regions = false;
   std::uint64_t replay = 0;
   std::string daemon, other_daemon, image;
@@ -57,7 +59,8 @@ Millis minutes(double count) {
   return Millis{std::llround(count * 60'000)};
 }
 
-// A run that failed is still there when it is done again.
+// Returns an unused directory name for this seed, so that repeating a failed run does not overwrite
+// its files.
 fs::path new_directory(std::uint64_t seed) {
   const std::string name = fmt::format("torture-{}", seed);
   fs::path found = name;
@@ -71,7 +74,8 @@ Result<int> open_one_image(const Run& run, const TortureOptions& options) {
   return 0;
 }
 
-// The clusters of a run: each has a seed, a directory and a report of its own.
+// Splits a run into equal parts that last at most `longest`. Each part is a cluster with its own
+// seed, directory and report.
 std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& whole,
                                                  Millis longest) {
   const auto count = (whole.length + longest - Millis{1}) / longest;
@@ -86,8 +90,9 @@ std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& 
   return clusters;
 }
 
-// Runs one of several as a program of its own, because a run changes the process that it is in.
-// Gives its verdict; what it printed is in a file beside its directory.
+// Runs one cluster of a split run in a child process, because a run changes the state of its
+// process. Returns the verdict. The child's output goes to a .txt file next to the cluster's
+// directory.
 Result<json::Value> run_apart(const torture::TortureOptions& one) {
   const fs::path said = one.directory.string() + ".txt";
   torture::Command command;
@@ -321,7 +326,7 @@ void add_torture_command(CLI::App& app, Run& run) {
       ->delimiter(',');
   add_cluster_options(command, options->cluster);
   add_plan(run, command);
-  // For tests, and for the run itself: not shown.
+  // These options are hidden. They are used by tests and by the child processes of a run.
   command->add_option("--daemon", options->daemon)->group("");
   command->add_flag("--plant-lost-write", options->lost_write)->group("");
   command->add_option("--one-cluster-minutes", options->one_cluster_minutes)->group("");

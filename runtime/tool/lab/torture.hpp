@@ -1,4 +1,5 @@
-// What commands share that start a cluster of their own for faults.
+// Code shared by the commands that start a temporary cluster and inject faults into it: `mainstay
+// torture` and `mainstay upgrade exercise`.
 #pragma once
 
 #include <cstdint>
@@ -10,22 +11,27 @@
 
 namespace mainstay::tool {
 
+// The command-line options that both commands have.
 struct OwnCluster {
-  std::uint64_t seed = 0;  // 0: chance
-  std::string directory;   // "": torture-SEED, here
+  std::uint64_t seed = 0;  // The value 0 selects a random seed.
+  std::string directory;   // If this is empty, the run uses torture-SEED in the current directory.
+  // The minimum percentage of requests that must get a response within one second.
   double in_time = 99.0;
   bool loopback = false;
 };
 void add_cluster_options(CLI::App* command, OwnCluster& options);
 
-// What they ask for, with this installation's tool and hook. Errors: internal.
+// Converts the command-line options to the options of a run. The run uses the tool and the fault
+// injection library of this installation. Fails with `internal` if the tool's own path is unknown.
 Result<torture::TortureOptions> torture_of(const Run& run, const OwnCluster& options);
 
-// What would be done in these clusters, and nothing else. The exit code.
+// Prints the faults that would be injected into these clusters, without starting them. Returns the
+// exit code.
 int tell_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters);
 
-// Runs it, and prints its verdict; Ctrl-C ends it early. The exit code. Errors: already_exists; it
-// could not begin.
+// Runs the test on one cluster, prints the verdict and returns the exit code. Ctrl-C ends the run
+// early. Fails with `already_exists` if the directory exists, or with the error that kept the run
+// from starting.
 Result<int> run_one_cluster(const Run& run, const torture::TortureOptions& wanted);
 
 void add_exercise_command(CLI::App& upgrade, Run& run);

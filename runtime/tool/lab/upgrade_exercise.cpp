@@ -1,4 +1,5 @@
-// upgrade exercise: a cluster of its own goes from one release to another and back.
+// The command `mainstay upgrade exercise` tests an upgrade from one release to another, and the way
+// back, on a temporary cluster.
 #include <cmath>
 
 #include "runtime/tool/lab/torture.hpp"

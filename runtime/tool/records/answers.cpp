@@ -20,10 +20,11 @@ namespace mainstay::tool {
 
 namespace {
 
-// A command whose options are the query parameters of its route.
+// A command whose options are passed as query parameters to the API route of the same name.
 struct QuestionCommand {
   CLI::App* command = nullptr;
-  std::vector<std::string> fields;  // The columns of the table. Empty: all fields.
+  // The columns of the table. If this is empty, the table shows all fields.
+  std::vector<std::string> fields;
   std::map<std::string, std::string> query;
   bool csv = false;
 
@@ -38,7 +39,7 @@ struct QuestionCommand {
   }
 };
 
-// The answer's names, by the field and the code that they belong to.
+// The display names from a response, keyed by field (such as "item") and then by code.
 using NamesOfCodes = std::map<std::string, std::map<std::string, std::string>>;
 
 NamesOfCodes names_of_codes(const json::Value& answer) {
@@ -53,7 +54,8 @@ NamesOfCodes names_of_codes(const json::Value& answer) {
   return names;
 }
 
-// It goes to standard error, because scripts read the table of shipments.
+// Prints the totals of a recall. They go to standard error, because scripts read the table of
+// shipments from standard output.
 void tell_recall_summary(const Run& run, const json::Value& answer) {
   NamesOfCodes names = names_of_codes(answer);
   const auto named = [&names](const json::Value& row, const char* field) {
@@ -119,7 +121,8 @@ Result<json::Value> ask_whole(Run& run, const std::string& target) {
   return object_of(reply);
 }
 
-// A count has the gaps and totals of the whole list, and the pages add its rows.
+// Fetches a list of orders that is too large for one response. A count request supplies the gaps
+// (the reasons why the list is incomplete) and the totals. The rows are then fetched page by page.
 Result<json::Value> ask_order_pages(Run& run, const std::string& target) {
   TRY_ASSIGN(json::Value answer, ask_whole(run, target + "&count=true"));
   json::Array rows;
@@ -145,7 +148,8 @@ Result<json::Value> ask_order_pages(Run& run, const std::string& target) {
   return answer;
 }
 
-// Nobody can supply the past of opening stock. If it failed the command, scripts could not notice
+// Returns 1 for an incomplete response, unless its only gap is the unknown history of lots in the
+// opening stock. That gap can never be closed. If it failed the command, scripts could not notice
 // the gaps that need a correction.
 int exit_code_of_answer(const json::Value& answer) {
   const json::Array& gaps = items_at(answer, "gaps");
@@ -160,7 +164,8 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   if (asked.csv) {
     TRY_ASSIGN(const int code, print_csv(run, target));
     if (code == 0 || asked.command->get_name() != "recall") return code;
-    const auto again = ask_whole(run, target);  // A file does not have the codes of its gaps.
+    // The CSV file lacks the codes of the gaps, so the JSON response is needed for the exit code.
+    const auto again = ask_whole(run, target);
     return again && !flag_at(*again, "complete") ? exit_code_of_answer(*again) : code;
   }
   auto whole = ask_whole(run, target);
@@ -180,7 +185,9 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   return exit_code_of_answer(answer);
 }
 
-// Orders become overdue at the reader's midnight. Nodes of release 0.7 reject the parameter.
+// Runs the query. For `orders`, it adds the local date as `today`, so that orders become overdue at
+// the user's midnight. Nodes of release 0.7 reject that parameter, so a rejected query is repeated
+// without it.
 Result<int> run_with_local_date(Run& run, const QuestionCommand& asked) {
   if (asked.command->get_name() == "orders" && !asked.query.contains("today")) {
     const std::time_t now = std::chrono::system_clock::to_time_t(run.world.clock.wall());

@@ -1,4 +1,5 @@
-// The commands stock, orders, recall and search, and the requests for whole lists.
+// The business query commands `mainstay stock`, `orders`, `recall` and `search`, and helpers that
+// request a complete list and print it as CSV.
 #pragma once
 
 #include <string>
@@ -7,20 +8,23 @@
 
 namespace mainstay::tool {
 
-// Sends a GET that the node may need a minute for.
+// Sends a GET request that may take long. The deadline is 60 seconds unless the user has set one.
 Result<http::Reply> ask_patiently(Run& run, const std::string& target);
 
 CLI::Option* add_csv_flag(CLI::App* command, bool& csv);
-// `target` must have a query. Returns the exit code, which is 1 for a partial answer.
+// Requests a list as CSV and prints it. `target` must already have a query string. Returns the exit
+// code, which is 1 if the list is incomplete.
 Result<int> print_csv(Run& run, const std::string& target);
 
-// Prints the node's warning about a page, unless it equals `told`. Returns the last one printed.
+// Prints the warning in the Mainstay-Warning header of `reply`, unless it equals `told`, the
+// warning printed before. Returns the most recently printed warning.
 std::string tell_page_warning(const Run& run, const http::Reply& reply,
                               const std::string& told = "");
 
 void add_answer_commands(CLI::App& app, Run& run);
 
-// CSV cannot state its decimal mark, and a spreadsheet assumes that of its language.
+// Returns true if a cell is a number with a decimal point. Such a file needs a warning, because CSV
+// cannot declare its decimal mark and a spreadsheet assumes the mark of its own locale.
 bool has_decimal_cell(std::string_view csv);
 void tell_decimal_point(const Run& run);
 

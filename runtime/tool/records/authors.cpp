@@ -14,7 +14,7 @@ std::string author_cell(const json::Value& item) {
          (token.empty() ? "" : " (" + token + ")") + (via.empty() ? "" : " via " + via);
 }
 
-// In quotes, so that a note cannot pass for another column.
+// The note is quoted, so that its text cannot be mistaken for another column.
 std::string note_cell(const json::Value& item) {
   const json::Value* note = json::find(item, "/author/note");
   return note == nullptr ? "-" : json::to_text(*note);

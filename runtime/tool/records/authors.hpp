@@ -1,4 +1,5 @@
-// Authors in the tool's tables. Scripts read those tables, so the columns appear only on request.
+// The AUTHOR and NOTE columns of the tool's tables, which show who made a change and why. Scripts
+// parse those tables, so the columns appear only with --authors.
 #pragma once
 
 #include <string>
@@ -10,11 +11,14 @@ namespace mainstay::tool {
 
 void add_authors_flag(CLI::App* command, bool& is_wanted);
 
-// The cells of a version, an entry or a change, such as "token wms (ab12cd34)". "-" means none.
+// These two functions return the author cell, such as "token wms (ab12cd34)", and the note cell.
+// `item` is a record version, a ledger entry or a change. The cell is "-" if there is no author or
+// note.
 std::string author_cell(const json::Value& item);
 std::string note_cell(const json::Value& item);
 
-// As print_rows(). If they are wanted, the author and the note come before the last column.
+// Prints a table like print_rows(). If `is_wanted` is true, the author and note columns are
+// inserted before the last column.
 int print_authored_rows(const Run& run, json::Array items, std::vector<Column> columns,
                         bool is_wanted);
 

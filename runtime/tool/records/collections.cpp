@@ -1,4 +1,5 @@
-// collection declare, patch, show, list, delete.
+// The commands `mainstay collection declare`, `patch`, `show`, `list` and `delete`, which manage
+// collections and their declarations.
 #include "runtime/integration/canonical/collections.hpp"
 
 #include <algorithm>
@@ -21,7 +22,8 @@ struct CollectionOptions {
 };
 using CollectionOptionsPtr = std::shared_ptr<CollectionOptions>;
 
-// Empty if the collection does not exist.
+// Returns the collection's current declaration and its version, or nullopt if the collection does
+// not exist.
 Result<std::optional<record::Record>> stored_declaration(Run& run, const std::string& name) {
   const auto found = run.get(collection_target(name));
   if (!found && found.error().code != Errc::not_found) return Failure{found.error()};
@@ -33,7 +35,9 @@ Result<std::optional<record::Record>> stored_declaration(Run& run, const std::st
   return stored;
 }
 
-// The node judges whether the change is valid, because its release may know more fields.
+// Warns if `change` removes settings from the stored declaration. It prints nothing if the tool
+// cannot parse a declaration. Validation is left to the node, whose release may support more
+// fields.
 void tell_dropped_settings(Run& run, const record::Record& stored, const std::string& change) {
   const auto from = record::parse_declaration(stored.value.view());
   const auto to = record::changed_declaration(stored, change);
@@ -73,7 +77,8 @@ Result<std::string> standard_declaration(const std::string& name) {
                           fmt::join(names, ", ")));
 }
 
-// Without a declaration, the command only makes sure that the collection exists.
+// Handles `collection declare` without a declaration. It creates the collection if needed, and
+// leaves an existing one unchanged.
 Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   if (run.plan) {
     TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));

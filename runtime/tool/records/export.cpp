@@ -1,4 +1,5 @@
-// export: a collection as NDJSON or CSV, page by page; goes on after the last whole line of a file.
+// The command `mainstay export` writes a collection as NDJSON or CSV, one page at a time. With
+// --resume, it continues after the last complete line of an existing file.
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -27,30 +28,34 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// The UTF-8 byte-order mark.
 constexpr std::string_view mark = "\xEF\xBB\xBF";
 
 struct ExportOptions {
   std::string collection, file, format, prefix;
-  std::string key;                   // the title of the column with the keys
-  std::vector<std::string> columns;  // of CSV, behind it
-  bool spreadsheet = false;          // of CSV
+  std::string key;                   // The title of the CSV column that holds the keys.
+  std::vector<std::string> columns;  // The CSV columns that follow the key column.
+  bool spreadsheet = false;          // Write CSV that is safe to open in a spreadsheet.
   bool flatten = false, authors = false;
   bool resume = false, replace = false;
-  bool csv = false, ledger = false;  // found out
-  std::string time_column;           // of a ledger
+  // These two flags are derived from the other options and from the collection.
+  bool csv = false, ledger = false;
+  std::string time_column;  // For a ledger, the CSV column that holds the posting time.
 
   std::string id_member() const { return ledger ? "id" : "key"; }
   const json::Value* content_of(const json::Value& record) const {
     return record.find(ledger ? "entry" : "value");
   }
-  // In a table: texts are words of users, and shall not be calculated.
+  // With --spreadsheet, protects user text from being read as a formula, number or date.
   std::string cell_of_text(const std::string& text) const {
     return spreadsheet ? text::as_text_cell(text) : text;
   }
   std::string line_of(const std::vector<std::string>& cells) const {
     return spreadsheet ? answers::sheet_line(cells) + "\n" : text::table_line(cells, ',', "\n");
   }
-  // The title of the keys has an apostrophe in any case: by it import knows where to take them off.
+  // Returns the CSV header. With --spreadsheet, the key column's title always starts with an
+  // apostrophe. This marker makes `mainstay import` remove the protective apostrophes from the
+  // cells.
   std::vector<std::string> header() const {
     std::vector<std::string> titles{spreadsheet ? "'" + key : key};
     for (const std::string& column : columns) titles.push_back(cell_of_text(column));
@@ -58,7 +63,7 @@ struct ExportOptions {
   }
 };
 
-// What a file that is resumed holds: whole lines only.
+// The contents of an existing file that --resume continues. Only complete lines are counted.
 struct Held {
   std::string last_key;
   std::uint64_t records = 0;
@@ -78,7 +83,8 @@ Failure no_export(const std::string& path) {
                                           "cannot continue it. Use --replace to overwrite it");
 }
 
-// Also takes over its columns.
+// Scans an existing CSV export. It also copies the file's columns and its --spreadsheet style into
+// `options`.
 Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   TRY_ASSIGN(std::ifstream file, open_held(options.file));
   std::string beginning(mark.size(), '\0');
@@ -97,7 +103,7 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   const std::vector<std::string>& titles = with_header->columns();
   if (with_header->header_text() != text::table_line(titles, ',', "") &&
       with_header->header_text() != answers::sheet_line(titles))
-    return no_export(options.file);  // saved by another program
+    return no_export(options.file);  // Another program has saved the file.
   options.spreadsheet = beginning == mark && titles.front().starts_with('\'');
   const auto text_of = [&options](const std::string& cell) {
     return options.spreadsheet ? text::of_text_cell(cell) : cell;
@@ -105,7 +111,8 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   options.key = text_of(titles.front());
   options.columns.clear();
   std::transform(titles.begin() + 1, titles.end(), std::back_inserter(options.columns), text_of);
-  // The header as a row, too: so a record that looks like it is one.
+  // Reads the file again with the header as an ordinary row. Otherwise, the reader would skip a
+  // record that looks like the header.
   form.header_line = 0;
   form.columns = titles;
   TRY_ASSIGN(auto rows, table_of(form));
@@ -134,7 +141,7 @@ Result<Held> read_held_lines(const ExportOptions& options) {
   return held;
 }
 
-// Cuts a half line off.
+// Scans the existing file, and truncates an incomplete last line.
 Result<Held> read_held(ExportOptions& options) {
   std::error_code error;
   const std::uint64_t bytes = fs::file_size(options.file, error);
@@ -144,7 +151,8 @@ Result<Held> read_held(ExportOptions& options) {
   return held;
 }
 
-// Earlier releases would import a line with a fifth field as the record's value.
+// Returns the NDJSON line of a record. The author is nested inside the `revision` field. If it were
+// a fifth top-level field, earlier releases would import the whole line as the record's value.
 std::string ndjson_line(const json::Value& record) {
   const json::Value* author = record.find("author");
   const json::Value* revision = record.find("revision");
@@ -157,7 +165,7 @@ std::string ndjson_line(const json::Value& record) {
 
 class Export {
  public:
-  // `goal`: how many records there are; 0: unknown.
+  // `goal` is the number of records for the progress display, or 0 if it is unknown.
   Export(Run& run, ExportOptions options, std::ostream& out, std::uint64_t goal)
       : run_{run},
         options_{std::move(options)},
@@ -165,6 +173,7 @@ class Export {
         progress_{run.world.err, run.world.err_terminal && !options_.file.empty(), "records",
                   goal} {}
 
+  // Writes all records after those in `held`. Returns the total number of records in the output.
   Result<std::uint64_t> all(const Held& held) {
     count_ = held.records;
     chosen_ = options_.csv && held.bytes == 0 && !options_.columns.empty();
@@ -190,7 +199,8 @@ class Export {
     if (has_decimals_) tell_decimal_point(run_);
     if (!options_.csv && !options_.columns.empty())
       tell_notice(run_, "--columns has no effect, because the format is not CSV");
-    // A file does not say when, or from which collection, it was written.
+    // The file does not record when or from which collection it was written. The tool therefore
+    // cannot check the resumed part, and warns about it.
     if (held.records != 0)
       tell_notice(
           run_,
@@ -234,7 +244,8 @@ class Export {
     return kinds_.try_emplace(column, column).first->second;
   }
 
-  // Reads all records once before, to find the columns or their types.
+  // Makes an extra pass over all records before the export, to find the CSV columns or the types of
+  // their values.
   Result<void> survey(bool finds_columns) {
     if (!finds_columns && !options_.spreadsheet) return {};
     const auto add = [&](const std::string& name, const json::Value& member) {
@@ -277,7 +288,8 @@ class Export {
       has_decimals_ = std::ranges::any_of(row, has_decimal_cell);
     out_ << options_.line_of(row);
     if (chosen_ || value == nullptr) return;
-    // A record that came since the columns were found, or since the file was begun.
+    // Notes the fields that have no column. They occur in records that were written after the
+    // columns were determined.
     if (!value->is(json::Type::object) && !columns_.contains("value"))
       left_out_.emplace("value", key);
     if (value->is(json::Type::object))
@@ -293,7 +305,8 @@ class Export {
     if (member == nullptr || member->is(json::Type::null)) return {};
     if (!member->is(json::Type::string)) typed_.insert(column);
     if (options_.spreadsheet) return kind_of(column).cell(*member);
-    // An import takes 4.7E+3 for a number that a spreadsheet has shortened.
+    // An import would treat 4.7E+3 as a number that a spreadsheet has truncated, so it is written
+    // in another form.
     if (member->is(json::Type::number) && text::is_cut_number(member->text()))
       return integration::decimal_text(member->text(), {}).value_or(lower(member->text()));
     return member->is(json::Type::string) ? member->text() : json::to_text(*member);
@@ -305,13 +318,14 @@ class Export {
   Progress progress_;
   std::uint64_t count_ = 0;
   bool has_decimals_ = false;
-  bool chosen_ = false;  // the columns, by whoever asks
+  bool chosen_ = false;  // True if the user chose the columns with --columns.
   std::set<std::string> columns_;
   std::set<std::string> found_;  // The chosen columns that some record has.
-  std::set<std::string> typed_;  // The columns with values other than text.
+  std::set<std::string> typed_;  // The columns that contain values other than text.
   answers::SheetColumn keys_{"key"};
   std::map<std::string, answers::SheetColumn> kinds_;
-  std::map<std::string, std::string> left_out_;  // members, with the first record's key
+  // The fields that have no column, each with the key of its first record.
+  std::map<std::string, std::string> left_out_;
 };
 
 Result<bool> is_csv(const ExportOptions& options) {

@@ -1,6 +1,9 @@
-// import: records or ledger entries of a file into a collection, in batches. Each line has an
-// operation id made of the file's name, the line and its place, and the place up to which
-// everything is written is kept: so it goes on where it was, and a repetition doubles nothing.
+// The command `mainstay import` writes the records or ledger entries of a file into a collection,
+// in batches.
+//
+// The command saves the position up to which all lines are written, so that an interrupted import
+// can resume. Each line has an idempotency key that is derived from the file's name, the line's
+// number and its content. A line that is sent again is therefore not applied twice.
 #include <algorithm>
 #include <ostream>
 #include <set>
@@ -18,7 +21,7 @@ namespace mainstay::tool {
 
 namespace {
 
-// Leaves room in a request for its frame.
+// Half of the request size limit, which leaves room for the JSON around the writes.
 constexpr std::size_t batch_bytes_max = limits::http_body_bytes_max / 2;
 
 struct ImportCommand {
@@ -40,6 +43,7 @@ int print_tally(const Run& run, const ImportCommand& options, const ImportWriter
   return tally.refused == 0 ? 0 : exit_code_of(Errc::conflict);
 }
 
+// For a record write, looks up the stored record and adapts the item to it.
 Result<void> meet_stored(ImportItem& item, ImportSource& source, ImportReview& review) {
   if (item.write.find("put") == nullptr) return {};
   TRY(review.look_up(item));
@@ -49,7 +53,7 @@ Result<void> meet_stored(ImportItem& item, ImportSource& source, ImportReview& r
 
 class Import {
  public:
-  // `newest`: the cluster's revision.
+  // `newest` is the cluster's current revision.
   Import(Run& run, const ImportCommand& options, ImportSource source, ImportReview& review,
          PositionFile& place, const ImportPosition& from, std::uint64_t newest)
       : run_{run},
@@ -63,7 +67,7 @@ class Import {
                   size_of_file(options.source.file)} {}
 
   Result<int> all() {
-    keep_place();  // which says when it began, should it be interrupted
+    keep_place();  // Saves the starting revision, in case the import is interrupted.
     const auto written = write_lines();
     if (written) progress_.finish(writer_.tally().written);
     review_.tell();
@@ -95,13 +99,17 @@ class Import {
     return send_all();
   }
 
-  // An export is sorted by ID, so a pick can precede its receipt, and a reversal its original.
+  // Returns true for an exported ledger entry that must be posted in its original order. An export
+  // is sorted by ID, so a withdrawal can precede the receipt that covers it, and a reversal can
+  // precede its original entry.
   bool depends_on_order(const ImportItem& item) const {
     const auto& ledger = options_.source.declaration.ledger;
     return item.revision != 0 && ((ledger && ledger->never_below) ||
                                   json::find(item.write, "/post/entry/reverses") != nullptr);
   }
 
+  // Sends the current batch, and then the held-back entries in the order of their original
+  // revisions.
   Result<void> send_all() {
     TRY(send());
     std::ranges::stable_sort(held_, {}, &ImportItem::revision);
@@ -120,7 +128,7 @@ class Import {
         items_.size() >= (continues_transaction ? limits::batch_operations_max : options_.batch) ||
         bytes_ + bytes > batch_bytes_max;
     if (full || keys_.contains(item.key)) TRY(send());
-    // No later line may share a batch with one that will stop the import.
+    // An invalid line will stop the import, so its batch is sent before any later line is added.
     const bool stops =
         !options_.keep_going && !check_import_item(item, options_.source.declaration);
     bytes_ += bytes;
@@ -132,7 +140,7 @@ class Import {
   static std::uint64_t size_of_file(const std::string& file) {
     std::error_code error;
     const std::uint64_t bytes = std::filesystem::file_size(file, error);
-    return error ? 0 : bytes;  // a pipe
+    return error ? 0 : bytes;  // A pipe has no size.
   }
 
   void go_to(const ImportPosition& position) {
@@ -153,7 +161,7 @@ class Import {
     return {};
   }
 
-  // The import is worth more than its position.
+  // Saves the position. If that fails, the import continues after a single warning.
   void keep_place() {
     reached_.refused = refused_before_ + writer_.tally().refused;
     const auto kept = place_.write(reached_, options_.source.collection);
@@ -169,18 +177,19 @@ class Import {
   ImportSource source_;
   ImportReview& review_;
   PositionFile& place_;
-  ImportPosition reached_;  // behind the last item that was taken
+  ImportPosition reached_;  // The position after the last item that was processed.
   const std::uint64_t refused_before_ = reached_.refused;
   ImportWriter writer_;
   Progress progress_;
-  std::vector<ImportItem> items_;  // of the batch
-  std::set<std::string> keys_;     // theirs
+  std::vector<ImportItem> items_;  // The items of the current batch.
+  std::set<std::string> keys_;     // The keys of `items_`.
   std::vector<ImportItem> held_;   // Entries that are posted at the end, in their original order.
   std::size_t bytes_ = 0;
   bool told_ = false;
 };
 
-// Fails if a record of the file has changed since the revision at which its import ended.
+// Fails if a record differs from the file and has changed since `ended`, the revision at which the
+// earlier import finished.
 Result<void> reject_changed(Run& run, const ImportCommand& options, const ImportReview& review,
                             std::uint64_t ended) {
   Changes changes{run, options.source.collection};
@@ -203,9 +212,9 @@ Result<void> reject_changed(Run& run, const ImportCommand& options, const Import
           ". Use --restart to overwrite them with the file's contents");
 }
 
-// All of the file was imported before, and it is the same file: whether its records are still what
-// it says. Whoever repeats a command to be sure must not undo what others did meanwhile, nor be
-// told that all is well when it is not.
+// Handles an unchanged file that was already imported completely. It writes no records, and checks
+// that the stored records still match the file. Repeating the command must neither undo later
+// changes by others nor report success when the records have changed.
 Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFile& place,
                              ImportReview& review, ImportPosition before, std::uint64_t skipped) {
   ImportWriter::Tally tally;
@@ -283,7 +292,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.source.collection)));
   if (const json::Value* declaration = collection.find("declaration")) {
     options.source.ledger = text_of(*declaration, "kind") == "ledger";
-    // A newer node may know more settings. It checks each row in any case.
+    // A newer node may support settings that this tool cannot parse. The import continues, because
+    // the node validates each row anyway.
     if (auto parsed = record::parse_declaration(json::to_text(*declaration)))
       options.source.declaration = *std::move(parsed);
     else if (run.plan)

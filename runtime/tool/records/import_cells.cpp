@@ -1,5 +1,9 @@
-// What the cells of an imported table mean. This runs after a line is hashed, so that the positions
-// of earlier releases stay valid.
+// The part of ImportSource that converts the cells of a table to JSON values. It also warns about
+// cells that a spreadsheet may have damaged.
+//
+// The conversion runs after a line is hashed, so that import positions saved by earlier releases
+// stay valid. In this file, a "code" is an identifier such as an item or lot number, which must
+// stay text.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -19,7 +23,8 @@ namespace {
 
 constexpr std::uint64_t repeated_lines_named_max = 20;
 
-// A spreadsheet calculates 100.3-100.1 as 0.200000000000003.
+// Removes floating-point noise from a number that should have at most `scale` decimal places. For
+// example, a spreadsheet calculates 100.3-100.1 as 0.200000000000003.
 std::string without_binary_noise(const std::string& digits, unsigned scale) {
   constexpr unsigned reliable_places = 9;
   if (scale >= reliable_places || integration::decimal_text(digits, {scale})) return digits;
@@ -28,12 +33,15 @@ std::string without_binary_noise(const std::string& digits, unsigned scale) {
   return rounded ? integration::decimal_text(*rounded, {scale}).value_or(digits) : digits;
 }
 
+// Returns true if the field starts with an apostrophe that seems to protect it from conversion by a
+// spreadsheet.
 bool is_protected_cell(const std::string& field) {
   return field.starts_with('\'') && !field.ends_with('\'') &&
          (is_digit(field[1]) || text::as_text_cell(field.substr(1)) == field);
 }
 
-// The standard collections store moments in UTC.
+// Converts a timestamp to UTC, as the standard collections require. Other cells are returned
+// unchanged. A time without a zone is an error.
 Result<json::Value> moment_of_cell(const std::string& column, const json::Value& cell) {
   const auto time = time_parts_of(cell.text());
   if (!time || !time->is_time_of_day()) return cell;
@@ -47,7 +55,8 @@ Result<json::Value> moment_of_cell(const std::string& column, const json::Value&
   return text(utc);
 }
 
-// Chinese names of codes end in a word for "number", "code", "place" or "batch".
+// Returns true if the column's name suggests that it holds codes. The Chinese endings mean
+// "number", "code", "location" or "batch".
 bool names_code(const std::string& column) {
   const std::string name = lower(column);
   for (const char* word : {"item", "lot", "location", "bin", "batch", "serial", "sku", "物料"})
@@ -57,7 +66,7 @@ bool names_code(const std::string& column) {
   return false;
 }
 
-// Such as A-12 or 1-2-30, but no amount, date, time or prose.
+// Returns true for text such as A-12 or 1-2-30, and false for an amount, a date, a time or prose.
 bool looks_like_code(const std::string& field) {
   return std::ranges::any_of(field, is_digit) && field.find_first_of(" :,") == std::string::npos &&
          !json::is_number(field) && !time_parts_of(field) && !text::is_local_date(field);
@@ -83,7 +92,8 @@ const text::NumberLook& ImportSource::look_of(const std::string& column) const {
   return at ? looks_[*at] : plain;
 }
 
-// The number in a cell has no decimal mark that --decimal could be about.
+// Parses a cell as a JSON value. A numeric cell of a workbook is parsed directly, because --decimal
+// applies only to numbers that are written as text.
 Result<json::Value> ImportSource::value_of_cell(const std::string& column,
                                                 const std::string& field) const {
   if (const std::string& stored = look_of(column).unmasked; !stored.empty())
@@ -110,7 +120,8 @@ ImportSource::Note& ImportSource::note_cell(const std::string& column, const std
               line);
 }
 
-// A column holds codes if its name or any of its other cells says so.
+// Warns that a spreadsheet may have converted a code to a number or date. The warning is shown only
+// if the column holds codes, judging by its name or by any of its other cells.
 void ImportSource::note_conversion(const std::string& column, const std::string& field,
                                    const std::string& what, std::uint64_t line) {
   Note& one = note_cell(column, field, what + repair_advice(options_), line);
@@ -150,7 +161,8 @@ void ImportSource::check_code(const std::string& name, const std::string& code) 
               std::string{damage} + ". It is imported as written" + repair_advice(options_));
 }
 
-// This looks at the finished value, so it covers all formats and JSON in cells.
+// Checks all codes in a value for damage. It runs on the finished value, so it covers every file
+// format and also JSON inside cells.
 void ImportSource::check_codes(const json::Value& value, bool has_dimensions) {
   if (value.is(json::Type::array))
     for (const json::Value& one : value.items()) check_codes(one, false);
@@ -181,7 +193,9 @@ void ImportSource::check_dates(const text::TableRow& row) {
   }
 }
 
-// Some programs end every line with a separator, so only a difference between rows counts.
+// Warns about a row with extra fields, which an unquoted separator may have caused. Some programs
+// end every line with a separator, so only a row with more extra fields than other rows is
+// reported.
 void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
@@ -198,8 +212,10 @@ void ImportSource::check_separators(const text::TableRow& row) {
          wide);
 }
 
-// Tabs and bars do not show the writer's decimal mark, and commas only suggest a point. typed()
-// deals with semicolons and sheets.
+// Warns if the point in a number such as 1.234 may be a thousands separator. A tab or "|" as the
+// field separator gives no hint about the decimal mark. A comma suggests a decimal point, so the
+// warning then requires a decimal comma elsewhere in the file. typed() handles semicolon-separated
+// files and workbooks.
 void ImportSource::check_thousands(const std::string& column, const std::string& field) {
   const auto& table = std::get<text::Table>(reader_);
   if (!options_.decimal.empty() || table.is_sheet() || table.separator() == ';' ||
@@ -235,8 +251,9 @@ void ImportSource::check_text(const std::string& column, const std::string& fiel
   if (looks_like_code(field)) code_columns_.insert(column);
 }
 
-// A spreadsheet replaces all digits after the 15th with zeros. One long number that has other
-// digits there shows that the zeros in its column are real.
+// Warns about a long number that a spreadsheet may have truncated, by replacing all digits after
+// the 15th with zeros. If any number in the column has other digits there, the zeros are real and
+// the warning is dropped.
 void ImportSource::check_long_number(const std::string& column, const std::string& field) {
   constexpr std::size_t kept_digits = 15, long_digits_min = 18;
   if (field.size() < long_digits_min || field.front() == '0' || !all_digits(field)) return;
@@ -247,7 +264,8 @@ void ImportSource::check_long_number(const std::string& column, const std::strin
   if (field.find_first_not_of('0', kept_digits) != std::string::npos) one.is_refuted = true;
 }
 
-// Names the rows that have the form of a report's decoration, but may be records.
+// Warns about a row that is imported as a record but looks like a header, a heading, a total or a
+// footer.
 void ImportSource::check_layout(const json::Value& row, bool is_sum) {
   const json::Object& cells = row.members();
   const std::string key = json::text_of(row, options_.key);
@@ -332,6 +350,7 @@ Result<void> ImportSource::read_entry_time(json::Value& row) const {
   return {};
 }
 
+// In a file from `export --spreadsheet`, converts a text cell to the type of the stored field.
 // Returns false if the cell stands for an absent field.
 bool ImportSource::keep_type(const std::string& column, json::Value& cell,
                              const json::Value* stored) {
@@ -345,7 +364,7 @@ bool ImportSource::keep_type(const std::string& column, json::Value& cell,
     return is_null;
   }
   if (stored == nullptr || is_null) return true;
-  // "3,4" is a number only if the user says so.
+  // Text such as "3,4" is read as a number only if the user has given --decimal.
   if (stored->is(json::Type::number) && options_.decimal.empty() && !json::is_number(cell.text()))
     return true;
   const auto value = cell.text() == json::to_text(*stored) ? Result<json::Value>{*stored}

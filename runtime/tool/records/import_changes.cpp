@@ -54,7 +54,7 @@ Result<void> Changes::read(std::uint64_t after, std::uint64_t until) {
         last = {revision, {}};
     }
     const std::uint64_t next = number_at(*page, "next");
-    if (next <= after) return {};  // a page may be empty and go on
+    if (next <= after) return {};  // An empty page is not the end, so only `next` decides.
     after = next;
   }
   return {};

@@ -1,5 +1,6 @@
-// What changed in a collection, read from the feed: an answer that a node gives from memory, to a
-// write that an earlier import did, says nothing about the record as it is today.
+// Finds the later changes to a collection's records, by reading the change feed. The import needs
+// this because a node responds to a repeated write with its stored outcome. That outcome does not
+// show whether the record has changed since.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +16,18 @@ class Changes {
  public:
   Changes(Run& run, std::string collection) : run_{run}, collection_{std::move(collection)} {}
 
-  // Whether the record is another one than `value`, which it was at `revision`; true, too, when so
-  // old changes are not held any more.
+  // Returns true if the record no longer has `value`, which it had at `revision`. Also returns true
+  // if the feed no longer holds changes that old.
   Result<bool> undid(std::uint64_t revision, const std::string& key, const json::Value& value);
-  // Whether there were any changes behind `revision`.
+  // Reads the changes after `revision`, unless they were read before. Returns true if any change is
+  // known, or if the changes have expired.
   Result<bool> any(std::uint64_t revision);
+  // Returns true if the feed no longer holds the changes that were requested.
   bool unknown() const { return unknown_; }
-  // Whether the record was written or deleted after `revision`.
+  // Returns true if the record was written or deleted after `revision`.
   bool is_newer(const std::string& key, std::uint64_t revision) const;
-  // Whether the feed was read, so that later writes must be added.
+  // Returns true once the feed has been read. From then on, the caller must report its own writes
+  // with add().
   bool is_read() const { return from_ != UINT64_MAX; }
   void add(const std::string& key, std::uint64_t revision, const json::Value& value);
 
@@ -34,10 +38,10 @@ class Changes {
   const std::string collection_;
   struct Change {
     std::uint64_t revision = 0;
-    Hash128 value{};  // zero: deleted
+    Hash128 value{};  // The hash of the value, or zero for a deletion.
   };
-  std::unordered_map<std::string, Change> last_;  // by key
-  std::uint64_t from_ = UINT64_MAX;               // what is behind it was read
+  std::unordered_map<std::string, Change> last_;  // The latest change of each key.
+  std::uint64_t from_ = UINT64_MAX;               // The changes after this revision have been read.
   bool unknown_ = false;
 };
 

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::size_t position_bytes_max = 4096;
 
-// ~/.local/state, as the XDG base directories have it.
+// Returns the user's state directory according to the XDG Base Directory Specification, or "" if it
+// is unknown.
 std::string state_directory(const config::Settings& environment) {
   std::string base = variable(environment, "XDG_STATE_HOME");
   if (!base.empty()) return base;
@@ -64,7 +65,8 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
 PositionFile::PositionFile(const std::string& file, const config::Settings& environment,
                            const std::string& sheet) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(file, error)) return;  // a pipe
+  // A pipe, for example, cannot be resumed.
+  if (!std::filesystem::is_regular_file(file, error)) return;
   const std::string ending =
       (sheet.empty() ? "" : "." + hex_of(xxh3_128(sheet)).substr(0, 8)) + ".import-position";
   beside_ = file + ending;
@@ -75,7 +77,8 @@ PositionFile::PositionFile(const std::string& file, const config::Settings& envi
 }
 
 Result<std::optional<ImportPosition>> PositionFile::read(const std::string& collection) const {
-  // What is kept away is newer: it is written only where the other cannot be.
+  // The fallback file is read first. If it exists, it is the newer one, because a successful write
+  // next to the imported file removes it.
   for (const std::string& path : {away_, beside_}) {
     if (path.empty()) continue;
     auto kept = sys::read_file(path, position_bytes_max);

@@ -1,5 +1,5 @@
-// How far the import of a file has come, kept beside it as FILE.import-position, or where that
-// cannot be written among the user's own files.
+// The saved progress of an import. It is stored next to the imported file as FILE.import-position.
+// If that cannot be written, it is stored in the user's state directory.
 #pragma once
 
 #include <cstdint>
@@ -13,30 +13,36 @@ namespace mainstay::tool {
 
 struct ImportPosition {
   std::uint64_t bytes = 0, lines = 0, items = 0;
-  std::string last;           // hash over all items so far, to notice another file of that name
-  std::uint64_t refused = 0;  // of them, left out
-  std::string cluster;        // its id; revisions and records of another one say nothing here
-  // Revisions of the cluster: when the run began, and when it had written everything (0: not yet).
+  // A hash over all items so far. It detects a different file with the same name.
+  std::string last;
+  std::uint64_t refused = 0;  // The number of these items that were rejected.
+  std::string cluster;        // The cluster's ID. A position is not valid for any other cluster.
+  // The cluster's revisions when the import began and when it had written everything. `ended` is 0
+  // until then.
   std::uint64_t began = 0, ended = 0;
 };
 std::string to_text(const ImportPosition& position, const std::string& collection);
-// Errors: corrupt, conflict (of another collection).
+// Fails with `corrupt` if the text is invalid, and with `conflict` if the position belongs to an
+// import into another collection.
 Result<ImportPosition> parse_position(const std::string& text, const std::string& collection);
 
 class PositionFile {
  public:
-  // `file` "" or "-": there is no place, nothing is kept. Each `sheet` has a place of its own.
+  // No position is saved unless `file` is a regular file, so "" and "-" have none. Each `sheet` of
+  // a workbook has its own position.
   PositionFile(const std::string& file, const config::Settings& environment,
                const std::string& sheet = "");
 
-  // nullopt: nothing is kept. Errors: also of reading.
+  // Returns nullopt if no position is saved. Fails if the position cannot be read or parsed.
   Result<std::optional<ImportPosition>> read(const std::string& collection) const;
-  // Errors: io_error: it can be written nowhere.
+  // Fails with `io_error` if neither location can be written.
   Result<void> write(const ImportPosition& position, const std::string& collection);
 
  private:
+  // The path next to the imported file. It is empty if no position is saved.
   std::string beside_;
-  std::string away_;  // "": the user has no such place
+  // The fallback path in the user's state directory. It is empty if there is no such directory.
+  std::string away_;
 };
 
 }  // namespace mainstay::tool

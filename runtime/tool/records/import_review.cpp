@@ -15,7 +15,7 @@ namespace mainstay::tool {
 
 namespace {
 
-// One request costs about as much as this many records of a list.
+// One request for a single record costs about as much as listing this many records.
 constexpr std::uint64_t records_per_read = 100;
 constexpr std::uint64_t entries_searched_min = 200'000;
 constexpr std::size_t reviewed_lines_named_max = 20, reviewed_fields_max = 200;
@@ -35,7 +35,8 @@ std::string keyed_lines(const std::map<std::string, std::uint64_t>& lines) {
   return all;
 }
 
-// A long value is shown from just before its first difference.
+// Formats a value for a notice. A long value is shortened to the part around its first difference
+// from `other`.
 std::string reviewed_value(const json::Value& value, const json::Value* other) {
   std::string whole = json::to_text(value);
   const std::string compared = other == nullptr ? "" : json::to_text(*other);
@@ -55,6 +56,7 @@ ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::V
       records_{number_at(collection, "records")},
       tombstones_{options.ledger ? 0 : number_at(collection, "tombstones")} {}
 
+// Lists the stored records that match `query`, and calls `take` for each until it returns false.
 Result<bool> ImportReview::each_stored(const std::string& query,
                                        const std::function<bool(const json::Value&)>& take) {
   const std::string list = options_.ledger ? "entries" : "records";
@@ -67,7 +69,8 @@ Result<bool> ImportReview::each_stored(const std::string& query,
   return false;
 }
 
-// With an empty key, it reads all deletions that the cluster remembers.
+// Adds `key` to `deleted_` if the record was deleted. With an empty key, it adds all deletions that
+// the cluster still stores.
 Result<void> ImportReview::read_deleted(const std::string& key) {
   if (tombstones_ == 0) return {};
   const std::string query =
@@ -81,7 +84,8 @@ Result<void> ImportReview::read_deleted(const std::string& key) {
   return {};
 }
 
-// Without room for the temporary file, the single reads continue.
+// Copies all stored records into a temporary file. If that file cannot be written, look_up()
+// continues to request single records.
 Result<void> ImportReview::read_all() {
   has_all_ = true;
   TRY(each_stored("limit=1000", [this](const json::Value& stored) {
@@ -119,7 +123,7 @@ void ImportReview::compare(const ImportItem& item, const std::string& field,
   if (has_both && *after == *before) return;
   const bool becomes_text = has_both && after->is(json::Type::string) &&
                             !before->is(json::Type::string) && !before->is(json::Type::null);
-  // A value that only loses its type must not hide one that also changes.
+  // A field that becomes text and also changes its value is reported under both headings.
   const bool is_same = becomes_text && after->text() == json::to_text(*before);
   const auto add = [&](Effect effect) {
     std::pair topic{field, effect};
@@ -179,7 +183,8 @@ void ImportReview::present(const ImportItem& item) {
   present_.emplace(xxh3_128(item.key)[0], item.line);
 }
 
-// An entry does not name its reversal, so only a search finds it.
+// Warns about lines whose entries were already in the ledger but have been reversed since. An entry
+// does not refer to its reversal, so this scans the whole ledger.
 Result<void> ImportReview::tell_reversed() {
   if (present_.empty()) return {};
   if (records_ > entries_searched_min + present_.size() * records_per_read)

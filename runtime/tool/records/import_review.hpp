@@ -1,6 +1,7 @@
-// Compares the lines of an import with what is stored. A file does not say which of its values are
-// edits and which are outdated, and neither a receipt nor a saved position says what became of a
-// record. The review therefore reports every difference, whatever its cause.
+// Compares the lines of an import with the stored records, and reports the differences to the user.
+// A file does not show which of its values are intended edits and which are outdated. Neither the
+// stored outcome of a write nor a saved position shows how a record has changed since. The review
+// therefore reports every difference, whatever its cause.
 #pragma once
 
 #include <cstdint>
@@ -19,29 +20,35 @@ namespace mainstay::tool {
 
 class ImportReview {
  public:
-  // `collection` is as the API describes it. The other references must outlive this object.
+  // `collection` is the API's description of the collection. `run` and `options` must outlive this
+  // object.
   ImportReview(Run& run, const ImportOptions& options, const json::Value& collection);
 
-  // Sets `item.stored`. It reads single records until reading all of them is cheaper.
+  // Sets `item.stored` to the stored record with the item's key. It requests single records at
+  // first, and loads the whole collection once that is cheaper.
   Result<void> look_up(ImportItem& item);
-  // This run writes the line.
+  // Records that this run has written the line.
   void written(const ImportItem& item);
-  // This run passes over the line, because it was imported before. REQUIRES: look_up().
+  // Records that this run skipped the line, because it was imported before. look_up() must have
+  // been called for the item.
   void passed(const ImportItem& item);
-  // The ledger has the line's entry already.
+  // Records that the ledger already has the line's entry.
   void present(const ImportItem& item);
 
-  // The passed lines that differ from what is stored, by key.
+  // Returns the skipped lines that differ from the stored records, as a map from key to line
+  // number.
   const std::map<std::string, std::uint64_t>& differing() const { return differing_; }
   std::uint64_t matching() const { return passed_ - differing_.size(); }
   // Prints the findings as notices.
   void tell();
 
  private:
+  // How a line of the file affects one field of a stored record.
   enum class Effect : std::uint8_t { changes, retypes, erases, adds };
   struct Replacements {
     std::uint64_t count = 0;
-    // By the revision of the old value. An outdated file undoes the most recent writes.
+    // Examples for the notice, keyed by the revision of the old value. The newest are kept, because
+    // an outdated file undoes the most recent writes.
     std::multimap<std::uint64_t, std::string, std::greater<>> newest;
   };
 
@@ -62,11 +69,15 @@ class ImportReview {
   workbook::Spool spool_;
   // The offset and size of each record in the spool, by the hash of its key.
   std::unordered_map<std::uint64_t, std::pair<std::uint64_t, std::size_t>> places_;
-  std::map<std::pair<std::string, Effect>, Replacements> replaced_;  // By field.
+  // The differences, by field name and kind of change.
+  std::map<std::pair<std::string, Effect>, Replacements> replaced_;
+  // Both map a key to its line number. `revived_` holds the deleted records that the file creates
+  // again.
   std::map<std::string, std::uint64_t> differing_, revived_;
-  std::unordered_set<std::uint64_t> deleted_;                 // The hashes of the keys.
-  std::unordered_map<std::uint64_t, std::uint64_t> present_;  // The line, by the hash of the ID.
-  std::set<std::string> reversals_;                           // The IDs of those in the file.
+  std::unordered_set<std::uint64_t> deleted_;  // The hashes of the deleted keys.
+  // The line numbers of entries that the ledger already had, by the hash of the entry ID.
+  std::unordered_map<std::uint64_t, std::uint64_t> present_;
+  std::set<std::string> reversals_;  // The IDs of the reversal entries in the file.
 };
 
 }  // namespace mainstay::tool

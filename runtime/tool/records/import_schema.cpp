@@ -17,6 +17,8 @@ bool is_empty_cell(const json::Value& field) {
   return field.is(json::Type::string) && field.text().empty();
 }
 
+// Removes the key field and the empty cells that the schema rejects. A required empty cell becomes
+// null instead, if the schema accepts that.
 void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportOptions& options,
                    bool is_table) {
   const std::string& key = options.key;
@@ -30,6 +32,7 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
     row.erase(key);
   for (const std::string& column : options.json_columns)
     if (is_table && is_required(column) && row.find(column) == nullptr) row.set(column, {});
+  // Returns true for a field that may be removed or set to null to satisfy the schema.
   const auto may_yield = [&](const json::Member& field) {
     return field.first == key ? !is_required(key) : is_table && is_empty_cell(field.second);
   };
@@ -45,7 +48,8 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
     }
     cause->second = {};
     if (const auto next = schema.check(row); next && next->pointer == violation->pointer) {
-      cause->second = json::Value::string("");  // The rejection should be about the user's cell.
+      // Null is rejected too. Restoring the cell makes the error describe the user's input.
+      cause->second = json::Value::string("");
       return;
     }
   }
@@ -92,7 +96,7 @@ ColumnKind kind_of_column(const ImportOptions& options, const std::string& colum
   if (!options.declaration.schema) return ColumnKind::text;
   const json::Value* field = schema_of_column(options, column);
   if (field == nullptr) return ColumnKind::text;
-  // The standard collections describe their decimal numbers in this way.
+  // These are the patterns that the standard collections use for decimal numbers and timestamps.
   if (text_of(*field, "pattern").ends_with(R"((0|[1-9][0-9]*)(\.[0-9]+)?$)"))
     return ColumnKind::quantity;
   if (text_of(*field, "pattern").ends_with(R"(:[0-9]{2}(\.[0-9]{1,9})?Z$)"))

@@ -26,9 +26,9 @@ namespace mainstay::tool {
 
 namespace {
 
-// A value of the largest size, spread over lines as people read it.
+// Leaves room for a value of the maximum size that is pretty-printed.
 constexpr std::size_t document_bytes_max = 4 * limits::record_value_bytes_max;
-// Each key takes 16 bytes.
+// Limits the memory of the duplicate check, which needs 16 bytes per key.
 constexpr std::size_t keys_compared_max = 10'000'000;
 constexpr std::uint64_t skipped_lines_named_max = 20;
 
@@ -46,13 +46,14 @@ Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
   return std::shared_ptr<std::istream>{std::move(stream)};
 }
 
-// Behind marks and spaces of any encoding.
+// Skips leading byte-order marks and white space, in any encoding.
 std::string_view content_of(std::string_view bytes) {
   constexpr std::string_view before{"\xEF\xBB\xBF\xFF\xFE\0 \t\r\n", 10};
   return bytes.substr(std::min(bytes.find_first_not_of(before), bytes.size()));
 }
 
-// What ERPs export as .xls, and spreadsheets as "web page" or "XML table".
+// Returns true for HTML or XML. Some ERP systems export these under an .xls name, and spreadsheets
+// save them as "web page" or "XML table".
 bool is_page(std::string_view bytes) {
   const std::string beginning = lower(content_of(bytes).substr(0, 10));
   for (const char* tag : {"<html", "<!doctype", "<table", "<meta", "<?xml"})
@@ -71,7 +72,8 @@ bool contains_table(const ImportOptions& options, std::string_view beginning) {
 
 bool is_workbook(const ImportOptions& options, std::string_view beginning) {
   if (!options.format.empty()) return options.format == "xlsx";
-  // Some programs export CSV under the name of a workbook.
+  // The name alone is not enough, because some programs export CSV under the name of a workbook.
+  // The bytes D0 CF start an OLE file, such as an old or encrypted workbook.
   const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
   return workbook::has_zip_signature(beginning) ||
          (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
@@ -105,7 +107,9 @@ text::TableForm imported_table_form(const ImportOptions& options) {
   return form;
 }
 
-// Returns a notice, or "". Lines that are valid by chance would be written before an invalid one.
+// Checks the beginning of the file for text in another encoding that happens to be valid UTF-8.
+// Returns a warning, or "". If another line there is invalid UTF-8, it fails at once. Otherwise,
+// garbled lines would be written before the import reaches that line.
 Result<std::string> check_encoding(const ImportOptions& options, std::string_view beginning) {
   if (!options.encoding.empty()) return std::string{};
   const text::ChanceUtf8 found = text::chance_utf8_in(beginning);
@@ -119,6 +123,7 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
                                           " is not UTF-8, and " + doubt);
 }
 
+// Returns a warning if the row has a date that is written as text in a local format, or "".
 std::string notice_about(const text::Table& table, const text::TableRow& row,
                          const ImportOptions& options) {
   const auto date = std::ranges::find_if(row.fields, [&](const std::string& field) {
@@ -144,7 +149,8 @@ bool repeats_merged_cell(const text::Table& table, const text::TableRow& row,
   return at && std::find(row.merged.begin(), row.merged.end(), *at) != row.merged.end();
 }
 
-// The fields of a row whose key is a label such as "Total", with the key first. Otherwise none.
+// If the row's key is a label such as "Total", returns the row's fields with the key first.
+// Otherwise, returns an empty list.
 std::vector<std::string> labelled_fields(const json::Value& row, const std::string& key_name) {
   if (!text::is_totals_label(text_of(row, key_name))) return {};
   std::vector<std::string> fields{text_of(row, key_name)};
@@ -153,8 +159,9 @@ std::vector<std::string> labelled_fields(const json::Value& row, const std::stri
   return fields;
 }
 
-// A line of export has the value in a member of its own, beside what is known of the record. Any
-// other member called value is one of several.
+// If `object` is a line from `mainstay export`, returns the record's value or the ledger entry that
+// is nested in it. Returns null for any other object, in which a field named "value" is an ordinary
+// field.
 const json::Value* exported_value(const json::Value& object, const std::string& key, bool ledger) {
   const std::string inner = ledger ? "entry" : "value";
   if (key != (ledger ? "id" : "key")) return nullptr;
@@ -206,7 +213,7 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
         Errc::invalid_argument,
         options.file +
             " contains HTML or XML. Open it in a spreadsheet program and save it as CSV or .xlsx");
-  // The piece may end inside a character.
+  // The piece may end in the middle of a character, so only its complete lines are checked.
   const std::size_t whole =
       beginning.size() < piece_bytes ? piece_bytes : beginning.rfind('\n') + 1;
   TRY_ASSIGN(const std::string doubt, check_encoding(options, beginning.substr(0, whole)));
@@ -303,23 +310,25 @@ std::string ImportSource::text_of(std::string cell) const {
   return has_text_cells_ ? text::of_text_cell(std::move(cell)) : cell;
 }
 
-// A field whose column holds JSON, or a number as other countries write it.
+// Parses a field of a column that holds JSON values. It also accepts numbers with a decimal comma
+// or with thousands separators.
 Result<json::Value> ImportSource::typed(const std::string& column, const std::string& field) const {
   const auto wrong = [&](const std::string& why) {
     return fail(Errc::invalid_argument,
                 "column '" + column + "' has '" + field + "', which " + why);
   };
-  const std::string small = lower(field);  // spreadsheets write TRUE
+  const std::string small = lower(field);  // Spreadsheets write TRUE, or WAHR in German.
   if (small == "wahr" || small == "falsch") return json::Value::boolean(small == "wahr");
   auto value = json::parse(small == "true" || small == "false" || small == "null" ? small : field);
   if (value && !value->is(json::Type::number)) return value;
-  // Spaces of any kind and apostrophes stand between thousands and nowhere else.
+  // A space of any kind or an apostrophe in a number can only be a thousands separator.
   const std::string signs = integration::plain_signs(field);
   const std::size_t group = signs.find_first_of(" '");
   const bool has_group = group != std::string::npos;
   const auto with_point = integration::plain_number(field, {'.', has_group ? signs[group] : ','});
   const auto with_comma = integration::plain_number(field, {',', has_group ? signs[group] : '.'});
-  // 1.5e+06 is how programs write what they measure; 1.5E+06, with digits lost, a spreadsheet.
+  // Programs write measured values as 1.5e+06, which is accepted. The form 1.5E+06 comes from a
+  // spreadsheet that has dropped digits.
   if (value && !with_point && !text::is_cut_number(field) && options_.decimal != "comma")
     return value;
   if (!options_.decimal.empty()) {
@@ -327,9 +336,9 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
     if (!number) return wrong("is not a number with a decimal " + options_.decimal);
     return json::Value::number(*number);
   }
-  // Where the comma is the decimal mark, spreadsheets separate fields by semicolons: 1.234 may be
-  // a thousand there, as 1,234 may be anywhere.
-  // A text cell of a sheet does not show its writer's convention either.
+  // In locales with a decimal comma, spreadsheets separate fields with semicolons. In such a file,
+  // 1.234 is ambiguous. The same holds for a text cell of a workbook, which does not show its
+  // author's convention. A number such as 1,234 is ambiguous in every file.
   const auto& table = std::get<text::Table>(reader_);
   const bool foreign = table.separator() == ';' || table.is_sheet() || !value;
   if (foreign && with_point && with_comma && *with_point != *with_comma)
@@ -364,9 +373,10 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
     return fail(Errc::invalid_argument, place + "this row contains totals and is not a record");
   for (const std::string& column : options_.json_columns) {
     json::Value* field = object.find(column);
-    if (field == nullptr || !field->is(json::Type::string)) continue;  // named twice
+    // The column was named twice and is already converted.
+    if (field == nullptr || !field->is(json::Type::string)) continue;
     if (field->text().empty()) {
-      object.erase(column);  // absent
+      object.erase(column);  // An empty cell means that the field is absent.
       continue;
     }
     auto value = value_of_cell(column, field->text());
@@ -376,6 +386,8 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
   return object;
 }
 
+// Decides whether the row is a record, or a total or note that is skipped. It also records the
+// notes that stand beside the table.
 void ImportSource::judge(const text::TableRow& row, Line& line) {
   const std::vector<std::string>& columns = std::get<text::Table>(reader_).columns();
   line.verdict = report_ ? report_->judge(row) : text::RowVerdict{row.is_note};
@@ -435,7 +447,8 @@ std::vector<std::string> ImportSource::notices() {
   return all;
 }
 
-// The next one as JSON text, in one form for both formats: its hash marks the place.
+// Reads the next JSON document or table row. Both are returned as JSON text, from which the hash of
+// the import position is computed.
 Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
   if (ahead_) return std::exchange(ahead_, std::nullopt);
   Line line;
@@ -459,7 +472,7 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
     looks_ = row->looks;
     line.number = row->line;
     is_number_ = row->is_number;
-    // Rows that share their key too are one record.
+    // If the key cell is merged too, the rows are one record, so no quantity is duplicated.
     if (!repeats_merged_cell(table, *row, options_.key)) {
       line.repeats_quantity = options_.ledger && repeats_merged_cell(table, *row, "quantity");
       for (const std::size_t at : row->merged)
@@ -506,16 +519,18 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
   if (!object) return fail(Errc::invalid_argument, object.error().message);
   const std::string& key_name = options_.key;
   json::Value* key = object->is(json::Type::object) ? object->find(key_name) : nullptr;
-  // Some exports add a tab, so that a spreadsheet keeps a long number. No key can contain one.
+  // Some exports add a tab to a long number, so that a spreadsheet keeps it as text. A key cannot
+  // contain a tab, so it is trimmed.
   if (key != nullptr && is_table() && key->is(json::Type::string) &&
       key->text().find('\t') != std::string::npos)
     *key = text(std::string{trimmed(key->text(), " \t")});
-  // People's keys are numbers, too.
+  // A JSON number is accepted as a key too.
   if (key != nullptr && (key->is(json::Type::string) || key->is(json::Type::number)))
     item.key = key->text();
   if (item.key.empty() && line.verdict.doubt.empty())
     return fail(Errc::invalid_argument, "the key field '" + key_name + "' is missing or empty");
-  // Release 0.5 imported such a row. Checked here, it keeps its hash in a saved position.
+  // Release 0.5 imported such a row. It is rejected here, after hashing, so that positions saved by
+  // that release stay valid.
   if (!options_.keep_totals && is_table() &&
       text::is_full_totals_row(labelled_fields(*object, key_name)))
     return fail(Errc::invalid_argument,
@@ -528,7 +543,8 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
                 "the quantity is merged with the row above, so it would be posted twice. The first "
                 "of the merged rows posts the whole quantity. Delete this row, or unmerge the cell "
                 "and give this row its own quantity");
-  std::string left_out;  // Another choice of columns is another operation.
+  // The omitted columns are part of the idempotency key, because they change the write.
+  std::string left_out;
   for (const auto* columns : {&std::as_const(unused_columns_), &line.ignored_columns})
     for (const std::string& column : *columns) {
       object->erase(text_of(column));

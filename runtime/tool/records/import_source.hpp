@@ -1,5 +1,5 @@
-// What import reads: a file of records or ledger entries, one after the other, each with the
-// operation id that makes its writing happen once.
+// Reads the file of `mainstay import` and yields its records or ledger entries one by one. Each
+// item has an idempotency key, so that it is written only once.
 #pragma once
 
 #include <cstdint>
@@ -26,85 +26,104 @@ namespace mainstay::tool {
 
 struct ImportOptions {
   std::string collection;
-  std::string file;    // "-": standard input
-  std::string format;  // "ndjson", "csv", "xlsx"; "": by the file's name or its first bytes
+  std::string file;  // The name "-" means standard input.
+  // "ndjson", "csv" or "xlsx". If empty, the format is detected from the file's name or first
+  // bytes.
+  std::string format;
   std::string key = "key";
-  std::string encoding;  // "": as the file says, else UTF-8
+  std::string encoding;  // If empty, a byte-order mark decides, and the default is UTF-8.
   bool ledger = false;
-  // CSV
+  // Options for CSV files and other tables.
   text::TableForm table;
-  std::vector<std::string> json_columns;  // whose fields are numbers, true, null …, not text
-  std::string decimal;                    // "point", "comma": the mark in numbers; "": point
-  bool keep_totals = false;               // A row such as "Total,6" is a record.
-  // Excel workbooks
-  std::string sheet;  // Its name or position. Empty: the only one that has the key column.
+  // The columns whose cells are parsed as JSON, such as numbers, true or null.
+  std::vector<std::string> json_columns;
+  std::string decimal;  // The decimal mark, "point" or "comma". If empty, the default is the point.
+  bool keep_totals = false;  // Import a row such as "Total,6" as a record.
+  // Options for Excel workbooks.
+  // The sheet's name or position. If empty, the only sheet with the key column is used.
+  std::string sheet;
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
-  std::string time_column = {};          // Of a ledger's export. It is not part of the entries.
-  record::Declaration declaration = {};  // Of the collection.
+  // The posting-time column of an exported ledger. It is not imported.
+  std::string time_column = {};
+  record::Declaration declaration = {};  // The declaration of the target collection.
 };
 
-// The CSV column for the time at which an entry was posted: "time", or "@time" if the ledger has a
-// dimension of that name. Empty for documents. `collection` is as the API describes it.
+// Returns the name of the CSV column for the time at which a ledger entry was posted. It is "time",
+// or "@time" if the ledger has a dimension named "time". Returns "" if the collection is not a
+// ledger. `collection` is the API's description of the collection.
 std::string entry_time_column(const json::Value& collection);
 
+// One record or ledger entry from the file.
 struct ImportItem {
-  std::uint64_t line = 0;  // its first, from 1
+  std::uint64_t line = 0;  // The item's first line in the file, counted from 1.
   std::string key;
-  json::Value write;        // {"put":{…}} or {"post":{…}} of POST /v1/batch
-  std::string operation;    // the same for the same line of the same file, wherever it is imported
-  std::string fault;        // why it cannot be written, with its line; then the rest is empty
-  bool is_skipped = false;  // A subtotal, a signature line or a note.
-  std::uint64_t revision = 0;  // Of an exported ledger entry, in the cluster that it came from.
-  json::Value stored = {};  // What the key holds before the import, as the API lists it, or null.
+  json::Value write;  // The operation for POST /v1/batch, either {"put":{…}} or {"post":{…}}.
+  // The idempotency key. The same line of the same file gets the same key on every machine.
+  std::string operation;
+  // Why the item cannot be written, including its line number. If this is set, there is no `write`.
+  std::string fault;
+  // True for a subtotal, a signature line or a note, which is not imported.
+  bool is_skipped = false;
+  // For an exported ledger entry, its revision in the original cluster.
+  std::uint64_t revision = 0;
+  // The record that was stored under this key before the import, as the API lists it, or null.
+  json::Value stored = {};
 
-  const json::Value& value() const;  // REQUIRES: a record's
+  const json::Value& value() const;  // The item must be a record, not a ledger entry.
 };
 
 class ImportSource {
  public:
-  // Standard input comes from `in`, which must outlive this. Errors: not_found, io_error;
-  // invalid_argument: the form is not certain, or has no column with keys.
+  // Opens the file. Standard input is read from `in`, which must outlive the source. Fails with
+  // `not_found` or `io_error`, or with `invalid_argument` if the format is ambiguous or there is no
+  // key column.
   static Result<ImportSource> open(ImportOptions options, std::istream& in);
 
-  // Reads what was imported again, so that another file under the same name is noticed. Errors:
-  // conflict, and those of `visit`, which gets each valid item.
+  // Reads the items up to a saved position, and calls `visit` for each valid one. Fails with
+  // `conflict` if this part of the file has changed, or with the error of `visit`.
   Result<void> skip_to(const ImportPosition& from,
                        const std::function<Result<void>(ImportItem&)>& visit = {});
 
-  // nullopt at the end. Errors: the file cannot be read any further.
+  // Returns the next item, or nullopt at the end. Fails only if the rest of the file cannot be
+  // read.
   Result<std::optional<ImportItem>> next();
   Result<bool> has_more();
-  const ImportPosition& position() const { return position_; }  // behind what next() gave
-  std::uint64_t bytes() const;                                  // read so far
-  // What the user should know about the lines that were read, such as duplicate keys.
+  // The position after the last item that next() returned.
+  const ImportPosition& position() const { return position_; }
+  std::uint64_t bytes() const;  // The number of bytes read so far.
+  // Returns warnings for the user about the lines read so far, such as duplicate keys.
   std::vector<std::string> notices();
   std::uint64_t skipped() const { return skipped_; }
   bool is_table() const { return std::holds_alternative<text::Table>(reader_); }
-  // Gives the latest item what a table cannot carry: the key field of `item.stored`, and also its
-  // types if the file comes from `export --spreadsheet`.
+  // Restores information that a table cannot carry, using `item.stored`. It restores the key field,
+  // and also the field types if the file comes from `export --spreadsheet`. `item` must be the item
+  // that was read last.
   void fit_to_stored(ImportItem& item);
 
  private:
-  // A line, before anybody asks what it means.
+  // One JSON document or table row, before it is converted to an item.
   struct Line {
     std::uint64_t number = 0;
-    std::string text;   // JSON; the same for a row of a table
-    std::string fault;  // as in ImportItem
-    // These do not change `text`, so that saved positions stay valid.
+    std::string text;   // The content as JSON text, also for a row of a table.
+    std::string fault;  // See ImportItem::fault.
+    // The remaining fields do not affect `text`, so that saved positions stay valid.
     text::RowVerdict verdict = {};
     std::string ignored_fault = {};
     std::vector<std::string> ignored_columns = {};
     bool has_cell_fault = false;
-    bool repeats_quantity = false;  // Of another row, through a merged cell.
+    bool repeats_quantity = false;  // True if a merged cell repeats the quantity of another row.
   };
+  // A warning for the user, with the further lines to which it applies.
   struct Note {
     std::string text;
     std::uint64_t repeats = 0;
-    std::string lines = {};  // The first of the repeats.
+    std::string lines = {};  // The line numbers of the first few repetitions.
     std::uint64_t last_line = 0;
-    bool needs_decimal_comma = false;  // It applies only if the file has one somewhere.
-    std::string needs_codes_in = {};   // It applies only if this column has a code somewhere.
-    bool is_refuted = false;           // By another line.
+    // If true, the note is shown only if the file has a decimal comma somewhere.
+    bool needs_decimal_comma = false;
+    // If set, the note is shown only if this column has a code, such as A-12.
+    std::string needs_codes_in = {};
+    bool is_refuted = false;  // True if another line has shown that the warning is false.
   };
   using Reader = std::variant<text::Documents, text::Table>;
   ImportSource(ImportOptions options, Reader reader)
@@ -114,7 +133,8 @@ class ImportSource {
   static Result<ImportSource> of_table(ImportOptions options, Result<text::Table> opened);
   Result<std::optional<Line>> read_line();
   Result<std::optional<Line>> next_line();
-  std::string text_of(std::string cell) const;  // of a table
+  // Returns a cell's text without the protective apostrophe of `export --spreadsheet`.
+  std::string text_of(std::string cell) const;
   Result<json::Value> typed(const std::string& column, const std::string& field) const;
   Result<json::Value> object_of(text::TableRow row) const;
   Result<void> fill(ImportItem& item, const Line& line);
@@ -135,36 +155,45 @@ class ImportSource {
   const text::NumberLook& look_of(const std::string& column) const;
   void check_dates(const text::TableRow& row);
   void check_thousands(const std::string& column, const std::string& field);
-  // Adds to notices(). If the topic has a notice already, it only adds the line, unless that is 0.
+  // Adds a warning to notices(). If the topic already has one, only `line` is added to it, unless
+  // `line` is 0.
   Note& note(const std::string& topic, std::string notice, std::uint64_t line = 0);
   bool keep_type(const std::string& column, json::Value& cell, const json::Value* stored);
-  // Without a line, it is about the latest item.
+  // Adds a warning about a cell. If `line` is 0, the line of the latest item is used.
   Note& note_cell(const std::string& column, const std::string& field, const std::string& what,
                   std::uint64_t line = 0);
   void judge(const text::TableRow& row, Line& line);
 
   ImportOptions options_;
   Reader reader_;
-  bool has_text_cells_ = false;  // as export --spreadsheet writes them
-  std::optional<Line> ahead_;    // read by has_more()
+  // True if text cells have the protective apostrophes of `export --spreadsheet`.
+  bool has_text_cells_ = false;
+  std::optional<Line> ahead_;  // The line that has_more() has read ahead.
   ImportPosition position_;
   std::string
-      released_last_;  // The hash of release 0.6, which rejected rows with a note beside them.
-  std::map<std::string, Note> notes_;    // By topic.
-  std::vector<bool> is_number_;          // By column, for the row that was read last.
-  std::set<std::string> kept_types_;     // The columns that got the type of a stored field.
-  std::vector<text::NumberLook> looks_;  // Like `is_number_`.
-  std::set<std::string> code_columns_;   // Those of a sheet with text such as A-12.
+      // The position hash as release 0.6 computed it. That release rejected rows with a note beside
+      // the table.
+      released_last_;
+  std::map<std::string, Note> notes_;  // The warnings, by topic.
+  std::vector<bool> is_number_;  // For each column of the last row, whether its cell is numeric.
+  // The columns whose cells were converted to the type of the stored field.
+  std::set<std::string> kept_types_;
+  // For each column of the last row, the number format of its cell.
+  std::vector<text::NumberLook> looks_;
+  std::set<std::string> code_columns_;  // The workbook columns that contain codes such as A-12.
   mutable bool has_decimal_comma_ = false;
+  // The smallest number of extra fields in any row so far.
   std::size_t least_surplus_ = 0;
-  std::uint64_t least_surplus_line_ = 0;  // The first line with so few fields.
+  std::uint64_t least_surplus_line_ = 0;  // The first line with that number of extra fields.
   std::string ignored_notice_;
   std::optional<text::ReportRows> report_;
   std::vector<std::string> unused_columns_;
   std::uint64_t skipped_ = 0;
   std::string skipped_lines_;
-  std::deque<std::pair<std::uint64_t, std::uint64_t>> keys_;  // The hash and the line of each key.
-  std::shared_ptr<std::uint64_t> workbook_bytes_;  // Read so far. Null for other formats.
+  // The hash and line number of each key, to find duplicates.
+  std::deque<std::pair<std::uint64_t, std::uint64_t>> keys_;
+  // The number of workbook bytes read so far. It is null for other formats.
+  std::shared_ptr<std::uint64_t> workbook_bytes_;
 };
 
 }  // namespace mainstay::tool

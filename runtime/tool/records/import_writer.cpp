@@ -11,9 +11,11 @@ namespace {
 
 constexpr int attempts_max = 8;
 constexpr Millis attempt_pause{100};
-constexpr Millis overload_pause{1000}, overload_wait_max{600'000};  // for one batch
+// When the cluster is overloaded, a batch is retried at this interval for at most this long.
+constexpr Millis overload_pause{1000}, overload_wait_max{600'000};
 
-// Anything else (no majority, no space, no right to write) is at fault for all lines alike.
+// Returns true if the error is caused by the line itself. Other errors, such as no quorum, no disk
+// space or no write permission, would affect every line.
 bool is_lines_fault(Errc code) {
   switch (code) {
     case Errc::invalid_argument:
@@ -30,13 +32,14 @@ bool is_lines_fault(Errc code) {
   }
 }
 
-// Some writes of a batch may be busy or unknown while others are done: the whole is sent again,
-// under the same operation ids.
+// Returns false if the write was rejected as busy or has an unknown outcome. The whole batch is
+// then sent again with the same idempotency keys, even if its other writes succeeded.
 bool is_decided(const json::Value& outcome) {
   const std::uint64_t status = number_at(outcome, "status");
   return status != 429 && status != 503 && status != 504;
 }
 
+// Returns the offset just after `part` in `text`, or 0 if it does not occur.
 std::size_t behind(std::string_view text, std::string_view part) {
   const std::size_t at = text.find(part);
   return at == std::string_view::npos ? 0 : at + part.size();
@@ -64,12 +67,13 @@ std::string ImportWriter::operation_of(const ImportItem& item, Round round) cons
                                      (retries_ == 0 ? "" : "/" + std::to_string(retries_))));
 }
 
-// Another version with the same value would reach every follower of the collection again.
+// Returns true if the stored record already has the item's value. Such a write is skipped, because
+// a new version would reach every consumer of the collection's changes again.
 bool ImportWriter::is_unchanged(const ImportItem& item) {
   const json::Value* stored = item.stored.find("value");
   if (stored == nullptr) return false;
   const std::uint64_t key = xxh3_128(item.key)[0];
-  // The lengths tell 2.4 from 2.40, and ignore the order of the fields.
+  // Comparing the text lengths distinguishes 2.4 from 2.40, but ignores the order of the fields.
   if (!replaced_.contains(key) && number_at(item.stored, "revision") <= began_.first &&
       *stored == item.value() &&
       json::to_text(*stored).size() == json::to_text(item.value()).size())
@@ -99,7 +103,9 @@ Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
   return {};
 }
 
-// An export does not tell the order of the entries within one transaction.
+// Retries rejected entries of an exported ledger for as long as their number decreases. An export
+// does not record the order of the entries within one transaction, so an entry may depend on a
+// later line.
 Result<void> ImportWriter::retry_exported() {
   for (std::size_t before = SIZE_MAX;
        !refused_.empty() && refused_.size() < before && refused_.front().first->revision != 0;) {
@@ -126,10 +132,12 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
   if (items.empty()) return {};
   auto outcomes = deliver(items, round);
   if (!outcomes && is_lines_fault(outcomes.error().code)) {
-    // A request is refused whole when one of its writes has a wrong form: halves find out which.
+    // One malformed write makes the node reject the whole request. The batch is bisected to find
+    // that write.
     if (items.size() == 1) {
       Error why = std::move(outcomes).error();
-      why.message.erase(0, behind(why.message, "/operations/0: "));  // the request's own place
+      // Removes the position within the request.
+      why.message.erase(0, behind(why.message, "/operations/0: "));
       refused_.emplace_back(items[0], std::move(why));
       return {};
     }
@@ -162,7 +170,7 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
   bool may_be_applied = false;
   for (int attempt = 1;;) {
     auto reply = run_.ask(call);
-    // One timeout among many rejections makes the outcome unknown.
+    // If any attempt timed out, the outcome is unknown, even if all other attempts were rejected.
     if (!reply && reply.error().code == Errc::outcome_unknown) {
       may_be_applied = true;
       reply = run_.ask(call);
@@ -191,7 +199,8 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
     if (!is_lines_fault(why.code) && !lacks_original)
       return fail(why.code, "line " + std::to_string(item.line) + " (" + item.key + "): " +
                                 why.message + ". Run the command again to resume at this line");
-    // It may be what the node told earlier, before the cause was mended.
+    // The rejection may be the stored outcome of an earlier attempt, whose cause has been fixed
+    // since. It is final only in the last round.
     const bool last =
         round == Round::anew || (round == Round::again && began_.first == began_.again);
     if (last)
@@ -203,7 +212,7 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
   const std::uint64_t revision = number_at(outcome, "revision");
   const bool is_of_earlier_import = revision <= began_.first;
   const bool is_changed = flag_at(outcome, "changed", true);
-  // The receipt of an earlier run says nothing about the record as it is now.
+  // The stored outcome of an earlier run does not show whether the record has changed since.
   if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
     // An earlier line of this run may have the same key.

@@ -1,4 +1,5 @@
-// Writes items of an import in batches, and tells lines that are at fault from times that are.
+// Writes the items of an import in batches. It distinguishes errors that a line causes from errors
+// of the cluster, which would affect every line.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +19,13 @@ class ImportWriter {
   struct Tally {
     std::uint64_t written = 0, unchanged = 0, refused = 0;
   };
-  // The cluster's newest revision when the import began, and when it went on, if it did.
+  // Two revisions of the cluster. `first` is the newest revision when the import began. `again` is
+  // the newest revision when this run began, which differs only if the import was resumed.
   struct Begin {
     std::uint64_t first = 0, again = 0;
   };
-  // `keep_going`: refused lines are told of and left out.
+  // If `keep_going` is true, rejected lines are reported and skipped instead of stopping the
+  // import.
   ImportWriter(Run& run, const ImportOptions& options, ImportReview& review, Begin began,
                bool keep_going)
       : run_{run},
@@ -32,19 +35,25 @@ class ImportWriter {
         keep_going_{keep_going},
         changes_{run, options.collection} {}
 
-  // Afterwards every item is written, was there already or is refused. REQUIRES: no key twice, for
-  // a batch promises no order. Errors: a line is refused; the cluster cannot write for now.
+  // Writes a batch. On success, every item is written, was already stored, or was rejected and
+  // skipped. No key may occur twice, because a batch does not guarantee any order. Fails if a
+  // rejected line stops the import, or if the cluster cannot accept writes at the moment.
   Result<void> write(const std::vector<ImportItem>& items);
-  // Errors: as told, unless it keeps going.
+  // Handles a rejected line. With `keep_going`, it reports and counts the line. Otherwise, it
+  // returns `why` as an error, followed by `others`, which describes the state of the other lines.
   Result<void> refuse(std::uint64_t line, const std::string& key, Error why,
                       const std::string& others = "All earlier lines were imported");
   const Tally& tally() const { return tally_; }
 
  private:
+  // A node responds to a known idempotency key with the stored outcome, which may be outdated. An
+  // item is therefore sent in up to three rounds, each with a different key.
   enum class Round : std::uint8_t {
-    first,  // under the line's operation id: what an interrupted run did is not done twice
-    again,  // what an earlier import did, and somebody undid since; what it was refused
-    anew,   // what was refused before the import went on
+    first,  // Uses the line's own key, so that the writes of an interrupted run are not repeated.
+    // Resends lines that were rejected, or that an earlier import wrote and that have changed
+    // since.
+    again,
+    anew,  // Resends lines whose outcome may date from before the import was resumed.
   };
   using Items = std::vector<const ImportItem*>;
   bool is_unchanged(const ImportItem& item);
@@ -61,10 +70,12 @@ class ImportWriter {
   const Begin began_;
   const bool keep_going_;
   Changes changes_;
+  // The items for the next round.
   Items again_;
   std::unordered_set<std::uint64_t>
-      replaced_;  // The hashes of the stored keys that this run writes.
-  std::vector<std::pair<const ImportItem*, Error>> refused_;  // Of the batch.
+      replaced_;  // The hashes of the existing keys that this run overwrites.
+  // The rejected items of the current batch.
+  std::vector<std::pair<const ImportItem*, Error>> refused_;
   std::uint64_t retries_ = 0;
   Tally tally_;
 };

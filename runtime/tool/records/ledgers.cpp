@@ -1,4 +1,5 @@
-// ledger post, entries, balances.
+// The commands `mainstay ledger post`, `entries` and `balances`, which post entries to a ledger and
+// list its entries and balances.
 #include <algorithm>
 #include <ostream>
 #include <set>
@@ -46,8 +47,8 @@ Result<int> post(Run& run, const LedgerOptions& options) {
   return print(run, result, text + "revision " + cell_of(result.find("revision")));
 }
 
-// Items of a list up to --limit. The last page ends exactly at the limit, so its `next` is the
-// place to continue from. `filters` is empty or starts with "&".
+// Fetches the items of a list, up to --limit. The last page ends exactly at the limit, so that its
+// `next` value is the right argument for --after. `filters` is empty or starts with "&".
 Result<json::Array> collect(Run& run, const std::string& member, const std::string& filters,
                             const LedgerOptions& options) {
   const std::uint64_t wanted = options.all ? UINT64_MAX : options.limit;
@@ -63,7 +64,8 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
     warning = tell_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& more = items_at(page, member);
-    // With the highest limit, a node may return all totals at once. It obeys any lower limit.
+    // With the highest limit, a node may return all totals at once. It obeys any lower limit, so
+    // the request is repeated with one.
     if (more.size() > wanted - items.size() && page_max == limits::list_records_max) {
       --page_max;
       continue;
@@ -91,15 +93,17 @@ Result<int> entries(Run& run, const LedgerOptions& options) {
       options.authors);
 }
 
-// Nodes before release 0.6.0 know only plain names, so the long form is used only where it is
-// needed.
+// Returns the query parameter that filters by a dimension. The form dimensions[NAME] is used only
+// if the name clashes with another parameter, because nodes before release 0.6.0 support only plain
+// names.
 std::string filter_parameter(const std::string& dimension) {
   const bool taken =
       dimension == "by" || dimension == "after" || dimension == "limit" || dimension == "level";
   return taken ? "dimensions[" + dimension + "]" : dimension;
 }
 
-// "item=A" as a query; the dimensions become columns in the order in which the node names them.
+// Prints the balances. Filters such as "item=A" become query parameters. The dimensions become
+// columns, in the order in which the node returns them.
 Result<int> balances(Run& run, const LedgerOptions& options) {
   std::string filters;
   for (const std::string& condition : options.where) {

@@ -1,4 +1,5 @@
-// list, history.
+// The commands `mainstay list` and `mainstay history`, which list the records of a collection and
+// the versions of one record.
 #include <algorithm>
 #include <ostream>
 
@@ -42,8 +43,9 @@ Result<std::string> list_target(const ListOptions& options) {
   return target;
 }
 
-// Records as they come: for people in columns, a screen's worth of them at a time; into a pipe with
-// tabs between, for `cut` and the like; with --json as JSON.
+// Prints records as they arrive. On a terminal, it aligns the columns in blocks of `aligned_max`
+// rows. In a pipe, it separates the columns with tabs, for tools such as `cut`. With --json, it
+// prints one JSON object per line.
 class RecordLines {
  public:
   explicit RecordLines(const Run& run) : run_{run} {
@@ -82,6 +84,7 @@ class RecordLines {
   std::vector<Row> rows_;
 };
 
+// Sends a trial request, and returns the node's warning about the index bounds, or "".
 Result<std::string> bounds_warning(Run& run, ListOptions options) {
   if (options.value.empty() && options.from.empty() && options.to.empty()) return std::string{};
   options.where.clear();
@@ -90,7 +93,9 @@ Result<std::string> bounds_warning(Run& run, ListOptions options) {
   return header_of(reply, "Mainstay-Warning");
 }
 
-// An index tells the number 100234 from the text "100234", but a command line does not.
+// Returns the URL of the list. An index distinguishes the number 100234 from the text "100234", but
+// a command line does not. If the node warns that the types do not match, the bounds are tried as
+// text.
 Result<std::string> matching_target(Run& run, ListOptions options) {
   TRY_ASSIGN(const std::string warning, bounds_warning(run, options));
   if (warning.starts_with("mismatch")) {

@@ -1,4 +1,5 @@
-// op status, op fence; `operation` is the older name of the first.
+// The commands `mainstay op status` and `mainstay op fence`, which look up or cancel a write by its
+// idempotency key. `mainstay operation` is an alias of `op status`.
 #include "runtime/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 

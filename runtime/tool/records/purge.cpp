@@ -30,7 +30,8 @@ struct PurgeOptions {
   bool any_status = false;
 };
 
-// There is no unit "m", because somebody could mean months by it.
+// Parses an age such as 400d, 12h or 30s. There is no unit "m", because it could mean minutes or
+// months.
 std::optional<std::chrono::seconds> age_in(const std::string& given) {
   const std::string digits = given.substr(0, given.size() - 1);
   if (!is_whole_number(digits) || digits.size() > 5) return std::nullopt;
@@ -74,6 +75,8 @@ Result<json::Value> purge_request(const Run& run, const PurgeOptions& options) {
   return request;
 }
 
+// Purges one page in two requests. The first returns the records, which are then appended to the
+// archive. The second deletes them, and carries the hash of the archived lines as proof.
 Result<json::Value> purge_one_page(Run& run, const PurgeOptions& options, json::Value request) {
   const std::string target = collection_target(options.collection) + "/purge";
   TRY_ASSIGN(json::Value page, post_json(run, target, json::to_text(request)));
@@ -89,7 +92,8 @@ Result<json::Value> purge_one_page(Run& run, const PurgeOptions& options, json::
   return post_json(run, target, json::to_text(request));
 }
 
-// Repeats a page whose records somebody has changed meanwhile.
+// Calls `attempt` again, a limited number of times, if it fails because the page's records changed
+// concurrently.
 Result<json::Value> until_unchanged(const std::function<Result<json::Value>()>& attempt) {
   for (int attempts = 1;; ++attempts) {
     auto page = attempt();
@@ -98,7 +102,7 @@ Result<json::Value> until_unchanged(const std::function<Result<json::Value>()>& 
   }
 }
 
-// Returns false after the last page.
+// Advances `request` to the page after `page`. Returns false after the last page.
 bool turn_page(const json::Value& page, json::Value& request) {
   const json::Value* next = json::find(page, "next", json::Type::string);
   if (next != nullptr && !next->text().empty()) request.set("after", *next);
@@ -146,8 +150,10 @@ struct PurgeTotals {
   }
 };
 
-// A link counts as up for some seconds after it is cut. Only the acknowledgement of a revision that
-// is newer than this call proves contact. The node itself judges a link that is not up.
+// Returns false if the link to the other region is reported as up but does not respond. A link
+// counts as up for some seconds after it is cut. Only the acknowledgement of a revision that is
+// newer than this call proves contact. If the link is not up, this returns true and leaves the
+// decision to the node.
 Result<bool> hears_from_peer(Run& run) {
   if (run.plan) return true;
   const auto first = run.get("/v1/region");
@@ -166,8 +172,8 @@ Result<bool> hears_from_peer(Run& run) {
   return is_heard;
 }
 
-// The archive lacks the old versions, so a purge must not end a history that somebody has asked
-// for.
+// Warns that purged records stay readable if the collection has a long history period. A purge
+// keeps that history, because the archive does not contain old versions.
 Result<void> tell_kept_history(Run& run, const std::string& name) {
   constexpr std::uint64_t window_hours = 48;
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(name)));

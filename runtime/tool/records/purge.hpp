@@ -1,11 +1,11 @@
-// The commands that remove old and personal data: purge, erase and flow shrink.
+// The commands that remove old or personal data: `mainstay purge`, `erase` and `flow shrink`.
 #pragma once
 
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
-// REQUIRES: the command `flow` has been added.
+// The `flow` command must have been added to `app` before.
 void add_purge_commands(CLI::App& app, Run& run);
 
 }  // namespace mainstay::tool

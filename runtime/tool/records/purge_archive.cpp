@@ -15,7 +15,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// A power cut can leave zeros in place of what was not flushed.
+// Returns true if the bytes can be the start of an archive line. All-zero bytes are accepted too,
+// because a power cut can leave zeros in place of unflushed data.
 bool starts_archive_line(std::string_view bytes) {
   constexpr std::string_view start = R"({"key":)";
   return start.starts_with(bytes.substr(0, start.size())) ||
@@ -26,8 +27,8 @@ Failure no_archive(const sys::Path& path) {
   return fail(Errc::conflict, path.string() + " is not a file that `mainstay purge` has written");
 }
 
-// Returns where the next line begins. An interrupted run may have left half a line, whose record it
-// has not deleted.
+// Returns the offset for the next line. An incomplete last line from an interrupted run is
+// truncated. This is safe, because that run had not yet deleted the line's record.
 Result<std::uint64_t> end_of_whole_lines(sys::File& file, const sys::Path& path) {
   TRY_ASSIGN(const std::uint64_t size, file.size());
   const std::uint64_t tail_bytes =
@@ -65,7 +66,8 @@ Result<std::string> append_to_archive(const sys::Path& directory, const std::str
     return fail(Errc::io_error, written.error().message + ". The file may end with half a line");
   TRY(written);
   TRY(sys::sync_directory(path.parent_path()));
-  // The check must read the disk rather than the page cache, and find the file under its name.
+  // The data is verified by reading it from the disk, not from the page cache. The file is opened
+  // again to check that it is still found under its name.
   ::posix_fadvise(file.descriptor(), 0, 0, POSIX_FADV_DONTNEED);
   TRY_ASSIGN(const sys::File again, sys::File::open(path, sys::File::Mode::read));
   TRY_ASSIGN(std::string stored, again.read_at(end, lines.size()));

@@ -1,4 +1,5 @@
-// The archive of a purge is a directory with one NDJSON file for each collection. It only grows.
+// Writes the archive of `mainstay purge`. The archive is a directory with one append-only NDJSON
+// file for each collection.
 #pragma once
 
 #include <string>
@@ -8,8 +9,8 @@
 
 namespace mainstay::tool {
 
-// Appends the lines, flushes them to the disk, and returns what it reads back from there.
-// Errors: io_error; conflict, if the file is no archive.
+// Appends the lines to the collection's file and flushes them to disk. Returns the lines as read
+// back from the disk. Fails with `io_error`, or with `conflict` if the file is not a purge archive.
 Result<std::string> append_to_archive(const sys::Path& directory, const std::string& collection,
                                       std::string_view lines);
 

@@ -1,4 +1,4 @@
-// get, put, patch, delete.
+// The commands `mainstay get`, `put`, `patch` and `delete`, which read or write a single record.
 #include <ostream>
 
 #include "runtime/tool/commands.hpp"
@@ -19,7 +19,8 @@ std::string name_of(const RecordOptions& options) {
   return options.collection + "/" + options.key;
 }
 
-// "replace orders/A-1, which is at version 3", as far as one read can tell.
+// Prints the plan of a dry run, such as "replace orders/A-1, which is at version 3". The plan is
+// based on one read of the record.
 Result<int> plan_write(Run& run, http::Method method, const RecordOptions& options) {
   auto reply =
       run.ask(http::Call{http::Method::get, record_target(options.collection, options.key)});
@@ -34,7 +35,8 @@ Result<int> plan_write(Run& run, http::Method method, const RecordOptions& optio
                             (absent ? "" : ", which is at version " + header_of(*reply, "ETag")));
 }
 
-// By RFC 7396, a patch that is not an object replaces the record.
+// Guards against replacing a record by accident. By RFC 7396, a patch that is not an object
+// replaces the whole record.
 Result<void> check_merge_patch(Run& run, const std::string& body) {
   const auto patch = json::parse(body);
   if (!patch || patch->is(json::Type::object)) return {};

@@ -1,4 +1,4 @@
-// txn: several writes, all or nothing.
+// The command `mainstay txn`, which applies several writes in one atomic transaction.
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 

@@ -1,5 +1,6 @@
-// watch: the change feed, by long polling: a page that is lost with its node is asked for again at
-// the next one, from the same revision, so that nothing is missed or shown twice.
+// The command `mainstay watch` follows the change feed by long polling. If a node fails, the tool
+// requests the same page from the next node, starting at the same revision. No change is therefore
+// missed or shown twice.
 #include <ostream>
 
 #include <fmt/format.h>
@@ -34,15 +35,17 @@ void print_change(const Run& run, const json::Value& change, bool with_author) {
                 << (value == nullptr ? "" : json::to_text(*value)) << "\n";
 }
 
-// The next page; `options` go on behind it. The number of a revision means something within one
-// history only: with the history's name beside it, a cluster that was made anew refuses it.
+// Fetches the next page of changes, and advances `options` past it. A revision number is valid only
+// within one cluster's history. The request therefore includes the history's ID, so that a
+// recreated cluster rejects it.
 Result<json::Value> next_page(Run& run, WatchOptions& options) {
   std::string target = "/v1/changes?after=" + http::percent_encode(options.after);
   if (!options.history.empty()) target += "&history=" + http::percent_encode(options.history);
   for (const std::string& collection : options.collections)
     target += (&collection == &options.collections.front() ? "&collection=" : ",") +
               http::percent_encode(collection);
-  // "now" becomes a revision at once, so that a lost answer cannot move it.
+  // A request for "now" does not wait, so that the start is fixed to a revision at once. Otherwise,
+  // a retry after a lost response would skip changes.
   const bool at_once = options.end || options.after == "now";
   target += "&wait=" + std::to_string((at_once ? Millis{0} : poll_wait).count());
   auto reply = run.ask({http::Method::get, target, {{"Accept", "application/json"}}},
@@ -58,7 +61,8 @@ Result<json::Value> next_page(Run& run, WatchOptions& options) {
   return page;
 }
 
-// Changes keep expiring, so the oldest one may be gone by the time that it is requested.
+// Fetches the oldest changes that the cluster still has. It retries, because the oldest change may
+// expire before it is requested.
 Result<json::Value> oldest_page(Run& run, WatchOptions& options) {
   constexpr int attempts_max = 100;
   auto page = next_page(run, options);
@@ -75,6 +79,7 @@ Result<json::Value> oldest_page(Run& run, WatchOptions& options) {
   return page;
 }
 
+// Warns if --count stopped the output in the middle of a commit.
 void tell_cut_commit(const Run& run, const json::Value& last) {
   const std::uint64_t shown = number_at(last, "position") + 1, all = number_at(last, "of");
   if (shown < all)
@@ -87,7 +92,8 @@ void tell_cut_commit(const Run& run, const json::Value& last) {
 Result<int> watch(Run& run, WatchOptions options) {
   std::uint64_t end = 0;
   if (options.end) {
-    TRY_ASSIGN(end, newest_revision(run));  // an empty page is not the feed's end
+    // The end must be known, because an empty page does not mark it.
+    TRY_ASSIGN(end, newest_revision(run));
   }
   for (std::uint64_t shown = 0;;) {
     TRY_ASSIGN(const json::Value page,
@@ -126,7 +132,7 @@ void add_watch_command(CLI::App& app, Run& run) {
                     "Exit after showing all changes that are already committed.");
   add_authors_flag(command, options->authors);
   on(run, command, [&run, options]() -> Result<int> {
-    // Each poll has its own deadline, longer than the server waits.
+    // The deadline applies to each poll, and must be longer than `poll_wait`.
     run.deadline_text = "60s";
     return watch(run, *options);
   });

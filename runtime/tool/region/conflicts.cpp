@@ -1,4 +1,5 @@
-// The commands below `mainstay conflict`.
+// The `mainstay conflict` commands, which list, show and settle conflicting writes of two paired
+// regions.
 #include <optional>
 
 #include <fmt/format.h>
@@ -81,7 +82,7 @@ Result<int> show_conflict(Run& run, const ConflictOptions& options) {
   return print(run, conflict, table);
 }
 
-// The IDs of the other conflicts of the same record.
+// Returns the IDs of the other conflicts of the same record.
 Result<std::vector<std::string>> conflicts_beside(Run& run, const std::string& id) {
   TRY_ASSIGN(const json::Value chosen, run.get(conflict_target(id)));
   std::vector<std::string> others;
@@ -95,7 +96,9 @@ Result<std::vector<std::string>> conflicts_beside(Run& run, const std::string& i
   return others;
 }
 
-// The chosen conflict comes first, so that nothing is dropped if that decision is rejected.
+// Settles a conflict with `action`, "take" or "drop". With --whole-record, it then drops the
+// record's other conflicts. This order ensures that nothing is dropped if the first request is
+// rejected.
 Result<int> settle_conflict(Run& run, const ConflictOptions& options, const char* action) {
   std::vector<std::string> others;
   if (options.whole_record) {

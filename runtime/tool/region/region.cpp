@@ -1,4 +1,5 @@
-// The commands below `mainstay region`. The nodes plan and check every action.
+// The `mainstay region` commands, which pair two clusters, monitor their link and fail over between
+// them. The tool only sends requests. The nodes plan and validate every action.
 #include <algorithm>
 #include <ostream>
 
@@ -26,7 +27,7 @@ using RegionOptionsPtr = std::shared_ptr<RegionOptions>;
 
 Result<int> show_region(Run& run) {
   auto document = get_region(run);
-  // Without a quorum, a node can still show what it last knew.
+  // Without a quorum, a node can still return its local status, which may be stale.
   const bool is_current =
       document || exit_code_of(document.error().code) != exit_code_of(Errc::busy);
   if (!is_current) {
@@ -40,8 +41,9 @@ Result<int> show_region(Run& run) {
   return is_current && is_healthy ? 0 : exit_code_of(Errc::not_ready);
 }
 
-// The nodes judge the peer by what they heard last, which can be seconds old. This waits for a new
-// acknowledgement, or until the nodes have noticed that none comes. They then decide.
+// Waits until the nodes have fresh information about the other region. They validate an action
+// against the last message from that region, which can be seconds old. The wait ends with a new
+// acknowledgement, or when the nodes have detected that the link is down.
 Result<void> await_news_of_peer(Run& run) {
   TRY_ASSIGN(const json::Value first, get_region(run));
   const json::Value* lease = first.find("lease");
@@ -74,7 +76,8 @@ Result<int> act_on_region(Run& run, const RegionOptions& options, http::Method m
                                   .operation = options.operation});
 }
 
-// Sets the field unless the option was omitted. The duration may also be in days.
+// Parses a duration option and stores it in `field` as milliseconds. Does nothing if the option was
+// omitted. The unit "d" for days is accepted too.
 Result<void> set_region_duration(json::Value& body, const char* field, const char* option,
                                  const std::string& given) {
   if (given.empty()) return {};
@@ -149,7 +152,7 @@ Result<int> export_unsent(Run& run, const RegionOptions& options) {
   return 0;
 }
 
-// An action that posts `body` to /v1/region/`path`.
+// Adds a subcommand that posts the result of `body` to /v1/region/`path`.
 CLI::App* add_region_action(Run& run, CLI::App& group, const RegionOptionsPtr& options,
                             const char* name, const char* help, const char* path,
                             json::Object (*body)(const RegionOptions&) = nullptr) {

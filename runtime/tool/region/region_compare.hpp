@@ -12,22 +12,23 @@ namespace mainstay::tool {
 struct RegionDifference {
   std::string kind;  // "declaration", "record", "entry" or "balance"
   std::string collection;
-  std::string key;      // of a balance: its dimensions as a JSON object
-  std::string only_in;  // the region that has the item; empty if both have it
+  std::string key;      // For a balance, its dimensions as a JSON object.
+  std::string only_in;  // The only region that has the item. It is empty if both regions have it.
 };
 
 struct RegionComparison {
   std::uint64_t collections = 0;
   std::uint64_t items = 0;
-  // These stayed different and unchanged although replication had caught up.
+  // The items that stayed different, without being written, after replication had caught up.
   std::vector<RegionDifference> differences;
-  // These were written again during every check, so nothing is known about them.
+  // The items that were written again during every check, so that they could not be compared.
   std::vector<RegionDifference> changing;
-  std::uint64_t unchecked = 0;  // further candidates, which a long list of differences leaves out
+  // The number of possible differences that were not checked, because there were too many.
+  std::uint64_t unchecked = 0;
 };
 
-// An empty `collections` means all replicated collections. Errors: forbidden if a token may read
-// only some of them.
+// Compares the named collections, or all replicated collections if `collections` is empty. Fails
+// with `forbidden` if a token may read only some of them.
 Result<RegionComparison> compare_regions(const RegionPair& pair,
                                          const std::vector<std::string>& collections);
 
