@@ -36,7 +36,7 @@ Value at(const Value& value, const std::string& pointer) {
   return found != nullptr ? *found : Value{};
 }
 
-// What is told of a value in a row: short, whatever it is.
+// Returns the value to store in a discrepancy row, truncated at a UTF-8 boundary if it is too long.
 Value told(const Value& value) {
   std::string whole = json::to_text(value);
   if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
@@ -58,7 +58,8 @@ bool same_value(const Value& here, const Value& there) {
 
 namespace {
 
-// Records keep amounts as texts, and one unit can have several codes.
+// Compares two values of a field. Amounts are stored as strings but compared numerically, and
+// different codes of the same unit count as equal.
 bool same_field(std::string_view name, const Value& here, const Value& there) {
   constexpr std::string_view amounts[] = {
       "quantity", "cancelled", "requested", "picked", "shipped", "open",  "expected",
@@ -75,7 +76,8 @@ bool same_field(std::string_view name, const Value& here, const Value& there) {
          same_value(Value::number(here.text()), there);
 }
 
-// Whether a record's list has the same things, of which the counterpart may say less.
+// Returns whether the hub's value matches the external one. Arrays are compared item by item, and
+// the external system's items may have fewer fields.
 bool is_said_by(std::string_view name, const Value& here, const Value& there) {
   if (here.is(Type::array) && there.is(Type::array))
     return std::equal(here.items().begin(), here.items().end(), there.items().begin(),

@@ -34,7 +34,7 @@ std::uint64_t millis_of(WallTime time) {
   return millis < 0 ? 0 : static_cast<std::uint64_t>(millis);
 }
 
-// The first commit behind `after`.
+// Returns the time of the first commit after the revision `after`.
 std::optional<std::uint64_t> stamp_behind(const record::StateReader& view, record::Revision after) {
   std::optional<std::uint64_t> millis;
   view.scan_commits(after, [&](const record::Commit& commit) {
@@ -44,8 +44,8 @@ std::optional<std::uint64_t> stamp_behind(const record::StateReader& view, recor
   return millis;
 }
 
-// Whether the commit with this revision came after a time. Commits that have left the timeline are
-// older than any cut.
+// Returns whether the commit with this revision is later than `millis`. A commit that has left the
+// change feed counts as earlier.
 bool came_after(const record::StateReader& view, record::Revision revision, std::uint64_t millis) {
   if (revision == 0 || revision <= view.counters().floor) return false;
   const auto stamp = stamp_behind(view, revision - 1);
@@ -74,7 +74,8 @@ bool is_withdrawn_from(const AdapterDefinition& receiver, const std::string& col
          due_of(collection, order) == Due::withdrawal;
 }
 
-// An MES knows only a job's number, and an ERP's mapping may have built the key otherwise.
+// Corrects the key of a production order by searching for its number. An MES reports only that
+// number, and the ERP's mapping may have built the key differently.
 void find_job_by_number(const record::StateReader& view, MappedRecord& job) {
   const std::string system = system_prefix(job.key), number = text_of(job.value, "order");
   if (job.key != system + key_part(number) || view.find_record(job.collection, job.key)) return;
@@ -136,7 +137,8 @@ Result<Looked> Look::run() {
   const auto* past = dynamic_cast<const ObservesPast*>(&adapter_);
   const std::optional<WallTime> observed = past != nullptr ? past->observed_at() : std::nullopt;
   const WallTime known_until = std::min(looked_.cut, observed.value_or(looked_.cut));
-  // Balances can be taken back to the time of an export. Records that have changed since must wait.
+  // If the external data is an earlier snapshot, balances can be rolled back to its time. Records
+  // cannot, so those that have changed since count as pending.
   if (what_.balances) {
     find_warehouses(*view);
     TRY(sum_balances(*view));
@@ -185,7 +187,7 @@ Result<void> Look::take(const Observed& observed) {
   return {};
 }
 
-// A ledger's entry as it would be stored, so that the same quantity is the same text.
+// Normalizes a ledger entry to its stored form, so that equal quantities have equal text.
 Value Look::compared_value(const MappedRecord& mapped) const {
   if (!ledger_) return mapped.value;
   const auto entry = record::parse_entry(*ledger_, mapped.key, json::to_text(mapped.value));
@@ -210,7 +212,8 @@ Result<void> Look::take_record(const record::StateReader& view, const MappedReco
                                      " items, which is the limit. Divide the data among several "
                                      "[[reconcile]] tables in the adapter definition");
   using Operation = MappedRecord::Operation;
-  // Several documents may each be a part of one record; else it is there twice.
+  // With a merge mapping, several documents may each supply part of one record. Otherwise the
+  // object is a duplicate.
   if (again && mapped.operation != Operation::merge)
     return add({DifferenceKind::unexpected,
                 mapped.key,
@@ -227,7 +230,8 @@ Result<void> Look::take_record(const record::StateReader& view, const MappedReco
                 differences(Value::object(), there, what_.fields)});
   }
   std::vector<std::string> selecting;
-  // It is there although the record is none of those that should be.
+  // The external system has the object although the filter excludes the hub's record, so the
+  // filter's fields are compared too.
   if (!takes_part(here))
     for (const Where* texts : {&where_, &except_})
       for (const auto& [pointer, value] : *texts) selecting.push_back(pointer);
@@ -255,8 +259,8 @@ Result<void> Look::find_unseen(const record::StateReader& view) {
   return failed;
 }
 
-// A filter by status may rightly select nothing. One by an origin that no record has usually names
-// an adapter that is called otherwise here.
+// Detects a filter on an origin that no record has, which usually means a wrong adapter name. Other
+// filters, such as one by status, may correctly select nothing.
 void Look::check_origin(const record::StateReader& view) {
   Where origin = where_;
   std::erase_if(origin, [](const auto& one) { return !one.first.ends_with("/origin/system"); });
@@ -332,7 +336,8 @@ Result<void> Look::sum_balances(const record::StateReader& view) {
   return failed;
 }
 
-// An entry that is dated only by its day may have happened at any time until it was stored.
+// Returns whether the entry is later than `summed_until_`. An entry that has only a date may have
+// happened at any time of that day before it was stored.
 bool Look::is_later_entry(const Value& data, const record::Record& stored) const {
   WallTime time = fact_time(data, stored);
   if (json::find(data, "/extension/day") != nullptr ||
@@ -368,7 +373,9 @@ Result<void> Look::undo_later_entries(const record::StateReader& view, WallTime 
   return done;
 }
 
-// An export may include undated entries that arrived after it, so the current balance agrees too.
+// Compares the balances. If the external data is an earlier snapshot, a match with either the
+// balance at that time or the current balance counts as equal. The snapshot may include undated
+// entries that the hub received later.
 Result<void> Look::compare_balances(const record::StateReader& view,
                                     std::optional<WallTime> observed) {
   Sums other = observed ? sums_ : Sums{};
@@ -399,8 +406,8 @@ Result<void> Look::compare_balances(const record::StateReader& view,
   return {};
 }
 
-// A record that has not reached the counterpart, or not come from there: whatever differs because
-// of it is on its way.
+// Marks a record whose change has not reached the external system yet. The differences that it
+// causes count as pending.
 void Look::waits(const record::StateReader& view, const std::string& key) {
   if (!what_.balances) {
     waiting_.insert(key);
@@ -422,7 +429,8 @@ void Look::letter_waits(const record::StateReader& view, const LetterRow& letter
     if (effect && effect->source_collection == what_.collection) waits(view, effect->source_key);
     return;
   }
-  // What it would have become, as far as it can be told; else by its names.
+  // The affected records are found by mapping the message. If that fails, its ID and ordering key
+  // are the only link.
   waiting_ids_.insert(letter.id);
   waiting_ids_.insert(letter.subject);
   if (!definition_.source) return;

@@ -1,9 +1,10 @@
-// One look at a counterpart for reconciliation: everything of a kind that it holds, as it says
-// itself, against the records here. Private to reconcile.hpp.
+// Runs one comparison pass of a reconciliation. It reads all objects of one kind from the external
+// system ("there"), and compares them with the hub's records ("here"). This header is private to
+// reconcile.hpp.
 //
-// Records are compared as they are read; all that stays in memory is a hash for each of them, and
-// the differences. Of a ledger the balances are compared: those that the counterpart gives, by the
-// dimensions that it gives, with the sums here over all others.
+// Records are compared as they are read, so only one hash per record and the differences stay in
+// memory. For a ledger, the balances are compared. The hub's balances are summed over the
+// dimensions that the external system does not report.
 #pragma once
 
 #include <cstdint>
@@ -27,36 +28,41 @@
 
 namespace mainstay::integration {
 
+// The result of one comparison pass.
 struct Looked {
-  WallTime cut;  // what changed here after this is not judged
+  WallTime cut;  // Records that changed after this time are not reported as different.
   std::uint64_t equal = 0;
-  std::uint64_t pending = 0;  // differs, and is on its way
-  std::uint64_t held = 0;     // of these: by an open effect or a letter, however old
-  std::map<std::string, Difference> differences;  // by key
-  // Set if nothing was compared although the external system has items, and no record comes from
-  // the system that `where` names.
+  std::uint64_t pending = 0;  // Objects that differ because a change is in transit.
+  // Those pending objects that wait for an open operation or a dead letter, however old.
+  std::uint64_t held = 0;
+  std::map<std::string, Difference> differences;  // Keyed by Difference::key.
+  // Set if nothing was compared although the external system has items, because no record comes
+  // from the system that the filter `where` names.
   bool lacks_origin = false;
-  bool skips_own_records = false;  // The filter has thereby left out all that the adapter imports.
+  // Set if that filter also excludes the records that this adapter imports.
+  bool skips_own_records = false;
 };
 
 class Look {
  public:
-  // All must outlive it; used once.
+  // All references must outlive this object, which is used for a single run.
   Look(const AdapterDefinition& definition, const ReconcileDefinition& what, Adapter& adapter,
        cluster::Port& port);
 
-  // Errors: of Adapter::observe, of the port, too_large, not_found (no such collection here),
-  // invalid_argument (a balance without quantity or dimensions).
+  // Runs the comparison. Errors: those of Adapter::observe() and of the port, too_large, not_found
+  // (the collection does not exist) and invalid_argument (a balance lacks its quantity or
+  // dimensions).
   Result<Looked> run();
 
  private:
+  // The two sides of one balance. Its key in `sums_`, the joined dimensions, is called its group.
   struct Sum {
     Decimal here, there;
     std::string id;
     record::Revision revision = 0;
-    // These are set if quantities can be converted. A family is a group without its unit.
+    // These are set if the quantities can be converted. The family is the group without its unit.
     std::string family, item, unit;
-    DatedAmounts parts;  // Of `here`.
+    DatedAmounts parts;  // The amounts that make up `here`, by unit.
   };
   using Sums = std::map<std::string, Sum>;
   struct HashOf {
@@ -101,18 +107,20 @@ class Look {
   const ReconcileDefinition& what_;
   Adapter& adapter_;
   cluster::Port& port_;
-  Where where_, except_;  // of pointers
+  Where where_, except_;  // The filters, with all names as JSON pointers.
   Looked looked_;
-  WallTime summed_until_ = WallTime::max();  // The sums leave out later entries.
+  WallTime summed_until_ = WallTime::max();  // The sums exclude entries after this time.
   std::optional<record::LedgerDeclaration> ledger_;
   std::unordered_set<Hash128, HashOf> seen_;
-  std::optional<std::set<std::string>> dimensions_;  // that the counterpart gives
-  Sums sums_;                                        // balances, by the joined dimensions
-  std::set<std::string> waiting_;                    // keys with an open effect or a letter
+  // The dimensions that the external system reports.
+  std::optional<std::set<std::string>> dimensions_;
+  Sums sums_;                      // The balances, by group.
+  std::set<std::string> waiting_;  // The keys that have an open operation or a dead letter.
   std::set<std::string> waiting_families_;
-  std::set<std::string> locations_;                // that the counterpart names
-  std::map<std::string, std::string> warehouses_;  // of the bins that it does not know
-  std::set<std::string> waiting_ids_;              // the same, by the counterpart's name
+  std::set<std::string> locations_;  // The locations that the external system reports.
+  // The warehouse of each bin that it does not report separately.
+  std::map<std::string, std::string> warehouses_;
+  std::set<std::string> waiting_ids_;  // The external IDs that have a dead letter.
 };
 
 }  // namespace mainstay::integration

@@ -1,4 +1,5 @@
-// The part of Look that compares balances which are kept in different units or levels of locations.
+// The part of Look that compares balances for which the two sides use different units or different
+// levels of locations.
 #include <algorithm>
 #include <utility>
 
@@ -15,7 +16,7 @@ std::string dimension_in(const record::Dimensions& dimensions, std::string_view 
   return {};
 }
 
-// Saves parsing the entries of all other items.
+// A text search that avoids parsing the entries of all other items.
 bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
   constexpr std::string_view field = R"("item":")";
   for (std::size_t at = entry.find(field); at != entry.npos; at = entry.find(field, at)) {
@@ -28,7 +29,8 @@ bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
 
 }  // namespace
 
-// A system that names a warehouse, but no location in it, keeps one balance for all its bins.
+// Finds the bins to compare as their warehouse. A system that reports a warehouse but none of its
+// locations keeps one balance for all its bins.
 void Look::find_warehouses(const record::StateReader& view) {
   if (!dimensions_ || !dimensions_->contains("location")) return;
   warehouses_ = warehouses_by_location(view);
@@ -89,7 +91,7 @@ void Look::sum_entries(const record::StateReader& view, const std::set<std::stri
     if (!may_name_item(stored.value.view(), items)) return true;
     if (const auto entry = record::parse_entry(*ledger_, key, stored.value.view())) {
       if (is_later_entry(entry->data, stored)) return true;
-      // A reversal takes back as many pieces as its original moved.
+      // A reversal uses the conversion factors of its original, so that it cancels the same amount.
       const auto original =
           entry->reverses ? view.find_record(what_.collection, *entry->reverses) : std::nullopt;
       const WallTime time =
@@ -103,7 +105,8 @@ void Look::sum_entries(const record::StateReader& view, const std::set<std::stri
   });
 }
 
-// Leaves one sum, in the unit of the external system. If that names none, it means the base unit.
+// Merges balances that differ only in their unit into one, in the external system's unit. If that
+// system reports no unit, the item's base unit is assumed.
 Result<void> Look::merge_family(const std::vector<Sums::iterator>& members,
                                 const DatedAmounts& here, ItemUnits& units) {
   const auto stated =
@@ -115,7 +118,8 @@ Result<void> Look::merge_family(const std::vector<Sums::iterator>& members,
   TRY_ASSIGN(const Decimal ours, units.total(sum.item, here, unit));
   TRY_ASSIGN(const Decimal theirs, units.total(sum.item, there, unit));
   TRY_ASSIGN(const Decimal rest, ours.minus(theirs));
-  // A conversion can have more digits than the ledger and the external system keep.
+  // A tiny difference is ignored, because a conversion can give more digits than the ledger and the
+  // external system keep.
   const Decimal smallest{1, std::max<unsigned>(ledger_->scale, 6)};
   sum.here = std::max(rest, rest.negated()) < smallest ? theirs : ours;
   sum.there = theirs;
@@ -145,7 +149,7 @@ void Look::merge_units(const record::StateReader& view) {
       amounts->second.insert(amounts->second.end(), sum.parts.begin(), sum.parts.end());
   }
   if (!changed.empty()) sum_entries(view, changed, units, here);
-  // Without a factor, each unit stays a discrepancy of its own.
+  // If a conversion factor is missing, each unit remains a separate discrepancy.
   for (const auto& [family, members] : families)
     static_cast<void>(merge_family(members, here[family], units));
 }

@@ -24,10 +24,12 @@ using record::Action;
 
 namespace {
 
-constexpr std::size_t rows_at_once = 100;       // of one commit
-constexpr Millis commands_pause{1'000};         // then commands are looked for
-constexpr Millis row_kept_fresh{3'600'000};     // an unchanged difference is written so often
-constexpr Millis runs_contiguous_min{300'000};  // runs at most so far apart, or four periods
+constexpr std::size_t rows_at_once = 100;    // The most rows per commit.
+constexpr Millis commands_pause{1'000};      // How often the worker checks for commands.
+constexpr Millis row_kept_fresh{3'600'000};  // How often an unchanged discrepancy is rewritten.
+// Two runs count as consecutive if they are at most this far apart, or four intervals if that is
+// longer.
+constexpr Millis runs_contiguous_min{300'000};
 constexpr const char* unknown_origin =
     "the reconciliation compared nothing, because no record comes from the system that its 'where' "
     "names. An adapter's name is that of its definition file. Check the name in 'where'";
@@ -45,7 +47,7 @@ record::RecordCheck unchanged(const char* collection, std::string key, record::V
 
 bool is_older(const std::string& time, WallTime now, Millis age) {
   const auto then = time_of(time);
-  // A time from when the clocks were far ahead must not hold up the next run.
+  // A timestamp from a clock that was far ahead must not delay the next run.
   return !then || now - *then >= age || *then - now > std::max<Millis>(age, std::chrono::hours{1});
 }
 
@@ -62,8 +64,8 @@ Value progress_of(const RepairCounts& counts) {
                         {"left", Value::number(counts.left)}});
 }
 
-// New differences have to be seen again before they count; those that were in the first look only,
-// or looked otherwise, are under way.
+// Keeps only the differences of the second pass that were identical in the first pass, or that
+// already have a row. The others count as pending.
 void confirm(const Looked& first, const std::map<std::string, DiscrepancyRow>& known,
              Looked& second) {
   std::erase_if(second.differences, [&](const auto& item) {
@@ -119,12 +121,12 @@ Result<void> Reconciler::write(std::vector<Action> actions,
 Result<Step> Reconciler::finish(Result<void> result) {
   if (result) return Step::worked;
   if (ended_) return Step::ended;
-  // Somebody else changed the row: looked at again with the next step.
+  // Another writer changed the row, so the next step tries again.
   if (result.error().code == Errc::precondition_failed) return Step::worked;
   return Failure{result.error()};
 }
 
-// --- what is to be done ---
+// --- Choosing the next task ---
 
 Result<Step> Reconciler::step() {
   if (ended_) return Step::ended;
@@ -162,7 +164,7 @@ Result<Step> Reconciler::run_due(const ReconcileDefinition& what) {
   }
   if (row) return Step::worked;
   if (ended_) return Step::ended;
-  // A node that shuts down has only interrupted the run, which stays due.
+  // A node shutdown has only interrupted the run, which stays due.
   if (row.error().code == Errc::not_ready) return Failure{row.error()};
   failed_[what.name] = port_.monotonic();
   log_warn("adapter", "{}: cannot run reconciliation {}: {}", tenure_.adapter, what.name,
@@ -203,7 +205,7 @@ Result<Step> Reconciler::obey(CommandRow command) {
   return finish(write({put_action(hub::commands, command_key(command), to_value(command))}));
 }
 
-// --- one run ---
+// --- Running a reconciliation ---
 
 Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
   TRY_ASSIGN(Looked looked, Look(definition_, what, adapter_, port_).run());
@@ -224,7 +226,7 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     TRY_ASSIGN(Looked second, Look(definition_, what, adapter_, port_).run());
     confirm(looked, before, second);
     looked = std::move(second);
-    // People may have explained one meanwhile.
+    // An operator may have explained a discrepancy in the meantime.
     TRY_ASSIGN(const auto view, port_.view());
     before = known(*view, what);
   }
@@ -304,7 +306,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
     if (known != before.end()) discrepancy = std::move(known->second);
     const bool same = known != before.end() && discrepancy.difference == difference;
     if (known != before.end()) before.erase(known);
-    // What was explained was another difference.
+    // An explanation does not carry over to a changed difference.
     if (!same) {
       discrepancy.state = "open";
       discrepancy.explained_by.clear();
@@ -327,7 +329,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
   }
   row = judged(what, looked, explained, std::move(row));
   row.last_run = time_text(now);
-  // Last: a run that is cut off before is no run.
+  // The summary row is written last, so that an interrupted run does not count.
   actions.push_back(put_action(hub::reconciliations, reconciliation_key(tenure_.adapter, what.name),
                                to_value(row)));
   return actions;
@@ -343,9 +345,10 @@ Result<void> Reconciler::tell_failure(const ReconcileDefinition& what, const Err
                            to_value(row))});
 }
 
-// --- mending ---
+// --- Repairing ---
 
-// The source reads that one thing again; asked once, until it is done.
+// Requests that the source read this one object again, unless such a request is still open. Returns
+// false if that is impossible.
 Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row) {
   if (row.difference.id.empty() || !adapter_.traits().has_source) return false;
   CommandRow command;
@@ -368,27 +371,30 @@ Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const Dis
   return true;
 }
 
-// Never blind: where the counterpart itself drops a repetition the call is made again; else the
-// lane asks first whether it has happened, and only then makes it.
+// Queues an operation again without risking a double application. An idempotent adapter simply
+// repeats the call. For any other adapter, the delivery worker first looks the operation up.
+// Returns whether the operation is queued.
 Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::string& key,
                                        const record::Record& record, EffectRow effect) {
   const bool idempotent = adapter_.traits().idempotent;
   if (row.difference.kind == DifferenceKind::differs && !idempotent) return false;
   if (is_open(effect.state)) return true;
-  // Parked: its letter is what people decide on.
+  // An operator must decide about an operation that is a dead letter.
   if (effect.state == EffectState::parked) return false;
   const bool may_be_overtaken = [&] {
     const auto view = port_.view();
     if (!view || !has_lost_operations(**view, tenure_.adapter)) return false;
     if (precedes_loss(**view, record)) return true;
-    // An automatic repair must not make revisions for ever.
+    // If the previous revision was already skipped, no further one is created. Otherwise an
+    // automatic repair would create revisions forever.
     const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
                                std::to_string(revision_number(effect) - 1);
     const auto earlier = find_value(**view, hub::effects, effect_key(tenure_.adapter, before));
     return doubt_of(**view, tenure_.adapter) &&
            (!earlier || text_of(*earlier, "content") != other_content);
   }();
-  // The external system drops the old key, and would keep a revision from the lost time.
+  // A further revision is needed, because the external system would drop the known key and keep a
+  // later revision from the lost period.
   if (may_be_overtaken && row.difference.kind == DifferenceKind::differs &&
       !effect.content.empty()) {
     LetterRow letter = letter_about_key(
@@ -412,7 +418,7 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
 Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const std::string& key) {
   RepairCounts counts;
   Known open;
-  // The newest effect of each record that is to be mended.
+  // The newest operation of each record to repair.
   std::map<std::string, std::pair<std::string, record::Record>> effects;
   {
     TRY_ASSIGN(const auto view, port_.view());
@@ -458,7 +464,7 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
       TRY_ASSIGN(const auto view, port_.view());
       repeated.document = remade_document(*view, definition_, value).value_or(Value{});
     }
-    // What people discarded is sent again only if somebody asks for it.
+    // A discarded operation is sent again only if the operator names its discrepancy.
     if ((repeated.state == EffectState::refused && key.empty()) ||
         (is_shrunk(value) && repeated.document.is(json::Type::null))) {
       ++counts.left;

@@ -1,15 +1,15 @@
-// The worker that proves that the records agree with a counterpart. One arm always reads the
-// counterpart itself (look.hpp); the other the records. What differs is looked at a second time,
-// `settle` later, before it is called a difference:
+// Reconciler is the worker that verifies that the records agree with an external system. It always
+// reads the external system itself (look.hpp). A difference must appear in two passes, `settle`
+// apart, before it becomes a discrepancy:
 //
-//   look ──nothing new differs──► passed
-//     │ new differences: wait `settle`, look again
-//     ▼
-//   differs as before ──► on its way (changed since the cut, open effect, letter)? pending
-//                         else: a row in hub-discrepancies, until a later run finds it equal
+//   compare ──no unknown differences──► done
+//      │ unknown differences: wait `settle`, and compare again
+//      ▼
+//   same difference ──► pending, if it changed recently or has an open operation or dead letter
+//                       otherwise a row in hub-discrepancies, until a later run finds it equal
 //
-// docs/integration/reconciliation.md tells it to users. Passive; one thread; may be ended at any
-// call.
+// See also docs/integration/reconciliation.md. The worker has no thread of its own, is not
+// thread-safe, and may be stopped during any call.
 #pragma once
 
 #include <cstdint>
@@ -27,35 +27,38 @@
 
 namespace mainstay::integration {
 
-// What a repair asked for.
+// The outcome of a repair.
 struct RepairCounts {
-  std::uint64_t backfills = 0;  // of what is missing here
-  std::uint64_t effects = 0;    // of what is missing or differs there, to be carried out again
-  std::uint64_t left = 0;       // that nothing can mend by itself
+  std::uint64_t backfills = 0;  // Backfills requested for records that the hub lacks.
+  // Outbound operations queued again for objects that are missing or different externally.
+  std::uint64_t effects = 0;
+  std::uint64_t left = 0;  // Discrepancies that cannot be repaired automatically.
 };
 
 class Reconciler {
  public:
-  // All must outlive it.
+  // All references must outlive the Reconciler.
   Reconciler(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter,
              cluster::Port& port);
 
-  // One thing that is asked for (commands reconcile and repair) or due. Errors: of the port, after
-  // which the worker is made anew.
+  // Runs one `reconcile` or `repair` command, or one reconciliation that is due. Errors: those of
+  // the port, after which the caller must create another Reconciler.
   Result<Step> step();
-  // After an idle step: how long nothing is due.
+  // Returns how long to wait after an idle step.
   Millis pause() const { return pause_; }
 
-  // One whole run: reads the counterpart, writes the rows. Errors: those of the adapter (nothing
-  // was judged), too_large (more than is compared at once), precondition_failed (the tenure is
-  // over), of the port.
+  // Runs one complete reconciliation and stores its results. Errors: those of the adapter (nothing
+  // is stored then), those of the port, too_large (too many items or differences) and
+  // precondition_failed (the adapter's epoch has ended).
   Result<ReconciliationRow> run(const ReconcileDefinition& what);
-  // Mends what can be mended without doing anything twice; "": every open discrepancy but those
-  // whose effect people discarded. Errors: of the port.
+  // Repairs the discrepancy `key`, if that is possible without applying anything twice. An empty
+  // key selects all open discrepancies, except those whose operation an operator has discarded.
+  // Errors: those of the port.
   Result<RepairCounts> repair(const ReconcileDefinition& what, const std::string& key);
 
  private:
-  using Known = std::map<std::string, DiscrepancyRow>;  // open or explained, by key
+  // The open and explained discrepancies, by key.
+  using Known = std::map<std::string, DiscrepancyRow>;
 
   Result<Step> obey(CommandRow command);
   Result<Step> run_due(const ReconcileDefinition& what);
@@ -81,14 +84,16 @@ class Reconciler {
   cluster::Port& port_;
   Millis pause_{};
   bool ended_ = false;
-  std::map<std::string, MonotonicTime> failed_;  // runs that could not be made: when last
+  // The time of each reconciliation's last failed run.
+  std::map<std::string, MonotonicTime> failed_;
 };
 
-// The totals of a reconciliation and its mark after a run. Pure. `before`: as the last run left it.
-// `explained` of the differences are known to people and accepted. The mark moves to the cut when
-// nothing is open, nothing older than the cut is held by a letter or an effect, and the run before
-// passed too, not long ago: a difference that comes and goes, and runs that did not take place,
-// stop it for one run more.
+// Returns the reconciliation's row after a run. `before` is the row from the previous run, and
+// `explained` is the number of differences that an operator has accepted.
+//
+// `verified_through` advances to the run's `cut` time only if no discrepancy is open, no difference
+// waits for a dead letter or an operation, and the previous run was recent and passed too. An
+// intermittent difference or a gap in the runs therefore delays it by one more run.
 ReconciliationRow judged(const ReconcileDefinition& what, const Looked& looked,
                          std::uint64_t explained, ReconciliationRow before);
 

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t repairs_listed_max = 1000;
 
-// The code and the text.
+// Returns the code and the description of the repair.
 std::pair<const char*, std::string> planned_repair(const Difference& difference) {
   if (difference.kind == DifferenceKind::missing_here && !difference.id.empty())
     return {

@@ -1,4 +1,5 @@
-// What a repair would do with each discrepancy. Follows Reconciler::repair(). Pure.
+// Describes what a repair would do with each discrepancy, for a dry run. It mirrors the decisions
+// of Reconciler::repair(), and does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -16,13 +17,13 @@ class RepairPlan {
   RepairPlan(std::string adapter, std::string key)
       : adapter_{std::move(adapter)}, key_{std::move(key)} {}
 
-  // Ignores a discrepancy that is not open or not selected.
+  // Adds a discrepancy to the plan, unless it is not open or not selected.
   void add(const DiscrepancyRow& discrepancy);
 
   cluster::CodedText summary() const;
-  // The first thousand.
+  // Returns the planned repairs, limited to the first 1,000.
   const std::vector<cluster::CodedText>& items() const { return items_; }
-  // The summary, followed by one line for each item.
+  // Returns the summary, followed by one line for each item.
   std::string text() const;
 
  private:

@@ -1,4 +1,4 @@
-// The state of each adapter in one word, judged from the replicated rows. Pure.
+// Summarizes the health of each adapter as one state, which is computed from the replicated rows.
 #pragma once
 
 #include <cstdint>
@@ -15,21 +15,22 @@
 
 namespace mainstay::integration {
 
-// In the states from `overdue` to `quarantined`, the adapter gets no work done.
+// The states, in ascending order of severity. In the states from `overdue` to `quarantined`, the
+// adapter makes no progress.
 enum class AdapterState : std::uint8_t {
   running,
-  standby,        // it runs in the other region
-  starting,       // a path has not had its first heartbeat
-  misconfigured,  // a node cannot read its files
-  verifying,      // after a restore or a take-over
-  overdue,        // heartbeats are missing
-  failing,        // its workers, or its calls to the external system, fail
+  standby,        // It runs in the other region.
+  starting,       // A data path has not had its first heartbeat.
+  misconfigured,  // Its files on some node, or its setup, are invalid.
+  verifying,      // It is under verification after a restore or a take-over.
+  overdue,        // Heartbeats are missing.
+  failing,        // Its workers or its calls to the external system fail.
   breaker_open,
   no_node,
   not_defined,
   paused,
   quarantined,
-  unknown,  // this node's data may be out of date
+  unknown,  // This node's data may be out of date.
 };
 std::string_view to_string(AdapterState state);
 inline bool is_stalled(AdapterState state) {
@@ -38,15 +39,17 @@ inline bool is_stalled(AdapterState state) {
 
 struct AdapterHealth {
   std::string kind;
-  std::uint64_t node = 0;  // 0: it is not placed
+  std::uint64_t node = 0;  // The node that runs it, or 0.
   AdapterState state = AdapterState::running;
   std::string detail;
-  std::optional<Millis> delay;  // of its slowest path; empty until every path has a heartbeat
-  std::string definition_hash;  // on its node
-  std::string exported_until;   // every earlier change has been mapped to outbound operations
+  // The delay of its slowest path. It is empty until every path has a heartbeat.
+  std::optional<Millis> delay;
+  std::string definition_hash;  // The hash of the definition on its node.
+  // All changes before this time have been mapped to outbound operations.
+  std::string exported_until;
   placement::Health hosting;
-  std::string cause = "none";        // A code for `detail`.
-  std::optional<Millis> report_age;  // Of its oldest heartbeat, or else of its node's report.
+  std::string cause = "none";        // A machine-readable code for `detail`.
+  std::optional<Millis> report_age;  // The age of its oldest heartbeat or of its node's report.
   struct Path {
     PathRow row;
     Millis age;
@@ -55,13 +58,13 @@ struct AdapterHealth {
   std::vector<Path> paths;  // Empty if no heartbeats are expected.
 };
 
-// By name.
+// Returns the health of all adapters, by name.
 std::map<std::string, AdapterHealth> adapter_health(const record::StateReader& view, WallTime now,
                                                     const placement::Freshness& freshness);
 
-// Null if this node has no usable definition of the adapter.
+// Returns null if this node has no usable definition of the adapter.
 const AdapterDefinition* definition_named(const Definitions& definitions, std::string_view name);
-// The adapters that send changes of the collection to their external systems.
+// Returns the adapters that export the collection.
 std::vector<const AdapterDefinition*> exporters_of(const Definitions& definitions,
                                                    std::string_view collection);
 

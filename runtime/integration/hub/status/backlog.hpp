@@ -1,4 +1,5 @@
-// The work that an adapter has not reached yet, so that it does not count as pending. Pure.
+// Estimates an adapter's backlog: the input that it has not read yet, and that therefore does not
+// appear among its pending work. The functions only read the view.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +11,20 @@ namespace mainstay::integration {
 
 struct Backlog {
   std::uint64_t count = 0;
-  bool is_complete = true;  // Otherwise, more may be waiting than was counted.
+  bool is_complete = true;  // If false, the backlog may be larger than `count`.
 
   bool operator==(const Backlog&) const = default;
 };
 
-// The files that wait to be read. Other sources, and adapters that do not run, cannot count.
+// Returns the number of files that wait to be read. The count is incomplete for other kinds of
+// source, and for an adapter that is not reading.
 Backlog inbound_backlog(const AdapterHealth& health);
-// The changed records that the export has not examined. `definition` may be null.
+// Returns the number of changed records that the exporter has not examined. `definition` may be
+// null.
 Backlog outbound_backlog(const record::StateReader& view, const std::string& adapter,
                          const AdapterHealth& health, const AdapterDefinition* definition);
 
-// Adds the field "backlog" to an object, unless nothing waits.
+// Adds the field "backlog" to an object, unless the backlog is known to be empty.
 void add_backlog(json::Value& direction, const Backlog& backlog);
 
 }  // namespace mainstay::integration

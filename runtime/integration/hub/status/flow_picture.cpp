@@ -65,7 +65,8 @@ void add_pending(FlowDirection& direction, const std::string& since) {
     direction.oldest_pending = since;
 }
 
-// They need attention, so they are also found behind the part of a queue that was counted.
+// Counts the operations with an unknown outcome through the state index. They need attention, so
+// they must be found even beyond the counted part of a long queue.
 std::uint64_t count_unknown_outcomes(const record::StateReader& view, const std::string& adapter) {
   const std::string prefix = adapter + "/";
   std::uint64_t count = 0;
@@ -99,7 +100,8 @@ void add_queues(const HubSnapshot& hub, const std::string& adapter, FlowDirectio
   out.unknown = count_unknown_outcomes(hub.view, adapter);
 }
 
-// A direction that the definition no longer has is still shown while something waits in it.
+// A direction that the definition no longer has is still shown while it has pending work or dead
+// letters.
 void set_directions(const AdapterDefinition* definition, FlowDirection in, FlowDirection out,
                     AdapterFlow& flow) {
   if (definition != nullptr && definition->source)
@@ -119,7 +121,7 @@ void set_directions(const AdapterDefinition* definition, FlowDirection in, FlowD
     flow.out = std::move(out);
 }
 
-// Returns the time up to which each reconciliation has found no difference, or "" for none.
+// Returns each reconciliation's `verified_through` time, which is "" if it has none.
 std::vector<std::string> add_reconciliations(const record::StateReader& view,
                                              const AdapterDefinition* definition,
                                              AdapterFlow& flow) {

@@ -1,4 +1,5 @@
-// Files that stay in an exchange directory, because nobody takes them. Plain.
+// Describes the files that remain in an exchange directory, because the hub has not read them or
+// the external system has not collected them.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +14,10 @@ struct LeftFiles {
   static constexpr std::size_t names_max = 10;
 
   std::uint64_t count = 0;
-  std::uint64_t overdue = 0;       // How many of them should have been taken by now.
-  std::vector<std::string> names;  // Some paths: the overdue ones first, and then the oldest.
-  std::string since;               // When the first of these was written.
+  std::uint64_t overdue = 0;  // How many of them should already have been collected.
+  // A sample of the paths: the overdue ones first, and then the oldest.
+  std::vector<std::string> names;
+  std::string since;  // When the first of these was written.
 
   bool operator==(const LeftFiles&) const = default;
 };

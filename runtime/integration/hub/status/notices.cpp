@@ -24,7 +24,8 @@ std::string notice_key(std::string_view adapter, const Notice& notice) {
   return notice_prefix(adapter) + key_part(notice.kind) + "/" + key_part(notice.document);
 }
 
-// Storing repairs invalid UTF-8, so only texts that have been through it can be compared.
+// Returns the notice as it would be stored. Storing replaces invalid UTF-8, so only this form can
+// be compared with an existing row.
 json::Value stored_notice(const Notice& notice) {
   const Notice cut{notice.kind, notice.document.substr(0, notice_text_bytes_max),
                    notice.detail.substr(0, notice_text_bytes_max)};
@@ -47,7 +48,7 @@ std::vector<record::Action> notice_changes(const record::StateReader& view,
                                            std::string_view adapter,
                                            const std::vector<Notice>& notices,
                                            std::string_view whole_kind) {
-  std::map<std::string, const Notice*> wanted;  // Null withdraws.
+  std::map<std::string, const Notice*> wanted;  // A null pointer withdraws the notice.
   if (!whole_kind.empty())
     scan_rows(view, hub::states, notice_prefix(adapter) + key_part(whole_kind) + "/",
               [&wanted](std::string_view key, const json::Value&) {
@@ -113,7 +114,7 @@ record::Action dismiss_notice(std::string_view adapter, std::string_view id, con
 void connect_notices(ReportsNotices& adapter, cluster::Port& port, const Tenure& tenure) {
   adapter.take_notice_sink([&port, tenure](const std::vector<Notice>& notices,
                                            std::string_view whole_kind) -> Result<void> {
-    // If the tenure is over, the worker's own commit fails too.
+    // An ended epoch is ignored here, because the worker's own commit then fails too.
     const auto step = report_notices(port, tenure, notices, whole_kind);
     if (!step) return fail(Errc::unavailable, step.error().message);
     return {};

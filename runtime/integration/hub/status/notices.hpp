@@ -1,9 +1,10 @@
-// Notices name doubtful documents that deserve no dead letter, because they are old or only may be
-// wrong. The doctor shows one finding for all notices of an adapter, and sends no alert.
+// A notice warns about a questionable document that does not justify a dead letter, because it is
+// old or only possibly wrong. `mainstay doctor` shows one finding for all notices of an adapter,
+// and sends no alert.
 //
-// Each is a row hub-states/%notice/<adapter>/<kind>/<document>. Earlier releases never read these
-// keys, and nothing depends on the rows, so they need no cluster version. Only one worker may
-// report each kind and document.
+// Each notice is a row hub-states/%notice/<adapter>/<kind>/<document>. Earlier releases never read
+// these keys, and nothing depends on the rows, so they need no particular cluster version. Only one
+// worker may report a given kind and document.
 #pragma once
 
 #include <cstdint>
@@ -22,24 +23,27 @@ namespace mainstay::integration {
 struct Notice {
   std::string kind;      // A stable code, such as "quarantined".
   std::string document;  // A record's key, or the name of a file or a table.
-  // What is doubtful, and what to do. "" withdraws the notice. A dismissed notice returns when this
-  // text changes. It must not contain personal data, because erasure does not look here.
+  // The problem and the advice for the operator. An empty text withdraws the notice. A dismissed
+  // notice reappears when this text changes. It must not contain personal data, because erasure
+  // does not clear notices.
   std::string detail = {};
 
   bool operator==(const Notice&) const = default;
 };
 
-// The actions that store or withdraw these notices, at most one for each. A notice that is stored
-// already needs none. With `whole_kind`, all other notices of that kind are withdrawn.
+// Returns the writes that store or withdraw these notices. A notice that is already stored needs no
+// write. If `whole_kind` is given, all other notices of that kind are withdrawn.
 std::vector<record::Action> notice_changes(const record::StateReader& view,
                                            std::string_view adapter,
                                            const std::vector<Notice>& notices,
                                            std::string_view whole_kind = {});
-// Commits those actions. REQUIRES: no view is held. Errors: as of commit_actions.
+// Commits the writes of notice_changes(). The caller must not hold a view. The errors are those of
+// commit_actions().
 Result<Step> report_notices(cluster::Port& port, const Tenure& tenure,
                             const std::vector<Notice>& notices, std::string_view whole_kind = {});
 
-// Visits the notices that are not dismissed, in the order of their IDs, until `visit` says false.
+// Visits the notices that are not dismissed, in the order of their IDs, until `visit` returns
+// false.
 void scan_notices(const record::StateReader& view, std::string_view adapter, std::string_view after,
                   const std::function<bool(std::string_view id, const Notice&)>& visit);
 std::vector<Notice> notices_of(const record::StateReader& view, std::string_view adapter,
@@ -47,7 +51,7 @@ std::vector<Notice> notices_of(const record::StateReader& view, std::string_view
 record::Action dismiss_notice(std::string_view adapter, std::string_view id, const Notice& notice);
 json::Value to_value(const Notice& notice);
 
-// A second base class for an adapter that reports notices.
+// An additional base class for an adapter that reports notices.
 class ReportsNotices {
  public:
   using Sink = std::function<Result<void>(const std::vector<Notice>&, std::string_view whole_kind)>;
@@ -57,11 +61,13 @@ class ReportsNotices {
   virtual void take_notice_sink(Sink sink) { sink_ = std::move(sink); }
   virtual void take_notice_reader(Reader reader) { reader_ = std::move(reader); }
 
-  // As report_notices. Do not call it from decode(). Errors: unavailable.
+  // Stores notices, like report_notices(). It must not be called from decode(). Errors:
+  // unavailable.
   Result<void> report(const std::vector<Notice>& notices, std::string_view whole_kind = {}) const {
     return sink_ ? sink_(notices, whole_kind) : Result<void>{};
   }
-  // The documents of the notices of this kind that are not dismissed. Otherwise as report().
+  // Returns the documents of this kind's notices that are not dismissed. The restrictions of
+  // report() apply.
   Result<std::vector<std::string>> reported(std::string_view kind) const {
     if (reader_) return reader_(kind);
     return std::vector<std::string>{};
@@ -72,7 +78,8 @@ class ReportsNotices {
   Reader reader_;
 };
 
-// Lets the adapter use the cluster's notices. `port` must outlive its calls.
+// Connects the adapter to the cluster's notices. `port` must stay valid while the adapter uses
+// them.
 void connect_notices(ReportsNotices& adapter, cluster::Port& port, const Tenure& tenure);
 
 }  // namespace mainstay::integration

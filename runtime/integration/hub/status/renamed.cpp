@@ -30,7 +30,8 @@ bool has_exchanged_data(const record::StateReader& view, const PathRow& path) {
          has_rows_of(view, hub::states, path.adapter);
 }
 
-// In a cluster, the file is renamed on one node after the other.
+// Returns whether the old definition is gone, or is being renamed. In a cluster, the file is
+// renamed on one node at a time.
 bool has_vanished(const placement::Health& old, const placement::Health& fresh) {
   if (old.hosts.empty()) return old.mistakes.empty();
   return std::ranges::any_of(fresh.hosts, [&old](const auto& host) {
@@ -47,7 +48,7 @@ std::string target_of(const AdapterDefinition& definition) {
   for (const char* name : {"connection", "url", "database", "host", "port", "listen", "directory",
                            "in_directory", "partner_id"})
     if (const Value* value = definition.settings.find(name)) address.set(name, *value);
-  // Any setting of a library's adapter may be its address.
+  // For a plug-in adapter, any setting may be the address, so all settings are hashed.
   if (address.members().empty() || !definition.library.empty())
     return hex_of(
         xxh3_128(definition.kind + json::canonical_text(without_secrets(definition.settings))));

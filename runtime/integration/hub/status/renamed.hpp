@@ -1,5 +1,6 @@
-// An adapter's name is its identity. After its definition file is renamed, it would read and send
-// everything again, so it starts paused. Pure.
+// Detects that an adapter's definition file was renamed. An adapter is identified by its name, so
+// under another name it would read and send everything again. Such an adapter therefore starts
+// paused. The functions only read the view and return writes.
 #pragma once
 
 #include <string>
@@ -11,17 +12,17 @@
 
 namespace mainstay::integration {
 
-// The value of Placement::paused_by.
+// The value of Placement::paused_by for such an adapter.
 inline constexpr const char* by_rename = "rename";
 
-// A hash of the adapter's kind and of the address of its external system.
+// Returns the adapter's target: a hash of its kind and of its external system's address.
 std::string target_of(const AdapterDefinition& definition);
 
-// The adapter whose definition has vanished, and which has exchanged data on one of these paths
-// with the same target. "" if there is none.
+// Returns an adapter whose definition has disappeared, and which has exchanged data with the same
+// target on one of these paths. Returns "" if there is none.
 std::string predecessor_of(const record::StateReader& view, const std::vector<PathRow>& paths);
 
-// The actions that pause an adapter that has never started and has a predecessor.
+// Returns the writes that pause the adapter if it has never started and has a predecessor.
 std::vector<record::Action> pause_if_renamed(const record::StateReader& view,
                                              const AdapterDefinition& definition);
 

@@ -80,14 +80,14 @@ bool is_placeholder(std::string_view text) {
                                        [](char c) { return is_key_character(c) && !is_digit(c); }));
 }
 
-// Removes the text up to the next of these characters, and returns it.
+// Removes the prefix before the first character in `ends` from `text`, and returns that prefix.
 std::string_view take_until(std::string_view& text, std::string_view ends) {
   const std::string_view part = text.substr(0, text.find_first_of(ends));
   text.remove_prefix(part.size());
   return part;
 }
 
-// The addresses of webhooks often have a random key in their path.
+// Hides path segments that look like keys. The URL of a webhook often has a random key in its path.
 std::string shown_path(std::string_view path) {
   std::string shown;
   while (!path.empty()) {
@@ -126,8 +126,8 @@ std::string shown_url(std::string_view url) {
   return shown;
 }
 
-// ODBC and libpq quote differently, so nothing is shown after the first parameter that may be
-// secret.
+// Hides a connection string from the first parameter that may be secret. ODBC and libpq quote
+// differently, so the end of that parameter cannot be found reliably.
 std::string shown_connection(std::string_view text, bool is_odbc) {
   if (text.starts_with("postgres://") || text.starts_with("postgresql://")) return shown_url(text);
   std::string shown;
@@ -137,7 +137,7 @@ std::string shown_connection(std::string_view text, bool is_odbc) {
         is_among(folded(parameter.substr(0, parameter.find('='))),
                  {"", "dsn", "driver", "server", "host", "hostaddr", "port", "database", "dbname",
                   "uid", "user", "sslmode", "charset", "service", "passfile"});
-    // Oracle also accepts user/password@database in the place of a name.
+    // Oracle also accepts user/password@database instead of a name.
     const bool has_login = is_odbc && parameter.find_first_of("/@") != nowhere &&
                            !folded(parameter).starts_with("driver");
     if (!is_harmless || has_login || mentions_secret(parameter)) return shown.append(hidden);
@@ -171,7 +171,8 @@ bool is_secret_field(const Value& object, const std::string& name, const Value& 
   const Value* label = object.find("name");
   if (name == "value" && label != nullptr && has_secret_word(folded(json::to_text(*label))))
     return true;
-  // These words are also ordinary data, such as the result of an inspection.
+  // "pass" and "sign" also name ordinary data, such as an inspection result, so only constants are
+  // hidden.
   return is_secret_name(name) ||
          (is_among(folded(name), {"pass", "sign"}) && field.find("$const") != nullptr);
 }
@@ -224,7 +225,8 @@ Value definition_without_secrets(Value definition) {
   Value* settings = definition.find("settings");
   if (settings == nullptr) return definition;
   const std::string kind = text_of(definition, "kind");
-  // A definition can use a kind from the library of another definition without naming the library.
+  // A definition can use a plug-in's kind without naming its library, if another definition loads
+  // it. The kind must therefore be a known built-in one.
   if (text_of(definition, "library").empty() &&
       is_among(kind, {"edi", "file", "http", "mqtt", "odbc", "postgres", "tryton"}))
     hide_in_setting(kind, "settings", *settings);

@@ -1,17 +1,19 @@
-// Hides the secrets in adapter definitions and mappings. Pure.
+// Hides the secrets in adapter definitions and mappings. The functions are pure.
 //
-// Credentials belong in files of their own, but people also write them into URLs, headers and
-// request bodies. In such places, a value is hidden unless it is known to be harmless.
+// Credentials belong in separate files, but users also write them into URLs, headers and request
+// bodies. A value in one of these is therefore hidden unless it is known to be harmless.
 #pragma once
 
 #include "runtime/base/json.hpp"
 
 namespace mainstay::integration {
 
-// `definition` is the parsed TOML file, so it has no comments.
+// Hides the secrets in a definition's settings. `definition` is the parsed TOML file, so it has no
+// comments.
 json::Value definition_without_secrets(json::Value definition);
 
-// For a mapping or its output, where only its name or its form can identify a secret.
+// Hides the secrets in a mapping or its output. There, a secret can be recognized only by its field
+// name or its form.
 json::Value without_secrets(json::Value value);
 
 }  // namespace mainstay::integration

@@ -24,7 +24,8 @@ void SetupWatch::watch_source(MonotonicTime now) {
   constexpr const char* kind = "source_setup";
   if (now < next_source_check_) return;
   const auto checks = adapter_.check_source();
-  // An external system that cannot be reached fails the fetch, too.
+  // A failed check is not reported, because an unreachable external system also makes the fetch
+  // fail.
   if (!checks || notices_.report(setup_notices(kind, *checks), kind))
     next_source_check_ = now + setup_check_every;
 }

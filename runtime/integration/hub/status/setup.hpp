@@ -1,4 +1,4 @@
-// Finds what is missing in an adapter's set-up before a document fails or is missed.
+// Checks an adapter's setup, so that a problem is reported before a document fails or is missed.
 #pragma once
 
 #include <string>
@@ -9,29 +9,30 @@
 
 namespace mainstay::integration {
 
-// The kind of notice that also makes an adapter "misconfigured".
+// The kind of notice that also puts the adapter into the state "misconfigured".
 inline constexpr const char* destination_notice = "destination_setup";
 
 struct SetupCheck {
-  std::string subject;       // A table, for example.
-  std::string problem = {};  // "" if it is fine
+  std::string subject;       // The object that was checked, such as a table.
+  std::string problem = {};  // Empty if the check passed.
 };
 
-// A second base class for an adapter that can inspect its external system without changing it.
-// Errors: the system cannot be reached.
+// An additional base class for an adapter that can inspect its external system without changing it.
+// The methods return an error if that system is unreachable.
 class ChecksSetup {
  public:
   virtual ~ChecksSetup() = default;
-  // Finds what would make fetch() miss messages without an error.
+  // Checks for conditions under which fetch() would silently miss messages.
   virtual Result<std::vector<SetupCheck>> check_source() { return std::vector<SetupCheck>{}; }
   // Returns one check for each type of operation. A problem makes all such operations fail.
   virtual Result<std::vector<SetupCheck>> check_destinations() = 0;
 };
 
-// Repeats an adapter's checks now and then, and turns their problems into notices. One thread.
+// Runs an adapter's checks periodically, and reports their problems as notices. It is not
+// thread-safe.
 class SetupWatch {
  public:
-  // Both must outlive it.
+  // Both references must outlive this object.
   SetupWatch(ChecksSetup& adapter, const ReportsNotices& notices)
       : adapter_{adapter}, notices_{notices} {}
 

@@ -14,10 +14,11 @@ namespace {
 
 using json::Value;
 
-constexpr std::size_t counted_rows_max = 50'000;  // of each collection
+constexpr std::size_t counted_rows_max = 50'000;  // The limit for each collection.
 
-// Of what came in, the messages that were not taken: each has a row in the inbox, too. What parks
-// beside the message that came first under its name has none.
+// Returns the inbox keys of the messages that have an unresolved dead letter, and counts the
+// discarded ones in `in`. Such messages have an inbox row too, and must not count as accepted. A
+// dead letter about a conflicting body has no inbox row of its own.
 std::set<std::string> not_taken(const record::StateReader& view, const std::string& adapter,
                                 Traffic& in) {
   std::set<std::string> messages;

@@ -1,4 +1,4 @@
-// How much of an adapter's messages and effects is done, and what waits.
+// Counts an adapter's finished and pending inbound messages and outbound operations.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,10 @@
 namespace mainstay::integration {
 
 struct Traffic {
-  std::uint64_t acknowledged = 0, refused = 0;  // finished
-  std::uint64_t parked = 0;                     // waits for people
-  std::uint64_t pending = 0;                    // is on its way, or will be tried
+  // The completed ones, and those that an operator has discarded.
+  std::uint64_t acknowledged = 0, refused = 0;
+  std::uint64_t parked = 0;   // Dead letters that wait for an operator.
+  std::uint64_t pending = 0;  // Those in progress or awaiting a retry.
   std::string oldest_pending, last_success;
 };
 
@@ -20,10 +21,11 @@ struct AdapterTraffic {
   Traffic in, out;
 };
 
-// What is open: as many rows are read as wait, however many there were.
+// Counts the unfinished work. It reads only open rows, so its cost does not grow with the history.
 AdapterTraffic open_traffic(const record::StateReader& view, const std::string& adapter,
                             LetterCounter& letters);
-// Adds everything that is finished and still known. False: there was more than is counted.
+// Adds the counts of the finished messages and operations that are still stored. Returns false if a
+// limit cut the count short.
 bool count_finished(const record::StateReader& view, const std::string& adapter,
                     AdapterTraffic& traffic);
 

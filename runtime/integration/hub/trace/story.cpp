@@ -26,23 +26,24 @@ namespace {
 using json::Type;
 using json::Value;
 
-constexpr std::size_t names_max = 500;     // numbers that belong to one story
-constexpr std::size_t rows_max = 1000;     // with one number, of each collection
-constexpr std::size_t told_max = 5000;     // events
-constexpr std::size_t versions_max = 100;  // of each record
-constexpr std::size_t read_max = 30'000;   // values, to find out what belongs to the story
-// No index covers arrays. Their collections are searched, at a cost that is counted in bytes.
+constexpr std::size_t names_max = 500;     // The most identifiers in one trace.
+constexpr std::size_t rows_max = 1000;     // The most rows per identifier and collection.
+constexpr std::size_t told_max = 5000;     // The most events.
+constexpr std::size_t versions_max = 100;  // The most versions per record.
+constexpr std::size_t read_max = 30'000;   // The most values read while collecting the trace.
+// No index covers arrays, so their collections are scanned. This limits the cost of these scans, in
+// bytes.
 constexpr std::size_t array_search_cost_max = 256U << 20U;
 constexpr std::size_t array_search_record_cost = 512;
 
-// What is called so at a place: SO-1, which is /order of orders.
+// An identifier and the field that holds it, such as "SO-1" in /order of `orders`.
 struct Name {
   NamePlace place;
   std::string text;
 
   auto operator<=>(const Name&) const = default;
 };
-using RecordName = std::pair<std::string, std::string>;  // collection, key
+using RecordName = std::pair<std::string, std::string>;  // A collection and a key.
 
 Value text(std::string_view value) {
   return Value::string(std::string{value});
@@ -65,7 +66,8 @@ class Story {
 
   Value tell() {
     gather();
-    // Of each record at least the newest version.
+    // The newest versions are added first, so that each record appears even if the event limit is
+    // reached.
     for (const RecordName& record : records_)
       if (const auto newest = view_.find_record(record.first, record.second))
         tell_version(record, *newest);
@@ -80,13 +82,13 @@ class Story {
   }
 
  private:
-  // --- which records and rows belong to it ---
+  // --- Collecting the records and rows ---
 
   void gather() {
     begin();
     for (std::size_t i = 0; i < names_.size() && !is_full(); ++i) follow(names_[i]);
-    // A lot serves many orders. Its reports and moves would bury the steps of one that only used
-    // it.
+    // For a lot that the order only used, just its production order is added. A lot serves many
+    // orders, and its reports and moves would swamp the trace.
     for (const Name& lot : used_)
       for (const std::string& key : keys_at(lot.place, lot.text)) {
         const RecordName job{lot.place.collection, key};
@@ -106,7 +108,7 @@ class Story {
     }
     const bool is_name = !names_.empty();
     take_rows(key_);
-    // Nothing is called so; but messages may be followed by it.
+    // The key identifies no record, but may be the trace value or ordering key of messages.
     if (!is_name)
       for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
     if (!is_name || named_.contains({lot_place(), key_})) follow_lot();
@@ -117,14 +119,14 @@ class Story {
     return place;
   }
 
-  // A recall needs every use of the lot that was asked for, and of the lots that were made of it.
-  // Other lots in the same shipments do not belong to it.
+  // Follows a lot for a recall: every use of it, and every use of the lots made from it. Other lots
+  // in the same shipments are not followed.
   void follow_lot() {
     std::vector<NamePlace> places{{"receipts", "/lines/*/lot", ""}};
     for (const Relation& relation : canonical_relations())
       if (relation.uses && relation.to == lot_place()) places.push_back(relation.from);
     std::vector<std::string> lots{key_};
-    std::set<std::string> users;  // The collections that name one of the lots.
+    std::set<std::string> users;  // The collections that refer to one of the lots.
     for (std::size_t i = 0; i < lots.size() && !is_full(); ++i)
       for (const NamePlace& place : places) {
         if (!may_see_(place.collection) && named_.contains({lot_place(), key_})) complete_ = false;
@@ -141,7 +143,8 @@ class Story {
       follow_makers(!users.empty() && !users.contains("receipts"));
   }
 
-  // Many ERPs leave the lot out of the production order, so only reports or moves name it.
+  // Finds the production orders that made the lot. Many ERPs omit the lot from the production
+  // order, so only reports or stock moves name it.
   void follow_makers(bool searches_ledger) {
     bool has_origin = false;
     const auto take_job = [&](const RecordName& record, const char* pointer) {
@@ -173,7 +176,7 @@ class Story {
     return lots;
   }
 
-  // False: known already.
+  // Returns false if the name is already known, or the limit is reached.
   bool add_name(Name name) {
     if (named_.contains(name)) return false;
     if (named_.size() == names_max) return complete_ = false;
@@ -195,7 +198,7 @@ class Story {
           climb({relation.to, std::move(name)});
   }
 
-  // Takes what is called so and what says that it is a part of it.
+  // Adds the records that have this identifier, and the records that are declared as their parts.
   void follow(const Name& name) {
     for (const std::string& key : keys_at(name.place, name.text))
       take({name.place.collection, key});
@@ -206,7 +209,8 @@ class Story {
     take_rows(name.text);
   }
 
-  // While a collection is exported, the hub lists the facts that name its records in an array.
+  // Returns the keys of the records that refer to `name`. While a collection is exported,
+  // `hub-references` lists the references in arrays, which avoids a scan.
   std::vector<std::string> parts_of(const Relation& relation, const std::string& name) {
     if (!relation.from.index.empty()) return keys_at(relation.from, name);
     if (facts_of(relation.to.collection) != relation.from.collection) return {};
@@ -251,7 +255,8 @@ class Story {
     return full;
   }
 
-  // Rows of the hub that are followed by this. With `only`, they must be about that record.
+  // Adds the hub's rows whose trace value or ordering key is `name`. If `only` is given, they must
+  // concern that record.
   void take_rows(const std::string& name, const RecordName* only = nullptr) {
     for (const char* collection : {hub::inbox, hub::effects, hub::letters})
       for (const char* by : {"trace", "subject"})
@@ -282,7 +287,8 @@ class Story {
     return records;
   }
 
-  // Systems number alike: shipment 17 is not order 17. The row's records say what they mean.
+  // Returns whether the row is about another kind of object with the same number. Systems use
+  // similar numbers, and shipment 17 is not order 17. The row's records show which object is meant.
   bool means_another(const Value& row, const std::string& name) {
     const auto is_of_story = [&](const NamePlace& place) { return named_.contains({place, name}); };
     bool means_something = false;
@@ -299,7 +305,8 @@ class Story {
     return means_something && !names_.empty();
   }
 
-  // The records that have this text there, by the index or, while there is none, one by one.
+  // Returns the keys of the records that have this value in the field. It uses the index if there
+  // is one, and otherwise scans the collection.
   std::vector<std::string> keys_at(const NamePlace& place, const std::string& wanted) {
     std::vector<std::string> found;
     const auto row = view_.find_collection(place.collection);
@@ -333,7 +340,7 @@ class Story {
     return found;
   }
 
-  // Documents that have this very key.
+  // Returns the records whose key is the traced key itself.
   std::vector<RecordName> namesakes() const {
     std::vector<RecordName> found;
     if (!record::check_record_key(key_)) return found;
@@ -345,7 +352,7 @@ class Story {
     return found;
   }
 
-  // --- what happened ---
+  // --- Building the events ---
 
   void add(const std::string& time, std::string_view what, const Value& row, Value event = {}) {
     Value whole = Value::object({{"time", text(time)}, {"what", text(what)}});
@@ -406,7 +413,7 @@ class Story {
     add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}),
         version.tombstone ? "deleted" : "written", Value{}, std::move(event));
   }
-  // If the record is the state of an actor, this adds its ledger entries and its messages.
+  // If the record is the state of an actor, adds the actor's ledger entries and messages.
   void tell_turns(const RecordName& record) {
     const auto made = cluster::effects_of_actor(view_, record.first, record.second, rows_max);
     if (made.size() == rows_max) complete_ = false;
@@ -439,9 +446,10 @@ class Story {
   bool complete_ = true;
   std::size_t read_ = 0;
   std::size_t search_cost_ = 0;
-  std::deque<Name> names_;  // in the order in which they were found
+  std::deque<Name> names_;  // The identifiers, in the order in which they were found.
   std::set<Name> named_;
-  std::set<Name> used_;  // Only the production orders of these lots belong to the story.
+  // The lots that were only used. The trace includes just their production orders.
+  std::set<Name> used_;
   std::set<RecordName> records_, rows_;
   std::vector<StoryParts::Row> found_;
   json::Array events_;

@@ -1,7 +1,7 @@
-// The whole story of one thing, by any of the numbers that people follow it by (of the order, a
-// job, a shipment): what came in, which records that made, what was done outside, what is parked,
-// in the order of time. From a number the story goes up to what it is a part of, then down to all
-// parts.
+// Builds the trace of a business object from one of its numbers, such as that of an order, a
+// production order or a shipment. The trace lists the received messages, the record versions, the
+// outbound operations and the dead letters in time order. From the given number, it first follows
+// the relations up to the containing objects, and then down to all their parts.
 #pragma once
 
 #include <functional>
@@ -16,21 +16,21 @@
 
 namespace mainstay::integration {
 
-// Whether the reader of the story may see a collection.
+// Returns whether the caller may read a collection.
 using MaySee = std::function<bool(std::string_view collection)>;
 
-// {"key", "complete", "events"}, as GET /v1/trace/{key} shows it; no events: nothing is known under
-// the key.
+// Returns the object {"key", "complete", "events"} for GET /v1/trace/{key}. `events` is empty if
+// nothing is known about the key.
 json::Value story_of(const record::StateReader& view, const MaySee& may_see,
                      const std::string& key);
 
-// The records and the hub's rows that the story is made of.
+// The records and the hub's rows that make up a trace.
 struct StoryParts {
   struct Row {
     std::string collection, key;
     json::Value value;
   };
-  std::set<std::pair<std::string, std::string>> records;  // collection and key
+  std::set<std::pair<std::string, std::string>> records;  // Pairs of collection and key.
   std::vector<Row> rows;
   bool complete = true;
 };

@@ -39,7 +39,8 @@ std::optional<TraceVerdict> verdict_of_unread_files(const record::StateReader& v
                   adapter, files.names.front()));
 }
 
-// Even a short file cannot be searched if its encoding is the reason why it is unreadable.
+// Even a short unreadable file counts as partial, because a file with a wrong encoding cannot be
+// searched.
 std::optional<TraceVerdict> verdict_of_partial_letter(const LetterRow& letter) {
   const bool is_file =
       letter.content_type == unreadable_content && letter.body.starts_with(letter.id + ": ");

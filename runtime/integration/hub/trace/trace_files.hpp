@@ -1,4 +1,5 @@
-// What a trace must say about files that the hub has not read, or that nobody has collected. Pure.
+// Provides a trace's verdict when a document may be in a file that the hub has not read, or that
+// the external system has not collected. Each function returns nothing if there is no such concern.
 #pragma once
 
 #include <optional>
@@ -9,10 +10,10 @@
 
 namespace mainstay::integration {
 
-// Each returns nothing if there is no reason for doubt.
+// Returns a verdict if the adapter has unread files.
 std::optional<TraceVerdict> verdict_of_unread_files(const record::StateReader& view,
                                                     const std::string& adapter);
-// For an inbound letter that stores only a part of its message or file.
+// Returns a verdict if an inbound dead letter stores only part of its message or file.
 std::optional<TraceVerdict> verdict_of_partial_letter(const LetterRow& letter);
 std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& view,
                                                    const EffectRow& effect);

@@ -1,6 +1,6 @@
-// The trace of a document in a few steps, with a verdict on where it is and what blocks it. A
-// message and the records that it wrote are one step, and so are an outbound operation and its
-// acknowledgement. Steps of the same kind are folded into one.
+// Condenses the trace of a document into a few steps, with a verdict on where the document is and
+// what blocks it. A message and the records that it wrote form one step, as do an outbound
+// operation and its acknowledgement. Steps of the same kind are merged.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct TraceStep {
   enum class State : std::uint8_t { done, pending, unknown, failed, discarded, resolved };
   struct Item {
     std::string time, name, subject;
-    std::vector<std::pair<std::string, std::string>> records = {};  // collection and key
+    std::vector<std::pair<std::string, std::string>> records = {};  // Pairs of collection and key.
     std::optional<Millis> took = {};
     std::uint64_t attempts = 0;
   };
@@ -28,15 +28,16 @@ struct TraceStep {
   Kind kind = Kind::received;
   State state = State::done;
   std::string adapter;
-  std::string type;         // of a step without a message or operation: the collection
-  std::vector<Item> items;  // in the order of time; at least one
-  std::string why = {};     // it waits: an AdapterState, behind_letter, retrying or queued
+  std::string type;         // The type of the message or operation, or otherwise the collection.
+  std::vector<Item> items;  // In time order, and never empty.
+  // Why the step is waiting: the name of an AdapterState, "behind_letter", "retrying" or "queued".
+  std::string why = {};
   std::string detail = {};
-  bool is_stalled = false;  // it waits for something that does not pass by itself
+  bool is_stalled = false;  // Whether the wait will not end without intervention.
 
-  // Of a dead letter.
+  // These fields are set only for a dead letter.
   std::string direction = {}, group = {}, letter_class = {};
-  bool is_mention = false;  // only its text connects it with the document
+  bool is_mention = false;  // Whether only its text mentions the document.
   std::vector<std::string> not_sent_to = {};
 };
 std::string_view to_string(TraceStep::Kind kind);
@@ -44,19 +45,19 @@ std::string_view to_string(TraceStep::State state);
 std::string sentence_of(const TraceStep& step);
 
 struct TraceVerdict {
-  std::string status;  // blocked, in_progress, discarded, unknown or done
+  std::string status;  // One of "blocked", "in_progress", "discarded", "unknown" and "done".
   cluster::CodedText reason;
 };
 
 struct TraceSummary {
-  std::vector<TraceStep> steps;  // in the order of time; none if nothing is known under the key
+  std::vector<TraceStep> steps;  // In time order. Empty if nothing is known about the key.
   bool complete = true;
   TraceVerdict verdict;
 };
 
 TraceSummary summarize_trace(const HubSnapshot& hub, const MaySee& may_see, const std::string& key);
 
-// For summarize_trace(). Expects the steps before they are folded.
+// Computes the verdict for summarize_trace(). It takes the steps before they are merged.
 TraceVerdict judge_trace(const HubSnapshot& hub, const std::vector<TraceStep>& steps,
                          bool complete);
 
