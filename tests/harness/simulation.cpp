@@ -18,8 +18,8 @@ using consensus::Membership;
 
 namespace {
 
-// How long a healed majority may take: elections of both kinds, a snapshot transfer, the client's
-// own pauses between attempts.
+// The time within which a healed quorum must make progress. It allows for pre-votes and elections,
+// a snapshot transfer, and the client's pauses between attempts.
 constexpr SimTime progress_time_max = 20 * 300 * sim_ms;
 constexpr SimTime convergence_time_max = 30 * sim_second;
 
@@ -81,7 +81,7 @@ Simulation::Simulation(const SeedOptions& options)
              model_,
              ClusterId{{random_->next(), random_->next()}}},
       root_{fresh_root()} {
-  // What a killed process with the same number left behind.
+  // A killed process with the same process ID may have left this directory.
   std::filesystem::remove_all(root_);
   network_.set_faults(plan_.network);
   if (options.zones) plan_zones();
@@ -90,7 +90,7 @@ Simulation::Simulation(const SeedOptions& options)
 Simulation::~Simulation() {
   workload_.reset();
   nodes_.clear();
-  std::error_code ignored;  // a test directory: nothing depends on its removal
+  std::error_code ignored;  // A failure to remove the test directory is harmless.
   std::filesystem::remove_all(root_, ignored);
 }
 
@@ -118,7 +118,9 @@ void Simulation::run() {
   workload_->start();
   start_nemesis();
   run_for(plan_.chaos);
-  if (plan_.liveness && random_->between(0, 1) == 0) {  // progress has to begin among leftovers
+  // Crashing several leaders in a row leaves conflicting log entries, from which the liveness phase
+  // must recover.
+  if (plan_.liveness && random_->between(0, 1) == 0) {
     chase_leader();
     run_for(random_->between(300, 1'200) * sim_ms);
   }
@@ -169,7 +171,8 @@ SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
   node = std::make_unique<SimNode>(world_, id, root_ + "/n" + to_string(id), settings);
   if (plan_.on(Fault::version)) node->set_release(Release::next);
   node->watch_quarantine([this](SimNode& which) { on_quarantined(which); });
-  // A node that lags may meet the later version after the faults, when no nemesis starts it again.
+  // A lagging node may reach a cluster version that it does not support only after the chaos phase.
+  // The nemesis no longer restarts nodes then, so this callback does.
   node->watch_outdated([this](SimNode& which) {
     require(version_changed_ != 0, "a node stops only for a reason",
             "n{} meets a later version that nobody asked for", which.id().value);
@@ -266,9 +269,9 @@ bool Simulation::run_until(SimTime duration, const std::function<bool()>& done) 
   return done();
 }
 
-// The voters that will work; the others stay down, paused or behind one-way cuts. Learners that may
-// be promoted count as voters, and it must be a majority of every membership that any node may
-// still believe in, else all nodes are taken.
+// Chooses the voters that work during the liveness phase. The other nodes are then crashed, paused
+// or cut off. The chosen nodes must be a quorum of every membership that any node may still use,
+// where learners that may be promoted count as voters. If they are not, all nodes are chosen.
 std::vector<NodeId> Simulation::pick_majority() {
   const auto potential_voters = [](const Membership& members) {
     std::vector<NodeId> ids;
@@ -286,7 +289,7 @@ std::vector<NodeId> Simulation::pick_majority() {
   }
   for (std::size_t i = healthy.size(); i > 1; --i)
     std::swap(healthy[i - 1], healthy[random_->between(0, i - 1)]);
-  // Who led last is the first to be missing: what it alone knew must not be needed.
+  // The last leader is left out first, because progress must not depend on state that only it had.
   std::stable_partition(healthy.begin(), healthy.end(),
                         [this](NodeId id) { return id != invariants_.last_leader(); });
   const std::size_t enough = voters.size() / 2 + 1;
@@ -313,7 +316,8 @@ std::vector<NodeId> Simulation::pick_majority() {
 }
 
 void Simulation::heal_faults() {
-  if (at_risk_) {  // a flipped bit is found now, by a scrub or as the log is opened
+  // The flipped bit must be detected here, either by a scrub or when a restart opens the log.
+  if (at_risk_) {
     SimNode& node = *nodes_.at(at_risk_);
     if (!node.differs()) node.scrub();
     if (!node.differs()) {
@@ -339,14 +343,18 @@ void Simulation::heal_faults() {
   }
 }
 
-// Checks name whoever differs as long as a majority can; a group of two cannot. Where progress is
-// demanded of just a majority at once, it is put out by hand.
+// Removes the replicas that have diverged. With `by_checks`, the leader proposes state hash checks
+// until a quorum identifies such a replica, which needs more than two voters. Otherwise the
+// replica's disk is wiped directly. The liveness phase does that, because a bare quorum must make
+// progress at once.
 void Simulation::settle_differences(bool by_checks) {
   for (auto& [id, node] : nodes_) {
-    if (node->state() == SimNode::State::down) bring_up(*node);  // ended at its damage
+    // The node may have stopped because its data is corrupted.
+    if (node->state() == SimNode::State::down) bring_up(*node);
     if (!node->differs()) continue;
     if (by_checks && latest_membership().voters().size() > 2 && is_member(*node)) {
-      // A leader that differs gives no snapshot to whoever needs one for the majority.
+      // A diverged leader sends no snapshots, although the quorum may depend on a follower that
+      // needs one. Such a leader therefore also transfers its leadership.
       if (SimNode* leading = leader())
         leading->operate([differs = leading->differs()](consensus::RecordedCore& core) {
           const Result<consensus::Index> proposed = core.propose_check();
@@ -364,7 +372,8 @@ void Simulation::demand_progress() {
   heal_faults();
   settle_differences(false);
   network_.mend_all();
-  // All start once: what membership a log holds decides who is needed for a majority.
+  // Every node is started once, because the membership in its log determines which nodes a quorum
+  // needs.
   for (auto& [id, node] : nodes_) bring_up(*node);
   const std::vector<NodeId> majority = pick_majority();
   for (auto& [id, node] : nodes_) {
@@ -397,8 +406,8 @@ void Simulation::demand_progress() {
                                 probe->read ? "read" : "no read", state_of_cluster())};
 }
 
-// Commands that nobody waits for, closer together than a round trip takes: a leader that commits
-// only when it has nothing more to send shows.
+// Submits commands at intervals shorter than a round trip, without waiting for their outcomes. This
+// exposes a leader that commits only when it has nothing more to send.
 void Simulation::flood(std::uint64_t number) {
   if (!flooding_) return;
   if (SimNode* leading = leader()) {

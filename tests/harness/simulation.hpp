@@ -1,6 +1,11 @@
-// One seed: a cluster, its clients and its nemesis in virtual time. Chaos first; then, when the
-// plan demands liveness, a healed majority must make progress while the rest stays faulty; then
-// everything heals, the replicas must agree, and what the clients saw is judged.
+// Simulates a cluster, its clients and a fault injector (the nemesis) in virtual time. One random
+// seed determines the whole run, which has three phases:
+//
+//   1. Chaos: the nemesis injects faults while the clients send requests.
+//   2. Liveness, if the plan asks for it: a quorum is healed and must make progress while the
+//      other nodes stay faulty.
+//   3. Convergence: all faults end and the replicas must agree. The responses that the clients
+//      received are then checked.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +25,17 @@ namespace mainstay::harness {
 
 struct SeedOptions {
   std::uint64_t seed = 1;
-  std::uint32_t nodes = 0;  // 0: mixed
+  std::uint32_t nodes = 0;  // The cluster size. With 0, the seed chooses it.
   bool liveness = false;
   std::ostream* transcript = nullptr;
-  const Corruption* corruption = nullptr;  // the only fault then
-  bool zones = false;                      // The nodes have zones and priorities (zones.cpp).
+  // If set, this file corruption is the only fault of the run.
+  const Corruption* corruption = nullptr;
+  bool zones = false;  // The nodes have zones and priorities (zones.cpp).
 };
 
 struct SeedResult {
   bool failed = false;
+  // The name of the violated invariant, and the full failure message.
   std::string invariant;
   std::string what;
   std::uint64_t trace_hash = 0;
@@ -38,12 +45,14 @@ struct SeedResult {
   std::uint64_t elections = 0;
   std::uint64_t calls = 0;
   std::uint64_t acknowledged = 0;
+  // The number of records for which the linearizability check reached no verdict.
   std::uint64_t undecided = 0;
   std::uint64_t faults = 0;
-  std::uint64_t revisions = 0;  // commits that changed records
-  std::uint64_t changes = 0;    // that readers of the feed saw
+  std::uint64_t revisions = 0;  // The number of commits that changed records.
+  std::uint64_t changes = 0;    // The number of changes that the change feed's readers received.
   std::uint64_t quarantines = 0;
-  std::vector<DamageOutcome> outcomes;  // of a corruption, by victim
+  // The outcome for each node that `SeedOptions::corruption` damaged.
+  std::vector<DamageOutcome> outcomes;
 };
 
 SeedResult run_seed(const SeedOptions& options);
@@ -53,13 +62,15 @@ class Simulation {
   explicit Simulation(const SeedOptions& options);
   ~Simulation();
 
-  // Throws Violation.
+  // Runs all phases. Throws Violation if an invariant is broken.
   void run();
   SimNode& node(NodeId id) { return *nodes_.at(id); }
   std::vector<NodeId> node_ids() const;
   void report(SeedResult& result) const;
 
  private:
+  // The member functions below are grouped by source file.
+  //
   // --- simulation.cpp ---
   void make_cluster();
   void run_for(SimTime duration);
@@ -120,7 +131,7 @@ class Simulation {
   bool has_settled_leader();
   void watch_leadership();
 
-  // --- nemesis.cpp ---
+  // --- nemesis.cpp and the other nemesis_*.cpp files ---
   void let_days_pass();
   void start_nemesis();
   void schedule(Fault fault);
@@ -147,6 +158,7 @@ class Simulation {
   bool someone_may_be_put_out() const;
   void stale_write_race();
   void chase_leader();
+  // Cuts some of the leader's links and crashes it shortly afterwards.
   void fell(SimNode& leading);
   void strike_version();
   void swap_release();
@@ -171,22 +183,29 @@ class Simulation {
   std::unique_ptr<Workload> workload_;
   bool chaos_ = true;
   bool flooding_ = false;
-  std::set<NodeId> excluded_;             // stay faulty in the liveness phase
-  std::set<NodeId> retired_;              // removed for good, or waiting to be taken in again
-  std::set<NodeId> reachable_;            // for clients; empty: all
-  std::set<NodeId> unsynced_snapshots_;   // of those that stopped as they synced what they received
-  NodeId at_risk_;                        // a bit of its log was flipped, not found yet
-  consensus::Index version_changed_ = 0;  // the last entry that was to change it
-  NodeId newcomer_;                       // started with an empty disk, not yet a member
-  std::map<NodeId, SimNode::Image> images_;  // The last one that was taken of each disk.
-  std::uint64_t to_chase_ = 0;               // leaders that fall as soon as they are elected
+  std::set<NodeId> excluded_;  // The nodes that stay faulty in the liveness phase.
+  // The nodes that were removed permanently, or that are waiting to rejoin.
+  std::set<NodeId> retired_;
+  std::set<NodeId> reachable_;  // The nodes that clients can reach. An empty set means all nodes.
+  // The nodes that stopped because they failed to sync a received snapshot to disk.
+  std::set<NodeId> unsynced_snapshots_;
+  NodeId at_risk_;  // The node whose log has a flipped bit that has not been detected yet.
+  // The index of the last log entry that was proposed to change the cluster version.
+  consensus::Index version_changed_ = 0;
+  NodeId newcomer_;  // The node that has started with an empty disk and is not yet a member.
+  // The latest disk image of each node, for rolling the node back.
+  std::map<NodeId, SimNode::Image> images_;
+  // The number of leaders still to be crashed right after their election.
+  std::uint64_t to_chase_ = 0;
   std::uint64_t faults_ = 0;
   std::uint64_t quarantines_ = 0;
+  // Incrementing this counter cancels the network repairs that mend_later() has scheduled.
   std::uint64_t mend_epoch_ = 0;
-  std::map<NodeId, DamageOutcome> outcomes_;  // of a corruption's victims
+  // The outcome for each node that `SeedOptions::corruption` damaged.
+  std::map<NodeId, DamageOutcome> outcomes_;
 };
 
-// Runs it to its end, good or bad.
+// Runs the simulation to its end. A violation is reported in the result instead of being thrown.
 SeedResult run(Simulation& simulation);
 
 }  // namespace mainstay::harness

@@ -1,5 +1,5 @@
-// What happened in one simulation: a running hash over every event, equal for equal seeds, and a
-// readable transcript when one is wanted.
+// Records the events of one simulation. A Trace keeps a running hash of the events, which is the
+// same for every run of a seed. It can also write a readable transcript.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,10 @@ namespace mainstay::harness {
 
 class Trace {
  public:
-  // `text` may be null: hash only.
+  // If `text` is null, no transcript is written.
   Trace(const Scheduler& scheduler, std::ostream* text) : scheduler_{scheduler}, text_{text} {}
 
+  // Adds an event's name, the current time and the given numbers to the hash.
   template <class... Numbers>
   void mark(std::string_view what, Numbers... numbers) {
     for (char letter : what) mix(static_cast<std::uint64_t>(static_cast<unsigned char>(letter)));
@@ -26,7 +27,8 @@ class Trace {
 
   bool wanted() const { return text_ != nullptr; }
 
-  // "    12.345 ms  n2  becomes leader of term 3"; node 0: the world.
+  // Writes one line of the transcript, such as "12.345 ms  n2  becomes leader of term 3". Pass node
+  // 0 for an event that belongs to no node.
   template <class... Args>
   void say(std::uint64_t node, fmt::format_string<Args...> format, Args&&... args) {
     if (!wanted()) return;

@@ -1,4 +1,4 @@
-// What a broken promise looks like in the simulator.
+// Defines the exception that the simulator throws when an invariant is broken.
 #pragma once
 
 #include <stdexcept>
@@ -9,7 +9,8 @@
 
 namespace mainstay::harness {
 
-// Ends the seed. `invariant` is the short stable name shown in the table of the mutation gate.
+// Throwing a Violation ends the run of the current seed. `invariant` is a short, stable name, which
+// appears in the report of the mutation tests.
 class Violation : public std::runtime_error {
  public:
   Violation(std::string invariant, const std::string& what)

@@ -29,15 +29,16 @@ struct Workload::Client {
   std::uint32_t number = 0;
 };
 
-// One call from the client's first attempt to its answer, or until it gives up.
+// The state of one call, from the first attempt until the response arrives or the client gives up.
 struct Workload::Running {
   enum class Kind { stock_write, stock_read, command };
-  Client* client = nullptr;  // null: a probe or a final read
+  Client* client = nullptr;  // Null for a call started by run_steps(), probe() or read_all().
   Kind kind = Kind::command;
-  std::uint32_t key = 0;  // of stock
+  std::uint32_t key = 0;  // The number of the key in the `stock` collection.
   Call call;
   Command command;
   SimTime give_up = 0;
+  // The newest revision that had been acknowledged when the call began.
   record::Revision acknowledged_before = 0;
   bool fenced = false;
   bool over = false;
@@ -69,7 +70,8 @@ void Workload::start() {
   }
 }
 
-// One after the other, whatever it takes.
+// Runs the commands in order and then calls `then`. Each command is retried until it gets a
+// response.
 void Workload::run_steps(std::string name, std::vector<Command> steps, std::function<void()> then) {
   if (steps.empty() || stopped_) return then();
   Command command = std::move(steps.front());
@@ -194,8 +196,9 @@ void Workload::attempt(const RunningPtr& running) {
 
 // --- writes ---
 
-// Every answer to one operation is the same answer, that of a fence too. With a short retention
-// window it can be forgotten in between: the model says what is right then.
+// Stores the outcome, and checks that all responses for one operation are equal, including the
+// response to a fence. With a short retention window, the cluster may forget the operation between
+// two responses. In that case only the model checks the outcome.
 void Workload::remember(const Running& running, const Outcome& outcome) {
   const std::string& operation = running.command.operation;
   const auto [at, first] = acknowledged_.try_emplace(operation, outcome);
@@ -219,7 +222,8 @@ void Workload::on_outcome(const RunningPtr& running, const Outcome& outcome) {
   world_.trace.mark("outcome", version, outcome.refused.has_value() ? 1 : 0);
   running->call.answered = world_.scheduler.now();
   running->call.version = version;
-  // What was fenced, or came before the collection was declared, is no part of the history.
+  // A call is left out of the history if it was fenced, or if it was rejected because the
+  // collection had not been declared yet.
   const bool fenced = outcome.refused == Errc::operation_fenced;
   const bool of_the_record =
       outcome.refused == Errc::precondition_failed || running->call.kind == Call::Kind::remove;
@@ -238,8 +242,9 @@ void Workload::on_outcome(const RunningPtr& running, const Outcome& outcome) {
   finish(running);
 }
 
-// Somebody asks, in the middle of it, that the operation shall not run any more; it is sent again
-// after that. Whoever is first wins, and everybody hears the same.
+// Sends a fence while the call is in progress. A fence forbids the operation to run later, but the
+// client keeps retrying. The command that commits first decides the outcome, and both must receive
+// that outcome.
 void Workload::fence(const RunningPtr& running) {
   running->fenced = true;
   world_.scheduler.after(world_.random.between(0, 60 * sim_ms), [this, running] {
@@ -256,7 +261,7 @@ void Workload::fence(const RunningPtr& running) {
   });
 }
 
-// A client that asks again though it was answered gets the same answer.
+// Resends a call that already has its response. The duplicate must get the same response.
 void Workload::repeat(const RunningPtr& running) {
   world_.scheduler.after(world_.random.between(0, 400 * sim_ms), [this, running] {
     SimNode* node = pick_();
@@ -266,7 +271,7 @@ void Workload::repeat(const RunningPtr& running) {
   });
 }
 
-// Another request under a used operation id is refused.
+// Checks that the cluster rejects a different request with an operation ID that is already used.
 void Workload::reuse(const RunningPtr& running) {
   Command command = running->command;
   command.request_hash[0] = 2;
@@ -348,7 +353,8 @@ void Workload::read_all(SimNode& node) {
 // --- judgement ---
 
 void Workload::judge_history() const {
-  if (plan_.short_window) return;  // a repetition may run again when the first was forgotten
+  // With a short retention window, a retry may run again after its first run has expired.
+  if (plan_.short_window) return;
   for (const auto& [key, calls] : history_) {
     const Judgement judgement = history::judge(calls, 300'000);
     if (judgement.verdict == Judgement::Verdict::undecided) ++undecided_;

@@ -1,7 +1,10 @@
-// The clients of a simulated cluster: each does one thing at a time, asks again at another node
-// under the same operation id when no answer comes, and everything it saw is kept for judgement.
-// Records of one collection are judged for linearizability from what the clients saw alone; all
-// others, transactions and ledgers among them, by the model.
+// The clients of a simulated cluster. Each client makes one call at a time. If no response arrives,
+// the client retries at a random node with the same operation ID. All responses are kept for the
+// checks.
+//
+// The records of the `stock` collection are checked for linearizability, using only these
+// responses. Everything else, including transactions and ledgers, is checked against the reference
+// model.
 #pragma once
 
 #include <cstdint>
@@ -24,15 +27,17 @@ using history::Judgement;
 
 class Workload {
  public:
-  // `pick` gives a node that clients can reach now, or null.
+  // `pick` returns a node that clients can currently reach, or null if there is none.
   Workload(SimWorld world, const Plan& plan, std::function<SimNode*()> pick);
   ~Workload();
 
   void start();
-  void stop();  // no new calls; those under way go on until answered or given up
+  // Stops making calls. Calls in progress continue until they get a response or time out.
+  void stop();
   bool idle() const;
 
-  // One more call of each kind, for the liveness phase; true once answered.
+  // The liveness phase uses probe() to start one extra write and one extra read. Each flag becomes
+  // true when the response to its call arrives.
   struct Probe {
     bool wrote = false, read = false;
   };
@@ -40,11 +45,12 @@ class Workload {
   // Reads every key at `node`.
   void read_all(SimNode& node);
 
-  // Throws Violation if no order explains what the clients saw.
+  // Throws Violation if the responses that the clients received are not linearizable.
   void judge_history() const;
-  // Every acknowledged write must be recorded with its answer on this node.
+  // Checks that `node` has stored every acknowledged write with the outcome that the client
+  // received.
   void check_acknowledged(SimNode& node) const;
-  // Every reader of the feed goes to the end of what this node has.
+  // Makes every change feed reader read to the end of the feed on `node`.
   void finish_feeds(SimNode& node);
 
   std::uint64_t acknowledged() const { return acknowledged_.size(); }

@@ -1,6 +1,6 @@
-// The simulator's zone mode. The nodes have zones and priorities, so leadership moves by itself
-// during the usual faults. Afterwards, the network stays partitioned in several ways, and each time
-// leadership must settle on a node that none of its neighbours surpasses.
+// The simulator's zone mode. The nodes have zones and priorities, so leadership moves automatically
+// during the usual faults. Afterwards, the network is partitioned in several ways. Each time,
+// leadership must settle on a node that can reach no better candidate for leader.
 #include <algorithm>
 #include <utility>
 
@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t zone_count = 3;
 constexpr std::uint64_t third_zone = 2;
-// After this time, every node has noticed which peers it still hears.
+// After this time, every node has detected which peers it can still reach.
 constexpr SimTime reach_known_after = 3 * sim_second;
 constexpr SimTime settling_time_max = 15 * sim_second;
 // This is longer than the failback delay of these nodes.
@@ -84,7 +84,7 @@ void Simulation::cut_zones() {
       trace_.say(0, "the link between n{} and n{} is cut for good", one.value, other.value);
       cut_both_ways(network_, one, other);
     }
-  // The leader's zone is lost while the remaining zone with the higher priority is behind.
+  // In this case, the leader's zone is lost while the preferred one of the remaining zones lags.
   if (way == 2) run_for(random_->between(50, 400) * sim_ms);
   if (way >= 2) lose_zone(way == 2 ? zone : random_->between(0, zone_count - 1));
 }
@@ -101,7 +101,8 @@ void Simulation::lose_zone(std::uint64_t zone) {
   }
 }
 
-// The result includes the node itself, unless that node is down.
+// Returns the running nodes that node `id` can reach, including itself. The result is empty if that
+// node is down.
 std::vector<NodeId> Simulation::neighbours_of(NodeId id) {
   std::vector<NodeId> found;
   for (const NodeId other : node_ids())

@@ -1,6 +1,6 @@
-// Runs every script in this folder and compares the cluster's answers with those in the file.
-// `interaction_test --rewrite` writes the answers into the files; the difference is then reviewed
-// like code.
+// Runs every script in this directory and compares the cluster's output with the expected output in
+// the script. `interaction_test --rewrite` writes the actual output into the scripts. Review the
+// resulting diff like code.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -21,8 +21,8 @@ std::string content_of(const std::filesystem::path& path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-// The script with fresh answers: comments, blank lines and commands stay, everything else is what
-// the cluster says now.
+// Runs the script and returns it with the cluster's actual output in place of the expected output.
+// Comments, blank lines and commands are kept.
 std::string replayed(const std::string& script) {
   ScriptCluster cluster;
   std::istringstream in{script};

@@ -24,7 +24,7 @@ using harness::describe;
 
 namespace {
 
-// A mistake in the script, not in the cluster.
+// Reports an error in the script itself, as opposed to a failure of the cluster.
 struct ScriptError {
   std::string what;
 };
@@ -40,7 +40,7 @@ NodeId id_of(const std::vector<std::string>& words, std::size_t at) {
   return NodeId{number(words[at])};
 }
 
-// "name=value" among the words.
+// Returns the value of the word that has the form "name=value", if there is one.
 std::optional<std::string> value_of(const std::vector<std::string>& words,
                                     const std::string& name) {
   for (const std::string& word : words)
@@ -262,7 +262,7 @@ void ScriptCluster::campaign(NodeId id) {
   note_role(id);
 }
 
-// An election whose messages are not the point of the script.
+// Runs a whole election and prints only its result, for scripts that do not test its messages.
 void ScriptCluster::elect(NodeId id) {
   campaign(id);
   stabilize({"stabilize"});
@@ -290,7 +290,9 @@ void ScriptCluster::propose(const Words& words) {
     say("refused: " + std::string{to_string(place.error().code)});
 }
 
-// change NODE add=4 | add-auto=4 | remove=2 | promote=4 | demote=3 | replace=2
+// Proposes a membership change. The script syntax is:
+//
+//   change NODE add=4 | add-auto=4 | remove=2 | promote=4 | demote=3 | replace=2
 void ScriptCluster::change(const Words& words) {
   const NodeId leader = id_of(words, 1);
   Membership next = node(leader).core->membership();
@@ -406,7 +408,8 @@ bool ScriptCluster::deliver_to(NodeId id, const std::set<NodeId>& dropped) {
   return true;
 }
 
-// stabilize [NODES]: until nothing moves any more. Slow disks stay slow.
+// Implements `stabilize [NODES]`, which runs the nodes until none of them has work left. Writes to
+// slow disks stay pending.
 void ScriptCluster::stabilize(const Words& words) {
   std::set<NodeId> ids;
   for (std::size_t i = 1; i < words.size(); ++i) ids.insert(NodeId{number(words[i])});
@@ -449,7 +452,8 @@ void ScriptCluster::restart(NodeId id) {
   status({"status", std::to_string(id.value)});
 }
 
-// cut FROM TO: one direction; isolate NODE: all its links, both directions.
+// Implements `cut FROM TO`, which cuts one direction of a link, and `isolate NODE`, which cuts all
+// links of a node in both directions.
 void ScriptCluster::cut(const Words& words) {
   const NodeId id = id_of(words, 1);
   if (words[0] == "cut") {

@@ -1,6 +1,6 @@
-// The cluster behind the transcripts: pure cores over logs in memory, moved one step at a time by
-// the commands of a script. Every command answers with the lines that stand below it in the file.
-// The commands are listed in README.md beside the scripts.
+// The cluster that the scripts of the interaction tests drive. It consists of Raft cores with
+// in-memory logs, which a script's commands advance one step at a time. In a script, each command
+// is followed by its expected output. README.md in this directory lists the commands.
 #pragma once
 
 #include <deque>
@@ -19,8 +19,8 @@ namespace mainstay::interaction {
 
 class ScriptCluster {
  public:
-  // Runs one command line; what the cluster answers, lines ending in '\n'. An unknown command
-  // answers "error: …".
+  // Runs one command and returns its output as newline-terminated lines. The output of an unknown
+  // command begins with "error:".
   std::string run(const std::string& line);
 
  private:
@@ -30,10 +30,12 @@ class ScriptCluster {
     consensus::Membership applied_membership;
     consensus::Index durable_applied = 0;
     std::unique_ptr<SeededRandom> random;
-    std::unique_ptr<consensus::Core> core;  // null: crashed
+    std::unique_ptr<consensus::Core> core;  // Null while the node is crashed.
     std::deque<consensus::Message> inbox;
     bool slow_disk = false;
+    // The pending writes of a slow disk, each with the messages to send once it is stored.
     std::deque<std::pair<consensus::Persist, std::vector<consensus::Message>>> unstored;
+    // The snapshot that the node is fetching, if any.
     std::optional<consensus::SnapshotMeta> pulling;
     consensus::CoreRole role = consensus::CoreRole::follower;
     consensus::Index applied = 0;
@@ -44,7 +46,7 @@ class ScriptCluster {
   std::string dispatch_faults(const Words& words);
   std::string dispatch_log(const Words& words);
 
-  // Commands.
+  // The script commands.
   void add_nodes(const Words& words);
   void add_empty_node(NodeId id, std::uint64_t life);
   void campaign(NodeId id);
@@ -63,7 +65,7 @@ class ScriptCluster {
   void status(const Words& words);
   void show_log(NodeId id);
 
-  // Parts.
+  // Helpers for the commands.
   void start_core(NodeId id);
   void set_option(const std::string& word);
   Node& node(NodeId id);

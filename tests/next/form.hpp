@@ -1,8 +1,12 @@
-// What the test release "next" (0.9.0) has before it is made: one more version of the cluster.
-// There a record tells in `origin_region` which node took it, as 1 + its id, or 1 when it is from
-// before. Earlier versions have 0 there, so that going back forgets the nodes. `-DMAINSTAY_NEXT=ON`
-// makes it version 6 of the programs; tests give it to a store or a simulated node as the form of
-// version 2.
+// The record format of "next" (0.9.0), a made-up future release for testing upgrades. That release
+// adds one cluster version.
+//
+// In that version, a record's `origin_region` is 1 plus the ID of the node that accepted the write,
+// or 1 if the record predates the upgrade. Earlier versions store 0, so a downgrade loses the node
+// IDs.
+//
+// `-DMAINSTAY_NEXT=ON` builds the programs with this format as cluster version 6. Tests also pass
+// it to a store or a simulated node as the format of version 2.
 #pragma once
 
 #include <array>
@@ -11,11 +15,13 @@
 
 namespace mainstay::next {
 
+// Converts a record to this format. A record that already has it is unchanged.
 inline void take_form(record::Record& record, NodeId origin) {
   if (record.origin_region == 0)
     record.origin_region = 1 + static_cast<std::uint32_t>(origin.value);
 }
 
+// Converts a record back to the previous format. Returns true if that loses a node ID.
 inline bool leave_form(record::Record& record) {
   return std::exchange(record.origin_region, 0) > 1;
 }

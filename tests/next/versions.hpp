@@ -1,8 +1,10 @@
-// The cluster versions that the test release "next" knows: those of this tree, and its own.
+// The cluster versions that "next" supports, a made-up future release for testing upgrades. These
+// are the versions of this source tree and one version of its own.
 //
-// Versions have no gaps. The test release defines any version between this tree's and its own as
-// one that changes nothing, and names itself as the first release that knows it. A downgrade to
-// this tree therefore always chooses a version that this tree can run.
+// Version numbers have no gaps. The test release therefore defines each version between this tree's
+// newest and its own as a version that changes nothing. It lists itself as the first release that
+// supports these versions, so a downgrade to this tree always chooses a version that this tree can
+// run.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +16,7 @@
 
 namespace mainstay::next {
 
-// The same number as in CMakeLists.txt of this folder.
+// This must match the release number in this directory's CMakeLists.txt.
 inline constexpr std::string_view release = "0.9.0";
 inline constexpr record::ClusterVersion version = 6;
 

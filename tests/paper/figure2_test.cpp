@@ -40,7 +40,7 @@ TEST(Figure2, StateIsStableBeforeAVoteIsAnswered) {
   EXPECT_NE(first_of(solo.take(), MessageType::vote_reply), nullptr);
 }
 
-// The same for AppendEntries.
+// The rule quoted above also applies to AppendEntries.
 TEST(Figure2, EntriesAreStableBeforeAnAppendIsAnswered) {
   Solo solo;
   solo.cluster[1].disk_waits = true;
@@ -143,7 +143,8 @@ TEST(Figure2, AConflictingEntryAndAllAfterItAreDeleted) {
   EXPECT_EQ(solo.cluster[1].disk.term(2), Term{3});
 }
 
-// The converse: what does not conflict stays, even behind the end of an old or doubled append.
+// The converse of rule 3 also holds. Entries that do not conflict are kept, even if they come after
+// the last entry of a delayed or duplicated append.
 TEST(Figure2, EntriesThatDoNotConflictAreKept) {
   Solo solo;
   solo.step(solo.append(2, 1, 0, 0, {1, 1, 1}));
@@ -298,7 +299,8 @@ TEST(Figure2, ACandidateTriesAgain) {
 // --- rules for leaders ---
 
 // "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server; repeat during
-// idle periods to prevent election timeouts (§5.2)" (Ours carry the no-op of section 8.)
+// idle periods to prevent election timeouts (§5.2)" (In Mainstay, the initial RPCs carry the no-op
+// entry of section 8.)
 TEST(Figure2, ALeaderSpeaksAtOnceAndKeepsSpeaking) {
   Solo solo;
   solo.become_leader();

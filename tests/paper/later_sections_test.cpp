@@ -108,8 +108,8 @@ TEST(Section6, VoteRequestsAreDisregardedWhileALeaderIsHeard) {
   EXPECT_FALSE(sent[0].reject);
 }
 
-// The correction of 2015 to single-server changes: a leader must commit an entry of its own term
-// first.
+// The 2015 correction to single-server membership changes requires a leader to commit an entry of
+// its own term before it changes the membership.
 TEST(Section6, NoChangeBeforeACommitInTheLeadersTerm) {
   Solo solo;
   solo.become_leader();
@@ -170,7 +170,8 @@ TEST(Section7, ALaggingFollowerGetsASnapshotInPlaceOfItsLog) {
 
 // "If instead the follower receives a snapshot that describes a prefix of its log (due to
 // retransmission or by mistake), then log entries covered by the snapshot are deleted but entries
-// following the snapshot are still valid and must be retained." (Ours deletes nothing then.)
+// following the snapshot are still valid and must be retained." (Mainstay deletes no entries in
+// this case.)
 TEST(Section7, ASnapshotOfAPrefixChangesNothing) {
   Solo solo;
   solo.step(solo.append(2, 1, 0, 0, {1, 1, 1}));
@@ -212,8 +213,8 @@ TEST(Section8, ALeaderBeginsWithABlankEntry) {
   EXPECT_EQ(cluster[2].applied[0].term, cluster[2].core->term());
 }
 
-// "a leader must have the latest information on which entries are committed": no read before that
-// entry is committed.
+// "a leader must have the latest information on which entries are committed". The leader therefore
+// serves no read until its no-op entry is committed.
 TEST(Section8, NoReadBeforeTheBlankEntryIsCommitted) {
   Solo solo;
   solo.become_leader();

@@ -14,7 +14,8 @@ std::vector<Term> terms_of(const MemoryLog& disk) {
   return terms;
 }
 
-// Gives each node its own log, all in `term`, before the cases of figures 7 and 8.
+// Gives each node a log with entries of the listed terms, and sets the node's current term to
+// `term`. This sets up scenarios such as figures 7 and 8 of the paper.
 void set_logs(Cluster& cluster, const std::map<std::uint64_t, std::vector<Term>>& logs, Term term) {
   for (const auto& [id, terms] : logs) {
     cluster.stop(id);
@@ -58,7 +59,7 @@ TEST(Section53, AMajorityCommits) {
   }
 }
 
-// The leader's own copy counts as any other: when it is durable.
+// Like any other copy, the leader's own copy of an entry counts only once it is durable.
 TEST(Section53, TheLeadersOwnCopyCountsWhenItIsStored) {
   Solo solo;
   solo.become_leader();
@@ -157,7 +158,7 @@ TEST(Section53, TheConsistencyCheck) {
 }
 
 // "In Raft, the leader handles inconsistencies by forcing the followers' logs to duplicate its
-// own." All six followers of figure 7.
+// own." The test covers all six followers of figure 7.
 TEST(Section53, Figure7FollowersComeToDuplicateTheLeader) {
   const std::vector<Term> leader{1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
   const std::vector<std::vector<Term>> followers{
@@ -171,7 +172,7 @@ TEST(Section53, Figure7FollowersComeToDuplicateTheLeader) {
   for (const auto& follower : followers) {
     Cluster cluster{3};
     set_logs(cluster, {{1, leader}, {2, follower}, {3, {}}}, 7);
-    // Node 3 votes for node 1, whatever node 2 thinks.
+    // Node 3's vote elects node 1, even if node 2 denies its vote.
     cluster.elect(1);
     cluster.run(10);
     EXPECT_EQ(terms_of(cluster[2].disk), terms_of(cluster[1].disk));
@@ -199,7 +200,7 @@ TEST(Section53, RefusalsSkipWholeTerms) {
   for (int i = 0; i < 40; ++i) longer.push_back(9);
   for (int i = 0; i < 40; ++i) other.push_back(4);
   set_logs(cluster, {{1, longer}, {2, other}, {3, {}}}, 9);
-  cluster.cut(1, 3);  // node 2's vote is needed
+  cluster.cut(1, 3);  // This makes the election depend on node 2's vote.
   cluster.elect(1);
   cluster.run(10);
   std::size_t refusals = 0;
@@ -262,9 +263,9 @@ TEST(Section542, EntriesOfOlderTermsAreNotCommittedByCounting) {
 // future leader".
 TEST(Section542, Figure8) {
   Cluster cluster{5};
-  cluster[1].options.append_bytes_max = 1;  // one entry a message
+  cluster[1].options.append_bytes_max = 1;  // Each message carries only one entry.
   set_logs(cluster, {{1, {1, 2}}, {2, {1, 2}}, {3, {1}}, {4, {1}}, {5, {1, 3}}}, 3);
-  // (c) S1 leads term 4 and brings index 2 to S3, but nothing of term 4 is stored anywhere else.
+  // (c) S1 leads term 4 and replicates index 2 to S3. No other server stores an entry of term 4.
   cluster.lose = [&cluster](const Message& message) {
     if (message.type != MessageType::append) return false;
     const bool of_term_4 = !message.entries.empty() && message.entries.back().term >= 4;
@@ -275,7 +276,7 @@ TEST(Section542, Figure8) {
   cluster.run(12);
   EXPECT_EQ(cluster[3].disk.term(2), Term{2}) << "index 2 of term 2 is on three of five";
   EXPECT_EQ(cluster[1].status().commit, 0U);
-  // (d) S1 crashes; S5 wins with the votes of S3 and S4 and overwrites it everywhere.
+  // (d) S1 crashes. S5 wins with the votes of S3 and S4, and overwrites index 2 on all servers.
   cluster.stop(1);
   cluster.lose = nullptr;
   cluster.isolate(2);

@@ -25,8 +25,8 @@ constexpr std::array<Millis, 5> clock_pauses{20s, 10min, 9h, 47h, days{3}};
 constexpr int clock_events = 40;
 
 struct ClockNode {
-  Millis error{};                               // of its wall clock
-  std::optional<replica::MajorityClock> clock;  // none while it is stopped
+  Millis error{};  // The offset of the node's wall clock from the true time.
+  std::optional<replica::MajorityClock> clock;  // Empty while the node is stopped.
 };
 
 struct DatedWrite {
@@ -93,7 +93,8 @@ class ClockSimulation {
     nodes_[to].clock->report(voters_[from], count(now_ + nodes_[from].error - delay), monotonic());
   }
 
-  // Nothing changes while time passes, so the reports of the last seconds stand for all.
+  // Advances the time. No fault occurs meanwhile, so it is enough to simulate the clock reports of
+  // the last few seconds.
   void run_for(Millis time) {
     const Millis end = now_ + time;
     for (now_ = std::max<Millis>(now_ + 1s, end - 2s); now_ <= end; now_ += 1s) {
@@ -162,7 +163,7 @@ class ClockSimulation {
     while (running() < quorum()) start(any_node());
   }
 
-  // The leader reads reports that have waited for it.
+  // Stalls the leader for 30 seconds. It then receives the outdated clock reports that queued up.
   void stall_leader() {
     note("the leader stalls");
     run_for(1s);
@@ -198,7 +199,7 @@ class ClockSimulation {
 
   // --- writes ---
 
-  // Returns whether a majority confirmed the time.
+  // Applies the command as one log entry. Returns whether a quorum confirmed the entry's time.
   bool apply(record::Command command) {
     if (!nodes_[leader_].clock) elect();
     const replica::EntryTime time = nodes_[leader_].clock->entry_time(term_, monotonic());
@@ -230,7 +231,7 @@ class ClockSimulation {
     return std::chrono::abs(Millis{write.stamp} - write.real) < 2s;
   }
 
-  // --- the end ---
+  // --- recovery and final checks ---
 
   void recover() {
     start_all();
@@ -264,7 +265,7 @@ class ClockSimulation {
     const record::Revision last = state_.counters().revision;
     run_for(retention + 1min);
     write();
-    // A leader adds entries while rows are overdue.
+    // A real leader keeps appending entries while expired rows remain to be removed.
     for (int step = 0; step < 16 && declarations_.is_expiry_behind(); ++step) write();
     require(state_.counters().floor >= last, "everything expires after a recovery");
   }
@@ -275,7 +276,7 @@ class ClockSimulation {
   std::vector<ClockNode> nodes_;
   std::vector<NodeId> voters_;
   bool most_clocks_fail_ = false;
-  Millis now_ = days{20'800};  // the true time
+  Millis now_ = days{20'800};  // The true time, counted from the Unix epoch.
   std::size_t leader_ = 0;
   std::uint64_t term_ = 1;
   record::MemoryState state_;

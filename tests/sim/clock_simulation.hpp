@@ -11,7 +11,7 @@ namespace mainstay::sim {
 
 struct ClockViolation {
   std::string invariant;
-  std::string what;  // with the events that led to it
+  std::string what;  // The failure message, with the events that led to it.
 };
 
 // The same seed always gives the same result.

@@ -1,5 +1,5 @@
-// mainstay-corruption: the corruption matrix, printed as a table, and written as
-// a report in Markdown.
+// The mainstay-corruption program. It runs the corruption matrix, which tests every kind of damage
+// to every file of a node. It prints the results as a table and can write a Markdown report.
 #include <cstdio>
 #include <ctime>
 #include <fstream>
@@ -16,7 +16,7 @@
 namespace mainstay::sim {
 namespace {
 
-// Of the tree that this is started in; "" without git.
+// Returns the git commit of the current directory, or an empty string if git is unavailable.
 std::string commit() {
   std::string found;
   std::FILE* const git = ::popen("git describe --always --dirty 2>/dev/null", "r");
@@ -78,7 +78,8 @@ constexpr const char* not_shown = R"(
 
 bool write_report(const std::string& path, const MatrixOptions& options,
                   const std::vector<MatrixResult>& results) {
-  const std::string tree = commit();  // before the report changes it
+  // This comes first, because writing the report could make the working tree dirty.
+  const std::string tree = commit();
   std::ofstream file{path};
   file << introduction << "| condition | value |\n|---|---|\n"
        << fmt::format("| date | {:%Y-%m-%d %H:%M} UTC |\n", fmt::gmtime(std::time(nullptr)))

@@ -39,7 +39,9 @@ std::vector<MatrixCase> cases_of(const MatrixOptions& options) {
   return cases;
 }
 
-// What a case says to its parent: outcomes, acknowledged, failure; one line.
+// Runs one case in a child process, and returns the line to send to the parent. The line holds the
+// number of acknowledged writes, one digit for each outcome, and the failure message if there is
+// one.
 std::string run_case(const MatrixCase& one) {
   harness::SeedOptions options;
   options.seed = one.seed;

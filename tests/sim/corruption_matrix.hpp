@@ -1,5 +1,6 @@
-// The corruption matrix: every file of a node × every kind of damage × every moment, on one of
-// three nodes and on two of five; each case a simulated cluster in a process of its own.
+// The corruption matrix tests every combination of a node's file, a kind of damage, and a moment at
+// which the damage occurs. Each combination is applied to one of three nodes and to two of five.
+// Each case runs a simulated cluster in its own process.
 #pragma once
 
 #include <cstdint>
@@ -19,24 +20,29 @@ struct MatrixCase {
 
 struct MatrixResult {
   MatrixCase which;
-  std::vector<harness::DamageOutcome> outcomes;  // by victim
+  std::vector<harness::DamageOutcome> outcomes;  // The outcome for each damaged node.
+  // The number of writes that the cluster acknowledged.
   std::uint64_t acknowledged = 0;
-  std::string failure;  // "": all demands hold
+  std::string failure;  // Empty if the case passed.
 };
 
 struct MatrixOptions {
   std::uint64_t seed = 1;
-  std::uint32_t rounds = 1;  // each with every case, other places in the files
+  // Each round repeats the cases with other seeds, so it damages other positions in the files.
+  std::uint32_t rounds = 1;
   std::uint32_t jobs = 1;
-  std::uint32_t one_in = 1;  // only so many of the cases, others in each round
+  // Only one in this many cases runs. The selection shifts with each round.
+  std::uint32_t one_in = 1;
 };
 
-// `progress`: a line for each failure as it is found; may be null.
+// Runs all cases. Unless `progress` is null, it receives a line for each failure as soon as it
+// occurs.
 std::vector<MatrixResult> run_matrix(const MatrixOptions& options, std::ostream* progress);
 
-// As a table of the report: file × damage, with how often each outcome was met.
+// Formats the report's table, which counts the outcomes for each file and kind of damage.
 std::string table_of(const std::vector<MatrixResult>& results);
-// One line: cases, victims, outcomes, acknowledged writes, failures.
+// Returns one line with the totals of cases, damaged nodes, outcomes, acknowledged writes and
+// failures.
 std::string summary_of(const std::vector<MatrixResult>& results);
 
 }  // namespace mainstay::sim

@@ -1,5 +1,5 @@
-// mainstay-sim: whole clusters in virtual time, many seeds, one line of result. A failing seed
-// prints the command that replays it.
+// The mainstay-sim program. It simulates whole clusters in virtual time for many seeds, and prints
+// a one-line summary. For a failing seed, it prints the command that replays the seed.
 #include <iostream>
 
 #include <CLI/CLI.hpp>
@@ -32,7 +32,7 @@ int main(int argc, char** argv) {
   app.add_flag("--quiet", quiet, "only the closing line");
   app.add_option("--replay,--transcript", replay, "run this one seed and print what happens");
 #ifdef MAINSTAY_MUTANTS
-  // The mutation gate: this program has the planted bugs in it.
+  // These options exist only in the build for mutation testing, which contains the planted bugs.
   std::vector<std::string> mutants;
   bool gate = false;
   bool list = false;

@@ -16,7 +16,8 @@ std::vector<Mutant> all_mutants() {
 
 namespace {
 
-// Seeds it took: workers finish out of order, but each seed's verdict depends on the seed alone.
+// Returns how many seeds were needed to catch the bug. Workers finish out of order, but a seed's
+// result depends only on the seed, so the lowest failing seed counts.
 std::uint64_t seeds_until(const RunSummary& summary, const RunOptions& options) {
   std::uint64_t first = options.first + options.seeds;
   for (const Failure& failure : summary.failed) first = std::min(first, failure.seed);

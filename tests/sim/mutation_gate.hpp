@@ -1,5 +1,5 @@
-// Is the simulator good enough? Each planted bug of mutants.def is switched on alone and must be
-// caught. Only in mainstay-sim-mutants.
+// The mutation gate tests the simulator itself. It enables each planted bug of mutants.def in turn,
+// and requires the simulator to catch it. This code is built only into mainstay-sim-mutants.
 #pragma once
 
 #include <ostream>
@@ -12,13 +12,13 @@ namespace mainstay::sim {
 
 struct Mutant {
   std::string name;
-  std::string kind;      // safety, liveness or zones
-  std::string sentence;  // what the bug does
+  std::string kind;      // How the bug is caught: "safety", "liveness" or "zones".
+  std::string sentence;  // A description of the bug.
 };
 std::vector<Mutant> all_mutants();
 
-// Runs seeds against each of `names` (empty: all) until one fails, at most options.seeds. Prints a
-// table; true if all were caught.
+// Enables each bug in `names`, or every bug if `names` is empty, and runs up to options.seeds seeds
+// until one fails. Prints a table and returns true if all bugs were caught.
 bool run_gate(const std::vector<std::string>& names, const RunOptions& options, std::ostream& out);
 
 }  // namespace mainstay::sim

@@ -27,19 +27,20 @@ namespace {
 using harness::SeedOptions;
 using harness::SeedResult;
 
-// How many seeds a worker runs before it is replaced: forking anew costs little and keeps its
-// memory small.
+// A worker is replaced after this many seeds. Forking is cheap, and replacing the worker keeps its
+// memory use small.
 constexpr std::uint64_t seeds_per_worker = 50;
-// Of processor time: on a machine that is loaded or paused a good seed must not look like a bug.
+// This limits CPU time, so that a correct seed does not fail on a loaded or paused machine.
 constexpr double seed_seconds_max = 120;
-// Waiting for something that never comes takes none.
+// A seed that blocks forever uses no CPU time, so wall-clock time is limited too.
 constexpr double seed_wall_seconds_max = 20 * seed_seconds_max;
 
 struct Worker {
   pid_t pid = 0;
-  int results = -1;        // lines of text from the worker
-  int errors = -1;         // what it wrote to standard error: the assertion, should one fail
-  std::uint64_t seed = 0;  // in progress
+  int results = -1;  // The descriptor from which the worker's result lines are read.
+  // The descriptor from which the worker's standard error is read. It reports failed assertions.
+  int errors = -1;
+  std::uint64_t seed = 0;  // The seed that is running.
   std::uint64_t next = 0, end = 0;
   std::string partial;
   std::string error_text;
@@ -51,7 +52,7 @@ double seconds_since(std::chrono::steady_clock::time_point begun) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
 }
 
-// What a process has used so far; nothing when it has ended.
+// Returns the CPU time that a process has used, or 0 if the process has ended.
 double processor_seconds(pid_t pid) {
   clockid_t clock{};
   timespec used{};
@@ -141,7 +142,7 @@ class Pool {
 
  private:
   std::pair<std::uint64_t, std::uint64_t> take() {
-    // Small portions at the end, so that no worker is left alone with many.
+    // The portions shrink towards the end, so that no worker is left running many seeds alone.
     const std::uint64_t left = end_ - next_;
     const std::uint64_t portion_max = options_.stop_on_failure ? 2 : seeds_per_worker;
     const std::uint64_t portion =
@@ -268,8 +269,8 @@ class Pool {
     summary_.quarantines += quarantines;
   }
 
-  // A worker that died in the middle of a seed: that seed failed; the rest of its portion goes on
-  // elsewhere.
+  // Reaps a worker. If the worker died during a seed, that seed counts as failed, and another
+  // worker runs the remaining seeds of its portion.
   void bury(Worker& worker, bool stopped) {
     int status = 0;
     ::waitpid(worker.pid, &status, 0);
@@ -287,7 +288,7 @@ class Pool {
   }
 
   static void remove_leftovers(pid_t pid) {
-    std::error_code ignored;  // files of a dead worker on a memory file system
+    std::error_code ignored;  // A failure to remove a dead worker's temporary files is harmless.
     const std::filesystem::path base =
         std::filesystem::exists("/dev/shm") ? "/dev/shm" : std::filesystem::temp_directory_path();
     const std::string prefix = "mainstay-sim-" + std::to_string(pid) + "-";

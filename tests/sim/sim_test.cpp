@@ -1,4 +1,5 @@
-// A bounded number of seeds for every change; mainstay-sim runs as many as wanted.
+// Runs a small number of simulator seeds, as a check for every change. Use mainstay-sim to run
+// more.
 #include <iostream>
 #include <sstream>
 
@@ -26,8 +27,8 @@ TEST(Simulator, ThreeToSevenNodes) {
   const RunSummary summary = run_seeds(options);
   EXPECT_EQ(summary.failures, 0u);
   EXPECT_EQ(summary.seeds, options.seeds);
-  // The nemesis must not keep the cluster from working: a simulation in which nothing happens
-  // proves nothing.
+  // The injected faults must not stop the cluster from doing work, because a simulation in which
+  // nothing happens proves nothing.
   EXPECT_GT(summary.acknowledged, 20 * options.seeds);
   EXPECT_GT(summary.faults, 10 * options.seeds);
   EXPECT_GT(summary.changes, 40 * options.seeds);
@@ -56,9 +57,9 @@ TEST(Simulator, LeadershipSettlesAcrossZones) {
   EXPECT_EQ(summary.seeds, options.seeds);
 }
 
-// Each seed reaches a case that one seed in thousands meets, as a line of its transcript proves.
-// A new random draw in the harness moves the cases. To find another seed, search the output of
-// `mainstay-sim --replay SEED` for the line.
+// Each of these seeds reaches a case that occurs once in thousands of seeds. The listed line in its
+// transcript proves that. Adding a random draw to the harness changes which seeds reach the cases.
+// To find another seed, search the output of `mainstay-sim --replay SEED` for the line.
 TEST(Simulator, RareCases) {
   start_logging({LogLevel::error, false});
   const std::pair<std::uint64_t, const char*> cases[] = {
@@ -89,8 +90,8 @@ TEST(Simulator, OtherSeedOtherTrace) {
             harness::run_seed({2, 0, false, nullptr}).trace_hash);
 }
 
-// What a node recorded of its inputs, through bytes and back, makes a fresh core end where that
-// node ended.
+// A node's recorded inputs are encoded, decoded and replayed in a fresh Raft core. That core must
+// end in the same state as the node.
 TEST(InputRing, RecordingReplays) {
   harness::Simulation simulation{{3, 3, false, nullptr}};
   ASSERT_FALSE(harness::run(simulation).failed);

@@ -1,4 +1,4 @@
-// Rules for the Markdown documents: links lead somewhere, and prose uses the standard terms.
+// Checks the Markdown documents for broken links and for non-standard terms.
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -11,11 +11,12 @@ namespace mainstay::tidy {
 namespace {
 
 struct RetiredTerm {
-  std::string_view phrases;  // in lower case, separated by '|'
+  std::string_view phrases;  // Lower-case phrases, separated by '|'.
   std::string_view instead;
 };
 
-// "Behind" is right for replication lag, so only its uses for order are listed.
+// The word "behind" is correct for replication lag, so only the phrases that use it to mean
+// "before" or "after" are listed.
 constexpr std::array retired_terms{
     RetiredTerm{"counterpart|counterparts", "external system"},
     RetiredTerm{"spoilt", "corrupted"},
@@ -43,7 +44,7 @@ char lower_case(char c) {
   return static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
 }
 
-// Replaces [begin, end) with `filler`. Line ends stay, so offsets still give line numbers.
+// Overwrites [begin, end) with `filler`. Newlines are kept, so offsets still map to line numbers.
 void overwrite(std::string& text, std::size_t begin, std::size_t end, char filler) {
   for (std::size_t i = begin; i < std::min(end, text.size()); ++i)
     if (text[i] != '\n') text[i] = filler;
@@ -52,7 +53,7 @@ void overwrite(std::string& text, std::size_t begin, std::size_t end, char fille
 // The lines of a document, with the lines of fenced code blocks left empty.
 std::vector<std::string> unfenced_lines(const SourceFile& file) {
   std::vector<std::string> lines;
-  std::size_t fence = 0;  // the number of backticks that opened the current block
+  std::size_t fence = 0;  // The number of backticks that opened the current block.
   for (const std::string& line : file.lines) {
     const std::size_t begin = std::min(line.find_first_not_of(" >"), line.size());
     const std::size_t ticks = std::min(line.find_first_not_of('`', begin), line.size()) - begin;
@@ -98,7 +99,8 @@ std::vector<LinkTarget> link_targets(const std::string& prose) {
   return targets;
 }
 
-// The anchor that GitHub and the site give to a heading: "Run `a.b` now" -> "run-ab-now".
+// Returns the anchor that GitHub and the documentation site generate for a heading. For example,
+// "Run `a.b` now" becomes "run-ab-now".
 std::string anchor_of(std::string heading) {
   for (const LinkTarget& target : link_targets(heading))
     overwrite(heading, target.offset, target.offset + target.text.size(), '~');
@@ -133,7 +135,7 @@ std::set<std::string> anchors_of(const SourceFile& file) {
 
 using AnchorsByPage = std::map<std::string, std::set<std::string>>;
 
-// What is wrong with a link on `page`; empty if it works.
+// Returns an error message for a broken link on `page`, or an empty string if the link works.
 std::string link_fault(const Tree& tree, const AnchorsByPage& anchors, const std::string& page,
                        const std::string& target) {
   const std::size_t hash = target.find('#');
@@ -150,7 +152,8 @@ std::string link_fault(const Tree& tree, const AnchorsByPage& anchors, const std
   return known->second.contains(target.substr(hash + 1)) ? "" : "no such heading: " + target;
 }
 
-// Where `phrase` ends if it stands at `at`, perhaps over a line break; else npos.
+// Returns the end of `phrase` if it occurs at offset `at`, or npos otherwise. The match may span a
+// line break.
 std::size_t phrase_end(const std::string& prose, std::size_t at, std::string_view phrase) {
   for (const char c : phrase) {
     if (at >= prose.size()) return std::string::npos;

@@ -1,4 +1,5 @@
-// Which file may include which.
+// Checks each #include against the allowed dependencies between folders (layers.txt) and on
+// third-party libraries (doors.txt).
 #include <algorithm>
 #include <optional>
 #include <sstream>
@@ -18,7 +19,8 @@ struct Include {
 std::vector<Include> includes_of(const SourceFile& file) {
   std::vector<Include> includes;
   for (std::size_t i = 0; i < file.code.size(); ++i) {
-    // In the blanked line a quoted path is gone; there it only tells whether this is code.
+    // Quoted paths are blanked out in `code`, so it only shows whether the #include is real code.
+    // The path is read from the original line.
     const std::size_t at = file.code[i].find_first_not_of(' ');
     if (at == std::string::npos || file.code[i].compare(at, 8, "#include") != 0) continue;
     const std::string& line = file.lines[i];
@@ -36,7 +38,8 @@ const Row* row_of(const Table& table, std::string_view key) {
   return at == table.end() ? nullptr : &*at;
 }
 
-// The innermost folder with a row of its own; without one, the second from the top.
+// Returns the innermost folder of `path` that has its own row in `layers`. If there is none,
+// returns the path's first two components.
 std::string folder_of(const Table& layers, std::string_view path) {
   for (std::size_t end = path.rfind('/'); end != std::string_view::npos && end > 0;
        end = path.rfind('/', end - 1))
@@ -49,7 +52,7 @@ const Row* layer_of(const Table& layers, const std::string& folder) {
   return in_folder(folder, "actors") ? row_of(layers, "actors/<x>") : nullptr;
 }
 
-// A row names folders, each with all that is in it.
+// Returns whether `target` is in one of the folders that the row lists, or in a subfolder.
 bool allowed_by(const Row& layer, std::string_view target) {
   if (layer.value == "*") return true;
   std::istringstream folders{layer.value};
@@ -58,7 +61,7 @@ bool allowed_by(const Row& layer, std::string_view target) {
   return false;
 }
 
-// actors/x may see actors/y/y_api.hpp.
+// An actor in actors/x may include another actor's interface header, actors/y/y_api.hpp.
 bool is_api_of_another(const std::string& folder, const std::string& target_folder,
                        const std::string& target) {
   if (!in_folder(folder, "actors") || !in_folder(target_folder, "actors") || folder == "actors/kit")

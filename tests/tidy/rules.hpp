@@ -1,5 +1,5 @@
-// The rules of the house that a compiler does not check. Each returns what it found, with the way
-// to mend it.
+// Checks the project's coding and documentation rules that a compiler cannot check. Each function
+// returns the violations that it finds, with advice on how to fix them.
 #pragma once
 
 #include <map>
@@ -13,14 +13,15 @@ namespace mainstay::tidy {
 
 struct Finding {
   std::string path;
-  std::size_t line = 0;  // from 1; 0: the file as a whole
+  std::size_t line = 0;  // Counts from 1. Line 0 means the whole file.
   std::string rule;
   std::string message;
 };
 
 std::string to_string(const Finding& finding);
 
-// Lines of the form "key : value", "#" starts a comment line. Keys keep their order in the file.
+// One "key : value" line of a table file. Lines that start with "#" are comments. A Table keeps the
+// rows in file order.
 struct Row {
   std::string key;
   std::string value;
@@ -33,39 +34,48 @@ using Tree = std::vector<SourceFile>;
 
 // --- includes (includes.cpp) ---
 
-// Every include of the project's own headers obeys layers.txt and is written from the top.
+// Checks that every include of a project header is allowed by layers.txt and gives the path from
+// the repository root.
 Findings check_layers(const SourceFile& file, const Table& layers);
-// Every include of an outside header goes through its door (doors.txt).
+// Checks that third-party headers are included only in the folders that doors.txt lists for them.
 Findings check_doors(const SourceFile& file, const Table& doors);
 
 // --- one file at a time (text.cpp) ---
 
-Findings check_shape(const SourceFile& file);    // length, lines, tabs, final newline, #pragma once
-Findings check_words(const SourceFile& file);    // what must not stand in the code
-Findings check_catches(const SourceFile& file);  // no catch (...) that swallows
-Findings check_usings(const SourceFile& file);   // a source uses each name that it shortens
+// Checks the file's length, line lengths, tabs, final newline and #pragma once.
+Findings check_shape(const SourceFile& file);
+Findings check_words(const SourceFile& file);  // Checks for forbidden words and calls.
+// Checks that no catch (...) swallows an exception.
+Findings check_catches(const SourceFile& file);
+// Checks that a source file has no unused using-declaration.
+Findings check_usings(const SourceFile& file);
 
 // --- Markdown documents (documents.cpp) ---
 
-// Every link to a path in the tree leads to a file or folder, and every anchor to a heading.
+// Checks that every relative link points to an existing file or folder, and every anchor to a
+// heading.
 Findings check_links(const Tree& tree);
-// Prose uses no retired term. Code blocks and code spans may: they quote the released interface.
+// Checks that prose uses no deprecated term. Code blocks and code spans are exempt, because they
+// quote the released interface.
 Findings check_terms(const SourceFile& file);
 
 // --- the tree as a whole (tree.cpp) ---
 
 Findings check_top_level(const Tree& tree);
-// docs/architecture.md has one row for each folder, and names only folders and files that exist.
+// Checks that docs/architecture.md has one row for each folder, and names only existing folders and
+// files.
 Findings check_source_map(const Tree& tree);
-// Every .cpp is built: the nearest CMakeLists.txt upwards names it.
+// Checks that every .cpp file is built, meaning that a CMakeLists.txt in or above its folder names
+// it.
 Findings check_dead_files(const Tree& tree);
-// Every document with commands is run by a test, or console.txt says why not.
+// Checks that a test runs the commands of every document, unless console.txt gives a reason not to.
 Findings check_console_blocks(const Tree& tree, const Table& console);
 
-// Every `Suite.Test` that docs/contributing/evidence.md names exists.
+// Checks that every `Suite.Test` that docs/contributing/evidence.md names exists.
 Findings check_evidence(const Tree& tree);
 
-// All of the above over a tree, minus what exceptions.txt lists; unused exceptions are findings.
+// Runs all the checks above, and omits the findings that exceptions.txt lists. An unused exception
+// is itself a finding.
 Findings check_tree(const Tree& tree);
 
 }  // namespace mainstay::tidy

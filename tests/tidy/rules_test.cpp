@@ -1,4 +1,4 @@
-// Each rule fires on a planted sample, and is silent on its harmless neighbour.
+// Checks that each rule reports a sample that violates it, and accepts a similar valid sample.
 #include "tests/tidy/rules.hpp"
 
 #include <functional>
@@ -37,7 +37,7 @@ curl/      :
 )");
 
 struct Sample {
-  std::string rule;  // "" where nothing may be found
+  std::string rule;  // The rule that must be reported, or empty if the sample is valid.
   std::string path;
   std::string text;
 };

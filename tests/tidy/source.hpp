@@ -1,5 +1,5 @@
-// The tree as the tidy rules see it: every file's text, and for C++ the same lines with comments
-// and literals blanked out.
+// Loads the source tree for the checks in rules.hpp. Each file has its text and lines. A C++ file
+// also has a copy of its lines with comments and literals blanked out.
 #pragma once
 
 #include <filesystem>
@@ -10,11 +10,13 @@
 namespace mainstay::tidy {
 
 struct SourceFile {
-  std::string path;  // from the top of the tree, with '/'
+  std::string path;  // Relative to the repository root, with '/' as the separator.
   std::string text;
   std::vector<std::string> lines;
   std::vector<std::string>
-      code;  // C++ only: same line numbers, same columns, no comments, no literals
+      // For C++ files, the lines with comments and literals blanked out. Line and column numbers
+      // are preserved.
+      code;
 
   bool is_cpp() const;
   bool is_header() const;
@@ -22,11 +24,12 @@ struct SourceFile {
 
 SourceFile make_source(std::string path, std::string text);
 
-// Every file that belongs to the project, sorted by path; build directories and version control are
-// left out.
+// Returns all files of the project, sorted by path. Build directories and version control data are
+// skipped.
 std::vector<SourceFile> load_tree(const std::filesystem::path& top);
 
-// The path lies in the folder (or is it): in_folder("runtime/base/log.hpp", "runtime/base").
+// Returns whether `path` is `folder` or lies inside it. For example, "runtime/base/log.hpp" is in
+// "runtime/base".
 bool in_folder(std::string_view path, std::string_view folder);
 
 }  // namespace mainstay::tidy

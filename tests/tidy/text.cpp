@@ -1,4 +1,4 @@
-// What one file may look like and what may stand in it.
+// The checks that apply to a single file: its formatting and the constructs that it must not use.
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -23,7 +23,7 @@ bool is_word(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
 }
 
-// `what` stands in `line`, not as a part of a longer name.
+// Returns whether `what` occurs in `line`, other than as part of a longer identifier.
 bool has(const std::string& line, std::string_view what) {
   for (std::size_t at = line.find(what); at != std::string::npos; at = line.find(what, at + 1)) {
     const bool starts = !is_word(what.front()) || at == 0 || !is_word(line[at - 1]);
@@ -34,7 +34,7 @@ bool has(const std::string& line, std::string_view what) {
   return false;
 }
 
-// UTF-8 characters: what an editor shows as columns.
+// Returns the width of the line in columns, counted as UTF-8 characters.
 std::size_t columns(const std::string& line) {
   std::size_t count = 0;
   for (const char c : line) count += (static_cast<unsigned char>(c) & 0xC0) != 0x80;
@@ -43,14 +43,16 @@ std::size_t columns(const std::string& line) {
 
 struct WordRule {
   std::string_view rule;
-  std::string_view words;    // separated by '|'
-  std::string_view folders;  // separated by ' '; "" for everywhere
-  std::string_view except;   // one folder where it is allowed
-  bool in_code;              // in C++ outside comments and literals; else anywhere in any file
+  std::string_view words;    // The forbidden words, separated by '|'.
+  std::string_view folders;  // The folders to check, separated by spaces. Empty means everywhere.
+  std::string_view except;   // A folder that is exempt.
+  // If true, only C++ code outside comments and literals is checked. Otherwise all text of all
+  // files is checked.
+  bool in_code;
   std::string_view message;
 };
 
-// Written in two parts where the rule would else find itself.
+// Some words are split into two literals, so that the rule does not match its own definition.
 constexpr std::array word_rules{
     WordRule{"sleep", "sleep_for|sleep_until|usleep|nanosleep|sleep(", "tests actors runtime", "",
              true,
@@ -58,7 +60,7 @@ constexpr std::array word_rules{
              "a deadline"},
     WordRule{"infinite", "infinite", "actors runtime/daemon tests/actor", "", true,
              "every wait has a deadline: name one from runtime/base/limits.hpp"},
-    // Adapters are plain classes on one thread, without handlers.
+    // Adapters are exempt, because they are plain single-threaded classes without message handlers.
     WordRule{"captures", "[=]|[=,|[&]|[&,", "actors", "actors/adapters", true,
              "a handler outlives its scope: name each capture"},
     WordRule{"clock",
@@ -130,7 +132,7 @@ void check_word(const WordRule& rule, const SourceFile& file, Findings& findings
   }
 }
 
-// The text between the first brace at or after `at` and its partner.
+// Returns the text between the first opening brace at or after `at` and the matching closing brace.
 std::string block_after(const std::string& code, std::size_t at) {
   const std::size_t open = code.find('{', at);
   std::size_t depth = 0;
@@ -153,7 +155,7 @@ Findings check_shape(const SourceFile& file) {
     report(0, std::to_string(file.lines.size()) + " lines, at most " +
                   std::to_string(file_lines_max) + ": split it by topic");
   for (std::size_t i = 0; i < file.lines.size(); ++i) {
-    // A .def file is a table: one row a line, however long its sentences.
+    // A .def file is a table with one row per line, so its lines may have any length.
     if (columns(file.lines[i]) > line_columns_max && !file.path.ends_with(".def"))
       report(i + 1, "more than " + std::to_string(line_columns_max) + " columns: break the line");
     if (file.lines[i].find('\t') != std::string::npos) report(i + 1, "a tab: use spaces");
@@ -173,7 +175,8 @@ Findings check_words(const SourceFile& file) {
   return findings;
 }
 
-// clang-tidy reads several sources as one, and then takes their names for those of a header.
+// Finds unused using-declarations. clang-tidy cannot, because it checks several sources as one unit
+// and then treats them like headers.
 Findings check_usings(const SourceFile& file) {
   Findings findings;
   if (!file.is_cpp() || file.is_header()) return findings;

@@ -1,4 +1,4 @@
-// The rules of the house, run over the whole tree.
+// Runs the project's coding and documentation rules (rules.hpp) over the whole source tree.
 #include <gtest/gtest.h>
 
 #include "tests/tidy/rules.hpp"

@@ -1,4 +1,5 @@
-// Rules about the tree as a whole: what lies where, and what belongs together.
+// The checks that need the whole source tree: where files may be, and whether the build files and
+// documents match the sources.
 #include <algorithm>
 #include <cctype>
 #include <iterator>
@@ -29,7 +30,8 @@ std::string trimmed(std::string_view text) {
   return std::string{text.substr(first, text.find_last_not_of(" \t\r") - first + 1)};
 }
 
-// The source map has all folders of the node's code, and the upper levels of the others.
+// Returns whether the source map (docs/architecture.md) must list `folder`. It lists all folders of
+// the node's code, and only the upper levels of the other folders.
 bool needs_row(const std::string& folder) {
   return in_folder(folder, "runtime") || in_folder(folder, "actors") ||
          std::count(folder.begin(), folder.end(), '/') <= (folder.starts_with('.') ? 0 : 1);
@@ -43,7 +45,7 @@ std::set<std::string> folders_of(const Tree& tree) {
   return folders;
 }
 
-// "TEST_F(Suite, Test) {" -> "Suite.Test"
+// Adds "Suite.Test" to `tests` for a line such as "TEST_F(Suite, Test) {".
 void add_test_of(const std::string& line, std::set<std::string>& tests) {
   const std::size_t open = line.find('(');
   const std::size_t comma = line.find(", ", open);
@@ -53,7 +55,8 @@ void add_test_of(const std::string& line, std::set<std::string>& tests) {
                line.substr(comma + 2, close - comma - 2));
 }
 
-// "class Suite(...):" and below it "    def test_name(self):" -> "Suite.test_name"
+// Adds "Suite.test_name" to `tests` for a line "def test_name(self):" inside "class Suite(...):".
+// `suite` carries the class name from line to line.
 void add_python_test_of(const std::string& line, std::string& suite, std::set<std::string>& tests) {
   const std::size_t open = line.find('(');
   if (open == std::string::npos) return;
@@ -79,7 +82,7 @@ std::vector<std::string> code_spans_in(const std::string& line) {
   return spans;
 }
 
-// The form is Suite.Test. File names and the like begin with a small letter.
+// A test name has the form Suite.Test. File names and similar spans begin with a lower-case letter.
 bool names_test(const std::string& span) {
   return std::isupper(static_cast<unsigned char>(span[0])) != 0 &&
          span.find('.') != std::string::npos;
@@ -160,8 +163,7 @@ Findings check_dead_files(const Tree& tree) {
       named = lists != nullptr &&
               lists->text.find(file.path.substr(folder.size() + 1)) != std::string::npos;
     }
-    // What is built from elsewhere: headers' own helper of the build system, and projects of their
-    // own.
+    // Files in config/cmake are exempt, because the build system compiles them in other ways.
     if (!named && !in_folder(file.path, "config/cmake"))
       findings.push_back(
           {file.path, 0, "dead files", "is not built: name it in a CMakeLists.txt, or remove it"});

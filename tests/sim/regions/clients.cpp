@@ -36,7 +36,7 @@ record::Command post_command(const char* ledger, std::string id, std::int64_t qu
   return record::single({ActionKind::post, ledger, std::move(id), Bytes{std::move(entry)}});
 }
 
-// What an entry adds to the shelf.
+// Returns the amount by which a ledger entry changes the balance at the location "shelf".
 std::int64_t shelf_change(const json::Value& entry) {
   const std::int64_t quantity = std::stoll(json::text_of(entry, "quantity"));
   return json::find(entry, "/to/place")->text() == "shelf" ? quantity : -quantity;
@@ -77,7 +77,7 @@ void Clients::act(Site& site) {
     site.must_run(put_command(record::system_collection::audit, unique(), "{}"));
 }
 
-// A part has the member "a" or "b", of which the schema may require either.
+// A written document has the JSON field "a" or "b". The schema of `parts` may require either.
 Action Clients::document_action(const Site& site, const char* collection) {
   const std::string key = "k" + std::to_string(stage_.below(4));
   if (is_present(site, collection, key) && stage_.chance(45)) {
@@ -156,8 +156,9 @@ bool Clients::increment(Site& site) {
   return true;
 }
 
-// A take-over estimates the peer's clock from its last page. A step of a clock, or a page that was
-// very late, makes that estimate wrong.
+// Checks that the counter's timestamps keep increasing when its home moves to the other region. A
+// region that takes over estimates the peer's clock from the last page of changes that it received.
+// A clock step or a very late page makes that estimate wrong, so such runs skip the check.
 void Clients::check_later_holder_wins(const Site& site) {
   if (stage_.has_two_primaries || stage_.has_lost_region || stage_.has_clock_steps ||
       stage_.has_freezes)
@@ -225,7 +226,8 @@ void Clients::change_declaration(Site& site) {
     stage_.count("declarations");
 }
 
-// The primary declares the collection, and the other region writes once that has arrived.
+// Only the primary declares the collection. The other region writes to it once the declaration has
+// been replicated.
 void Clients::use_new_collection(Site& site) {
   const std::string name = "extra-" + std::to_string(stage_.now / std::chrono::seconds{100});
   if (site.state().find_collection(name))

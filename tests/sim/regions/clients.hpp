@@ -1,5 +1,6 @@
-// The applications of the region simulator. They write in both regions, and check what they can
-// tell from their own requests: homes, counters, bounds and retries.
+// The client applications of the region simulator. They write in both regions, and check home
+// regions, counters, ledger bounds and retries against their own requests. The home of a collection
+// determines the only region that may write to it.
 #pragma once
 
 #include <optional>
@@ -11,11 +12,13 @@
 
 namespace mainstay::sim::regions {
 
-inline constexpr const char* orders = "orders";      // last_writer_wins; the hub exports it
-inline constexpr const char* parts = "parts";        // its schema, rule and index keep changing
-inline constexpr const char* counters = "counters";  // home_region, in the default home
-inline constexpr const char* stock = "stock";        // a ledger with a bound and its own home
-inline constexpr const char* moves = "moves";        // a ledger without a bound
+// Uses last_writer_wins. The integration hub exports this collection.
+inline constexpr const char* orders = "orders";
+// The schema, conflict rule and index of this collection keep changing.
+inline constexpr const char* parts = "parts";
+inline constexpr const char* counters = "counters";  // Uses home_region, with the default home.
+inline constexpr const char* stock = "stock";        // A ledger with a bound and its own home.
+inline constexpr const char* moves = "moves";        // A ledger without a bound.
 
 class Clients {
  public:
@@ -27,12 +30,13 @@ class Clients {
   void act(Site& site);
   // Writes the same record in both regions at the same moment, which can give equal timestamps.
   void collide(Site& one, Site& other);
-  // Repeats a request of the other region, once its commit has arrived at `site`.
+  // Retries a request that the other region has committed, once that commit has reached `site`.
   void retry_in(Site& site);
-  // Whether the region accepts a write to a collection with a home.
+  // Returns whether the region accepts a write to a collection with a home.
   bool can_write(Site& site, const char* collection);
 
-  // A region has joined. Earlier requests may have expired, or been destroyed with a region.
+  // Call this when a region has joined. Earlier requests can no longer be retried, because they may
+  // have expired or been lost with a region.
   void forget_requests();
   // REQUIRES: both regions have caught up.
   void check_counter(const Site& site) const;
@@ -54,7 +58,7 @@ class Clients {
   void change_declaration(Site& site);
   void use_new_collection(Site& site);
   void settle_conflict(Site& site);
-  // Runs a command that only the holder of the collection's home may run.
+  // Runs a command that only the collection's home region may run. Returns false if it is rejected.
   bool run_at_home(Site& site, const char* collection, record::Command command);
   void check_later_holder_wins(const Site& site);
   void add_stock(std::int64_t quantity);
@@ -64,7 +68,8 @@ class Clients {
   std::uint64_t increments_ = 0;
   HlcStamp last_increment_;
   std::int64_t stock_ = 0;
-  std::vector<std::pair<const char*, std::string>> entries_;  // ledger and id
+  // The ledger and ID of each posted entry.
+  std::vector<std::pair<const char*, std::string>> entries_;
   std::set<std::string> reversed_;
   std::optional<Retry> retry_;
 };

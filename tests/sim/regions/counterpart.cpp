@@ -12,7 +12,7 @@ using integration::EffectResult;
 
 namespace {
 
-constexpr std::uint64_t call_timeout_ms = 10'000;  // the default of a definition
+constexpr std::uint64_t call_timeout_ms = 10'000;  // The default of an adapter definition.
 constexpr std::uint64_t settle_ms = 2'000;
 
 }  // namespace
@@ -21,8 +21,9 @@ Result<std::vector<json::Value>> Counterpart::decode(const integration::RawMessa
   return fail(Errc::unsupported, "the counterpart sends no messages");
 }
 
-// Doubt can end without the record of a call. As after a restore, the hub may then use its number
-// for another state, and relies on the counterpart to say so.
+// The verification after a take-over can end although the record of an earlier call is missing. The
+// hub may then reuse that call's revision number for another state, as it may after a restore. It
+// relies on the external system to report the reuse.
 bool Counterpart::is_known_otherwise(const Effect& effect) const {
   const auto known = keys_.find(effect.key);
   return (stage_.has_lost_region || stage_.has_ended_doubt) && known != keys_.end() &&
@@ -68,14 +69,14 @@ void Counterpart::carry_out(const Effect& effect) {
   stage_.count("effects");
   require(keys_.emplace(effect.key, state).second || stage_.has_two_primaries,
           "no effect happens twice", "{}", effect.key);
-  // After a take-over, as after a restore, a state may be sent again under another number.
+  // After a take-over, as after a restore, a state may be sent again with another revision number.
   require(states_.insert(state).second || stage_.has_take_over, "a hand-over repeats nothing",
           "{} has the state {} again", effect.key, state);
   last_state_[effect.subject] = state;
 }
 
 void Counterpart::check_last_versions(const Site& site) const {
-  // A region may have used a number for a version of which no trace is left.
+  // In these runs, a region may have used a revision number for a version that has been lost.
   if (uses_revisions_ && (stage_.has_lost_region || stage_.has_two_primaries)) return;
   record::scan_rows(site.state(), orders, "", [&](std::string_view key, const json::Value& value) {
     const std::string state = json::text_of(value, "state");

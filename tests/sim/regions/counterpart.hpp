@@ -1,5 +1,6 @@
-// The external system of the region simulator, which both regions call. Like the worst real ones,
-// it has no idempotency keys, and a call can take effect after its caller has died.
+// The simulated external system (Counterpart) that both regions call. Like the worst real systems,
+// it does not deduplicate by idempotency key, and a call can take effect after its caller has died.
+// An Effect is one outbound operation.
 #pragma once
 
 #include <map>
@@ -12,12 +13,13 @@
 
 namespace mainstay::sim::regions {
 
-// Thrown from a call whose worker dies before it has the answer.
+// Thrown from a call to simulate that the calling worker dies before the response arrives.
 struct KilledInCall {};
 
 class Counterpart final : public integration::Adapter {
  public:
-  // With `uses_revisions`, the effects of an order are numbered. Otherwise each state has a key.
+  // With `uses_revisions`, the outbound operations of an order are keyed by the order and a
+  // revision number. Otherwise, they are keyed by the order and its state.
   Counterpart(Stage& stage, bool uses_revisions) : stage_{stage}, uses_revisions_{uses_revisions} {}
 
   integration::AdapterTraits traits() const override { return {.has_effects = true}; }
@@ -25,9 +27,10 @@ class Counterpart final : public integration::Adapter {
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
 
-  // Carries out the calls of dead workers whose time has come.
+  // Carries out the delayed calls that are due. Their workers have already died.
   void finish_late_calls();
-  // The next call takes effect as late as its timeout and `settle` allow, and its worker dies.
+  // Makes the next call kill its worker and take effect at the latest allowed time, which is the
+  // call timeout plus the `settle` time.
   void delay_next_call(bool is_delayed) { is_next_delayed_ = is_delayed; }
   bool has_late_calls() const { return !late_.empty(); }
   bool uses_revisions() const { return uses_revisions_; }
@@ -36,15 +39,18 @@ class Counterpart final : public integration::Adapter {
   void check_last_versions(const Site& site) const;
 
  private:
+  // Returns whether the operation's key was already used for a different state.
   bool is_known_otherwise(const integration::Effect& effect) const;
   void carry_out(const integration::Effect& effect);
 
   Stage& stage_;
   const bool uses_revisions_;
   bool is_next_delayed_ = false;
-  std::map<std::string, std::string> keys_;  // with the state that each has sent
+  // The state that was received under each operation key.
+  std::map<std::string, std::string> keys_;
   std::set<std::string> states_;
-  std::map<std::string, std::string, std::less<>> last_state_;  // by order
+  // The last state received for each order.
+  std::map<std::string, std::string, std::less<>> last_state_;
   std::multimap<Millis, integration::Effect> late_;
 };
 

@@ -12,7 +12,8 @@ namespace {
 
 namespace system = record::system_collection;
 
-// Of the collections that the simulator uses, those that must never cross the link.
+// Returns whether a record must never be replicated to the other region. This covers only the
+// collections that the simulator uses.
 bool stays_local(std::string_view collection, std::string_view key) {
   const std::string_view name = collection == system::collections ? key : collection;
   return name == system::regions || name == system::time || name == system::audit ||
@@ -157,7 +158,8 @@ void History::see_merge(std::size_t side, Key& key, const record::Record& record
 void History::see_conflict(std::size_t side, const std::string& id) {
   const record::StateReader& state = sides_[side].site->state();
   const auto conflict = record::find_conflict(state, id);
-  if (!conflict) return;  // It was settled, or this is the record with a losing value.
+  // The conflict is already resolved, or this record only holds a losing value.
+  if (!conflict) return;
   conflicts_.push_back(*conflict);
   if (conflict->reason != record::ConflictReason::concurrent_write) {
     const bool is_bound = conflict->reason == record::ConflictReason::bound_broken;
@@ -177,8 +179,8 @@ void History::see_conflict(std::size_t side, const std::string& id) {
   if (loser->stamp == winner->stamp) stage_.count("ties");
 }
 
-// A version that the peer has held can only be replaced knowingly, so every version needs to be
-// checked just once: when the peer's position passes it.
+// Checks the peer's writes that this side has just merged. One check for each version is enough.
+// Once a version has been current on a side, only a later version can replace it there.
 void History::check_merged(std::size_t side) {
   const Site& site = *sides_[side].site;
   const record::Revision position = record::read_pairing(site.state()).position;

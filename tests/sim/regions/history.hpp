@@ -1,6 +1,7 @@
-// Every version that the two regions of one pairing have written, and what became of it. It reads
-// each commit as it is applied, and checks the promises about merging. It never forgets a deletion,
-// and it has its own list of local collections, so it does not share the mistakes of the merge.
+// The reference model for merging between two paired regions. History reads each commit as it is
+// applied, tracks every record version that either region has written, and checks the merge
+// guarantees. It keeps deletions forever and has its own list of region-local collections, so that
+// it does not share the bugs of the merge code.
 #pragma once
 
 #include <array>
@@ -22,14 +23,14 @@ class History {
   History(const History&) = delete;
   History& operator=(const History&) = delete;
 
-  // The backup from which the second region will join is taken now.
+  // Call this when the backup from which the second region will join is taken.
   void back_up();
-  // The second region has joined from that backup. It is side 1.
+  // Call this when the second region has joined from that backup. That region is side 1.
   void join(Site& second);
 
-  // Whether each region has merged everything that the other has written.
+  // Returns whether each region has merged all writes of the other.
   bool is_merged() const { return sides_[0].unmerged.empty() && sides_[1].unmerged.empty(); }
-  // The conflicts that were recorded, including those that have been settled since.
+  // Returns all recorded conflicts, including those that have since been resolved.
   const std::vector<record::Conflict>& conflicts() const { return conflicts_; }
   // REQUIRES: is_merged().
   void check_convergence() const;
@@ -38,11 +39,12 @@ class History {
   struct Version {
     HlcStamp stamp;
     record::RegionNumber origin = 0;
-    Bytes value;                  // empty: a deletion
-    record::Revision commit = 0;  // in the region that wrote it
+    Bytes value;                  // Empty for a deletion.
+    record::Revision commit = 0;  // The revision in the region that wrote the version.
+    // For each side, whether this was ever the record's current version there.
     std::array<bool, 2> was_held{};
-    bool was_replaced = false;  // by a writer that knew it
-    bool was_recorded = false;  // as the loser of a conflict
+    bool was_replaced = false;  // A region overwrote this version while it was current there.
+    bool was_recorded = false;  // A conflict record names this version as the loser.
     Bytes author = {};
 
     bool is_less_than(const Version& other) const {
@@ -53,8 +55,10 @@ class History {
     std::string collection;
     std::string key;
     std::vector<Version*> versions;
+    // The current version on each side.
     std::array<Version*, 2> held{};
-    std::map<record::Version, Bytes> values = {};  // by the ETag in either region
+    // The value for each ETag that either region has used.
+    std::map<record::Version, Bytes> values = {};
 
     Version* find(HlcStamp stamp, record::RegionNumber origin) const;
   };
@@ -66,8 +70,8 @@ class History {
     Site* site = nullptr;
     record::RegionNumber number = 0;
     record::Revision seen = 0;
-    std::deque<Write> unmerged;  // written here, and beyond the peer's position
-    // The last merged commit: its revision at the peer and its revision here.
+    std::deque<Write> unmerged;  // This side's writes that the peer has not merged yet.
+    // The revision of the last merged commit, at the peer and on this side.
     record::Revision merged_from = 0;
     record::Revision merged_as = 0;
   };

@@ -62,7 +62,7 @@ HubHost::HubHost(Stage& stage, Site& site, Counterpart& counterpart)
 }
 
 void HubHost::declare(Site& site) {
-  // Declaring the others would only cost time.
+  // Only the hub collections that the simulation uses are declared, to save time.
   const std::set<std::string> used{hub::adapters,        hub::positions, hub::effects,
                                    hub::letters,         hub::commands,  hub::paths,
                                    hub::reconciliations, hub::states};
@@ -95,7 +95,8 @@ void HubHost::stop() {
 
 template <class Worker>
 std::optional<bool> HubHost::drive(Worker& worker) {
-  // Few steps leave work half done, for the other region to find.
+  // While faults are injected, a worker takes only a few steps. That leaves unfinished work for the
+  // other region.
   for (std::uint64_t left = stage_.is_stormy ? stage_.below(4) : 200; left > 0; --left) {
     const auto step = worker.step();
     if (step && *step == integration::Step::idle) return true;
@@ -109,7 +110,7 @@ std::optional<bool> HubHost::drive(Worker& worker) {
 bool HubHost::step() {
   is_idle_ = false;
   const bool may_act = placement::may_act(site_.state(), site_.wall());
-  // The real host notices late that its workers must stop, so they have to be safe without it.
+  // The real host can be late in stopping its workers, so they must be safe if they keep running.
   if (!(stage_.is_stormy && stage_.chance(30)) && lane_ &&
       (!may_act || placement::region_role(site_.state()).term != term_))
     stop();
@@ -134,8 +135,9 @@ bool HubHost::is_in_doubt() const {
   return integration::doubt_of(site_.state(), adapter_name).has_value();
 }
 
-// Reconciliation always passes here, which is the worst case: it cannot see what the other region
-// has not sent yet.
+// Advances the verification that follows a take-over. Reconciliation always passes here. That is
+// the worst case, because reconciliation cannot detect changes that the other region has not sent
+// yet.
 void HubHost::tend_doubt() {
   if (!is_in_doubt()) return;
   const bool awaits_return = record::read_pairing(site_.state()).awaits_return();

@@ -1,5 +1,6 @@
-// The adapter host of one site in the region simulator. It runs the real exporter and a real lane
-// whenever the region may act, as the node's host does.
+// The adapter host of one site in the region simulator. Like a node's host, it runs the real
+// exporter and a real delivery worker (Lane) whenever the region is allowed to run adapters.
+// Counterpart is the simulated external system.
 #pragma once
 
 #include <optional>
@@ -18,22 +19,24 @@ class HubHost {
 
   // Lets each worker take a few steps. Returns false if a worker died during a call.
   bool step();
-  // The process has ended.
+  // Discards the workers, as when the process ends.
   void stop();
-  // Whether the workers run and had nothing to do in their last step.
+  // Returns whether the workers are running and had nothing to do in their last step.
   bool is_idle() const { return is_idle_; }
+  // Returns whether the adapter is still verifying its state after a take-over.
   bool is_in_doubt() const;
-  // What an operator does who does not want to wait for the other region.
+  // Ends that verification, as an operator does to avoid waiting for the other region.
   void end_doubt();
-  // Two primaries can use one key for different contents. The resulting dead letter holds up its
-  // order until an operator decides.
+  // Two primaries can use one operation key for different contents. The resulting dead letter
+  // blocks later operations for its order until an operator acts. This function discards such dead
+  // letters.
   void discard_key_conflicts();
 
  private:
   bool start();
   void tend_doubt();
   bool commit(std::vector<record::Action> actions);
-  // Returns whether the worker is idle, or nothing if it has ended.
+  // Steps the worker. Returns whether it is idle, or nullopt if it has ended.
   template <class Worker>
   std::optional<bool> drive(Worker& worker);
 

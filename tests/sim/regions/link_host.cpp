@@ -57,7 +57,7 @@ void LinkHost::answer(Millis delay, std::function<void()> deliver) {
   answers_.emplace(stage_.now + delay, std::move(deliver));
 }
 
-// The longest delays stand for a process that was frozen with the answer in its socket.
+// The longest delays simulate a process that was frozen while the response waited in its socket.
 Millis LinkHost::network_delay() {
   if (!stage_.is_stormy || stage_.chance(88)) return Millis{0};
   return Millis{stage_.below(!stage_.has_freezes || stage_.chance(90) ? 4'000 : 45'000)};
@@ -104,7 +104,7 @@ Result<record::Outcome> LinkHost::propose(record::Command command) {
 
 void LinkHost::call_arbiter(const region::ArbiterCall& call) {
   const bool is_lost = is_arbiter_cut || (stage_.is_stormy && stage_.chance(3));
-  // Half of the calls that fail have reached the arbiter.
+  // Half of the randomly lost calls do reach the arbiter, and only their response is lost.
   if (is_lost && !is_arbiter_cut && stage_.chance(50)) static_cast<void>(run_at_arbiter(call));
   const Result<region::ArbiterAnswer> result =
       is_lost ? Result<region::ArbiterAnswer>{fail(Errc::unavailable, "no answer")}

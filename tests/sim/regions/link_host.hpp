@@ -1,5 +1,6 @@
-// The service `region` of one site in the region simulator. It runs the real region::Link over a
-// network that cuts, delays and loses, and it applies some commands late or twice.
+// Simulates the `region` service of one site, which replicates from the other region. It runs the
+// real region::Link over a network with cuts, delays and losses, and it applies some commands late
+// or twice.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,7 @@
 
 namespace mainstay::sim::regions {
 
-// The records at the third site, by key.
+// The arbiter's records, by key. The arbiter runs at a third site.
 using Arbiter = std::map<std::string, region::ArbiterAnswer>;
 
 class LinkHost {
@@ -22,15 +23,15 @@ class LinkHost {
   // `arbiter` is null if the region has none.
   LinkHost(Stage& stage, Site& site, Arbiter* arbiter);
 
-  // Does all that is due now. `peer` is null while there is no other region.
+  // Does all work that is due. `peer` is null while there is no other region.
   void step(Site* peer);
-  // The service starts again, for example on another node. Commands that the old one has proposed
-  // can still be applied.
+  // Restarts the service, as when it moves to another node. Commands that the previous instance
+  // proposed can still be applied.
   void restart();
-  // The whole site has stopped.
+  // Stops the service with its whole site. Pending commands are lost.
   void stop();
 
-  bool is_peer_cut = false;  // requests for pages get no answer
+  bool is_peer_cut = false;  // If true, requests for pages of changes get no response.
   bool is_arbiter_cut = false;
 
  private:
@@ -52,7 +53,7 @@ class LinkHost {
   Site& site_;
   Arbiter* const arbiter_;
   std::optional<region::Link> link_;
-  std::optional<Poll> poll_;  // a request that the peer holds
+  std::optional<Poll> poll_;  // The long-poll request that is waiting at the peer.
   std::multimap<Millis, std::function<void()>> answers_;
   std::multimap<Millis, record::Command> late_commands_;
 };

@@ -1,5 +1,5 @@
-// mainstay-region-sim: two regions in virtual time, many seeds, one summary. A failing seed prints
-// the command that replays it.
+// The mainstay-region-sim program. It simulates two regions in virtual time for many seeds, and
+// prints a summary. For a failing seed, it prints the command that replays the seed.
 #include <chrono>
 #include <csignal>
 #include <iostream>
@@ -16,7 +16,7 @@ namespace {
 using namespace mainstay;
 using namespace mainstay::sim::regions;
 
-std::string replay_line;  // of the running seed
+std::string replay_line;  // The message that shows how to replay the running seed.
 
 // A failed assertion ends the process, so its seed must be printed here.
 void on_abort(int) {

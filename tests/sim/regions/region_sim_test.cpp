@@ -1,4 +1,5 @@
-// A bounded number of seeds for every change. mainstay-region-sim runs as many as wanted.
+// Runs a small number of region simulator seeds, as a check for every change. Use
+// mainstay-region-sim to run more.
 #include <sstream>
 
 #include <gtest/gtest.h>
@@ -33,8 +34,9 @@ TEST(Regions, KeepPromises) {
     EXPECT_GE(total[event], 3 * seeds / 1'000) << event;
 }
 
-// In 5882 and 8327, the peer hands over without knowing of a take-over. In 19793, a clock steps
-// back between a renewal at the arbiter and the first page. In 3447, two primaries use one key.
+// Each seed reaches a rare case. In seeds 5882 and 8327, the peer hands over while it is unaware of
+// a take-over. In seed 19793, a clock steps back between a lease renewal at the arbiter and the
+// first page of changes. In seed 3447, two primaries use the same operation key.
 TEST(Regions, KeepPromisesInRareCases) {
   start_logging({LogLevel::error, false});
   for (const std::uint64_t seed : {3'447U, 5'882U, 8'327U, 19'793U})

@@ -23,19 +23,22 @@ using std::chrono::seconds;
 namespace {
 
 enum class Scenario : std::uint8_t {
-  planned,   // only hand-overs
-  manual,    // the operator takes over from a region that has stopped
-  careless,  // the operator takes over from any region that is silent
-  arbiter,   // automatic take-over
-  rejoin,    // as manual, with a short hold; then a region is destroyed and joins again
+  planned,   // Only planned hand-overs occur.
+  manual,    // The operator takes over from a region that has stopped.
+  careless,  // The operator takes over from any region that does not respond.
+  arbiter,   // An arbiter allows automatic take-overs.
+  // Like `manual`, but changes are kept for the peer only briefly. A region is then destroyed and
+  // joins again.
+  rejoin,
 };
 constexpr std::array scenario_names{"planned", "manual", "careless", "arbiter", "rejoin"};
 
 constexpr Millis lease{record::PairingTimes{}.lease_ms};
 constexpr Millis silence{record::PairingTimes{}.silence_ms};
-// Longer than a new primary waits for the calls of the old one.
+// This is longer than the time that a new primary waits for the old primary's outbound calls.
 constexpr Millis send_time_max = seconds{30};
-// Longer than any outage. A stopped region cannot notice a step back that only undoes its outage.
+// This is longer than any outage. A stopped region could not detect a backward clock step that only
+// cancels out its downtime.
 constexpr Millis clock_step = minutes{20};
 constexpr Millis catch_up_time_max = minutes{4};
 constexpr Millis short_tick{250};
@@ -43,7 +46,7 @@ constexpr Millis take_over_time_max = seconds{20};
 
 enum class Outage : std::uint8_t { stop, freeze, isolation, one_way_cut };
 
-// What a seed has chosen for its whole run.
+// The settings that a seed chooses for its whole run.
 struct Setup {
   Setup(Stage& stage, Scenario chosen)
       : scenario{chosen},
@@ -70,7 +73,7 @@ struct Region {
   Site site;
   LinkHost link;
   std::optional<HubHost> hub;
-  Millis starts_at{};  // while it is down
+  Millis starts_at{};  // The time at which a stopped region restarts.
   bool is_clock_stepped = false;
   Millis last_clock_step{};
   Millis frozen_until{};
@@ -114,7 +117,7 @@ class World {
   // --- pairing ---
 
   std::unique_ptr<Region> make_region(const std::string& name) {
-    // Together with their steps, the clocks differ by up to 58 minutes.
+    // With clock steps added to these errors, the two clocks differ by up to 58 minutes.
     const std::array<Millis, 4> errors{seconds{0}, seconds{3}, minutes{9}, -minutes{9}};
     const Millis error = setup_.has_clock_errors ? errors[stage_.below(errors.size())] : Millis{0};
     return std::make_unique<Region>(stage_, name, error, setup_.window_ms,
@@ -180,7 +183,7 @@ class World {
 
   // --- time ---
 
-  // A few ticks without new faults.
+  // Runs the given number of ticks without injecting faults.
   void pass(std::uint64_t ticks) {
     for (; ticks > 0; --ticks) tick(false);
   }
@@ -199,7 +202,8 @@ class World {
     counterpart_.finish_late_calls();
     if (has_faults) {
       for (const auto& region : regions_) disturb(*region);
-      check_single_holder();  // A region that has just started has not heard its peer yet.
+      // A region that has just started has had no contact with its peer yet.
+      check_single_holder();
       if (are_both_up() && stage_.chance(8)) clients_.collide(regions_[0]->site, regions_[1]->site);
     }
     const std::size_t first = stage_.below(2);
@@ -222,7 +226,7 @@ class World {
     if (stage_.is_stormy && stage_.chance(25)) return;
     if (stage_.now < region.hub_frozen_until) return;
     if (region.hub->step() || !has_faults) return;
-    // The worst moment to move the adapters is during a call.
+    // A worker has died during a call, which is the worst moment to move the adapters.
     if (stage_.chance(25))
       hand_over(region.site);
     else if (stage_.chance(25))
@@ -263,7 +267,8 @@ class World {
     }
   }
 
-  // A lane measures by its wall clock how long a call can still take effect.
+  // The clock is not stepped while delayed calls are pending. A delivery worker uses the wall clock
+  // to measure how long a call can still take effect.
   void step_clock(Region& region) {
     if (counterpart_.has_late_calls()) return;
     const Millis any_step = stage_.chance(50) ? clock_step : -clock_step;
@@ -294,7 +299,8 @@ class World {
     } else if (choice < 9) {
       site.run(record::pause_link(stage_.below(15'000)));
     } else if (choice < 15) {
-      // An operator ends the doubt only when every operation has been looked up.
+      // An operator ends the verification after a take-over only when the hub has looked up every
+      // outbound operation.
       if (stage_.has_take_over && region.hub->is_idle() && region.hub->is_in_doubt() &&
           region.hub->step() && region.hub->is_idle())
         region.hub->end_doubt();
@@ -320,7 +326,8 @@ class World {
            !holds_all_homes(site);
   }
 
-  // A careful operator knows that the peer has stopped, and that it has not taken over.
+  // Returns whether the operator may resume this site's expired lease. A careful operator first
+  // makes sure that the peer has stopped and has not taken over.
   bool may_resume(const Site& site, const Site& peer) const {
     if (setup_.scenario == Scenario::arbiter) return false;
     if (setup_.scenario != Scenario::careless && peer.is_up()) return false;
@@ -338,7 +345,7 @@ class World {
     site.must_run(record::guarded_put(site.state(), collection, "last", value));
   }
 
-  // The hub does not run meanwhile.
+  // Runs the links until both regions have merged all commits. The hub does not run meanwhile.
   void replicate() {
     for (const Millis deadline = stage_.now + catch_up_time_max; !history_->is_merged();) {
       require(stage_.now < deadline, "the regions catch up", "{}", "commits are not merged");
@@ -383,8 +390,8 @@ class World {
     stage_.count("returns with unsent writes");
   }
 
-  // The old primary never learns of the take-over, and removes its peer. The counterpart checks
-  // that the order does not arrive again.
+  // The old primary returns, never learns of the take-over, and removes its peer. The simulated
+  // external system checks that the order does not arrive a second time.
   void return_alone() {
     destroy_second_region();
     pass_time(send_time_max);
@@ -393,15 +400,16 @@ class World {
     stage_.count("removals after an unseen take-over");
   }
 
-  // --- a take-over with an arbiter and short times ---
+  // --- a take-over with an arbiter and a short lease ---
 
-  // The standby hears of the change late. REQUIRES: the regions have caught up.
+  // Shortens the lease and the silence timeout. The change reaches the standby late. REQUIRES: the
+  // regions have caught up.
   void shorten_times() {
     if (!record::is_primary(regions_[0]->site.state())) std::swap(regions_[0], regions_[1]);
     Site& primary = regions_[0]->site;
     clients_.forget_requests();
     for (const auto& region : regions_) region->site.set_version(record::newest_version());
-    // Answers from the time of the faults can still be under way.
+    // This drops any responses that are still in flight from the fault phase.
     for (const auto& region : regions_) region->link.stop();
     pass(4);
     has_short_ticks_ = true;
@@ -418,8 +426,9 @@ class World {
     }
   }
 
-  // Both regions have an order that the primary sends late, if at all, and with a very slow call.
-  // The counterpart checks that it arrives once.
+  // The primary has an outage while both regions hold an unsent order. The primary sends the order
+  // late, if at all, and in a very slow call. The simulated external system checks that the order
+  // arrives only once.
   void take_over_quickly(Outage outage) {
     Region &primary = *regions_[0], &standby = *regions_[1];
     primary.hub_frozen_until = Millis::max();
@@ -438,7 +447,7 @@ class World {
     pass_time(first_part);
     counterpart_.delay_next_call(false);
     pass_time(take_over_time_max - first_part);
-    // A primary whose pages still arrive is given up only after another lease.
+    // If the primary's changes still arrive, the standby waits one more lease before it takes over.
     if (outage == Outage::one_way_cut) pass_time(first_part + seconds{2});
     if (outage != Outage::freeze) {
       require(record::is_primary(standby.site.state()) && standby.hub->is_idle(),
@@ -455,7 +464,8 @@ class World {
     return record::home_of(homes, collection).holder == record::read_pairing(site.state()).self;
   }
 
-  // Two regions can both believe that they hold a home. At most one of them may accept a write.
+  // Both regions can have a state in which they are a collection's home. At most one of them may
+  // accept a write to that collection.
   void check_single_holder() {
     if (!stage_.has_take_over || stage_.has_two_primaries || !are_both_up()) return;
     Site& one = regions_[0]->site;
@@ -471,7 +481,7 @@ class World {
       }
   }
 
-  // What the regions still have to do, or null.
+  // Returns a description of the regions' unfinished work, or null if there is none.
   const char* pending_work() const {
     if (!history_->is_merged()) return "commits are not merged";
     for (const auto& region : regions_) {
@@ -484,8 +494,9 @@ class World {
     return nullptr;
   }
 
-  // Doubt ends by itself only when the clock has passed the time at which it began. After a step
-  // back, or a hand-over to a region whose clock is behind, the operator does not wait for that.
+  // The verification after a take-over ends automatically only when the clock has passed its start
+  // time. That can take long after a backward clock step, or a hand-over to a region whose clock is
+  // slow. The operator then ends the verification instead of waiting.
   void end_stalled_doubt() {
     if (!stage_.has_take_over || !(setup_.has_clock_errors || setup_.has_clock_steps)) return;
     for (const auto& region : regions_)
@@ -547,8 +558,9 @@ class World {
   bool has_short_ticks_ = false;
   Clients clients_;
   Counterpart counterpart_;
-  std::array<std::unique_ptr<Region>, 2> regions_;  // the second is null until it has joined
-  std::optional<History> history_;                  // of the current pairing
+  // The second region is null until it has joined.
+  std::array<std::unique_ptr<Region>, 2> regions_;
+  std::optional<History> history_;  // The reference model for the current pairing.
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
-// The region simulator: two regions, an arbiter, clients and an external system in virtual time.
-// A seed determines the whole run. docs/testing.md lists what it checks.
+// The entry point of the region simulator, which runs two regions, an arbiter, clients and an
+// external system in virtual time. A seed determines the whole run. docs/testing.md lists the
+// checks.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +13,14 @@
 namespace mainstay::sim::regions {
 
 struct RunOptions {
-  Millis storm = std::chrono::seconds{130};  // how long faults and clients go on
+  // The duration of the phase with faults and client requests.
+  Millis storm = std::chrono::seconds{130};
   std::ostream* transcript = nullptr;
 };
 
 struct RunResult {
-  std::optional<std::string> failure;  // the scenario, the broken promise and the details
+  // The scenario, the violated invariant and the details. Empty if the run passed.
+  std::optional<std::string> failure;
   Tally tally;
 };
 

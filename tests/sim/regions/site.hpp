@@ -1,5 +1,6 @@
-// One cluster of the region simulator: the real state machine on MemoryState, dated by the real
-// majority clock. It has a single node, because the other simulator covers consensus.
+// One cluster of the region simulator. It runs the real state machine on a MemoryState, with
+// timestamps from the real MajorityClock. It has a single node, because mainstay-sim covers
+// consensus.
 #pragma once
 
 #include <functional>
@@ -25,7 +26,7 @@ class Site final : public cluster::Port {
 
   // Applies one log entry with this command. REQUIRES: the site is up.
   record::Outcome run(record::Command command);
-  // The same for a command that must succeed.
+  // Like run(), but the command must succeed.
   void must_run(record::Command command);
 
   void stop() { down_since_ = stage_.now; }
@@ -41,14 +42,14 @@ class Site final : public cluster::Port {
   std::uint64_t now_millis() const;
   record::RegionFacts facts() const;
 
-  // While the run is stormy, the outcome of a commit through the port is sometimes unknown.
+  // While faults are injected, commit() sometimes reports an unknown outcome.
   Result<record::Outcome> commit(record::Command command) override;
   Result<std::shared_ptr<const record::StateReader>> view() override;
   Result<record::Revision> wait(record::Revision after, Millis most) override;
   WallTime wall() const override { return WallTime{Millis{now_millis()}}; }
   MonotonicTime monotonic() const override;
 
-  std::function<void()> on_applied;  // after each entry that made a commit
+  std::function<void()> on_applied;  // Called after each log entry that creates a revision.
 
  private:
   replica::EntryTime entry_time();
@@ -65,7 +66,7 @@ class Site final : public cluster::Port {
   std::optional<replica::MajorityClock> clock_;
   std::optional<Millis> down_since_;
   std::uint64_t term_ = 0;
-  replica::EntryTime time_;  // of the entries at the clock reading `timed_at_`
+  replica::EntryTime time_;  // The entry time that was computed for the clock reading `timed_at_`.
   std::uint64_t timed_at_ = 0;
   const std::shared_ptr<int> view_owner_ = std::make_shared<int>(0);
 };

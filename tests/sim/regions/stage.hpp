@@ -1,5 +1,5 @@
-// What all parts of one simulated run share: real time, the random numbers, the transcript, and
-// counts of what has happened.
+// The state that all parts of one region simulation share: the true time, the random number
+// generator, the transcript and the event counts.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace mainstay::sim::regions {
 
-// How often each kind of event has happened, by a name that is a string literal.
+// Counts events by name. Each name must be a string literal.
 using Tally = std::map<std::string_view, std::uint64_t>;
 
 struct Stage {
@@ -33,18 +33,19 @@ struct Stage {
   }
 
   SeededRandom random;
-  std::ostream* transcript;  // may be null
-  Millis now{};              // since the start of the run; no simulated clock shows it directly
-  bool is_stormy = true;     // false once faults and clients have stopped
-  // Each of these weakens the promises for the rest of the run.
-  bool has_take_over = false;      // commits may have been left behind
-  bool has_lost_region = false;    // commits were destroyed
-  bool has_ended_doubt = false;    // by the operator, before the peer had returned
-  bool has_two_primaries = false;  // the operator is careless
-  bool has_freezes = false;        // an answer can wait for longer than the lease
+  std::ostream* transcript;  // May be null.
+  Millis now{};  // The time since the start of the run. No simulated clock shows it directly.
+  bool is_stormy = true;  // True until the faults and the client requests stop.
+  // Each of these flags weakens the guarantees that are checked for the rest of the run.
+  bool has_take_over = false;    // The old primary may have unreplicated commits.
+  bool has_lost_region = false;  // Commits were destroyed with a region.
+  // The operator ended the verification after a take-over before the peer had returned.
+  bool has_ended_doubt = false;
+  bool has_two_primaries = false;  // A careless operator may create two primaries.
+  bool has_freezes = false;        // A response can be delayed for longer than the lease.
   bool has_clock_steps = false;
-  bool has_old_versions = false;  // each region goes back and forth between two cluster versions
-  bool has_short_window = false;  // so deleted records are forgotten
+  bool has_old_versions = false;  // Each region switches between two cluster versions.
+  bool has_short_window = false;  // Retention is so short that tombstones expire.
   Tally tally;
 };
 

@@ -1,4 +1,5 @@
-// Checks that what the state machine derives from its records is still right after the merges.
+// Checks that the data that the state machine derives from its records is correct after merges
+// between regions.
 #pragma once
 
 #include "tests/sim/regions/site.hpp"

@@ -1,4 +1,4 @@
-// Groups of turns, with real worker processes of both libraries.
+// Tests groups of actor turns with real worker processes of both the C++ and the Python library.
 #include <gmock/gmock.h>
 #include <sys/resource.h>
 

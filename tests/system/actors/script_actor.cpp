@@ -1,5 +1,6 @@
-// The C++ twin of script_actor.py. With `sandbox`, it runs the script on its standard input and
-// prints the results. With `calls SEED`, it prints the first calls of the serial replay.
+// The C++ equivalent of script_actor.py. With the argument `sandbox`, it runs the script on its
+// standard input and prints the results. With `calls SEED`, it prints the first random calls that
+// the serial replay test generates for that seed.
 #include <iostream>
 #include <string>
 

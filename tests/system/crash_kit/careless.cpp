@@ -1,5 +1,6 @@
-// An adapter with the mistake that authors make: it says that its counterpart drops repetitions,
-// and the counterpart, a file that lines are added to, does not. The crash kit must find it.
+// An adapter with a common bug, which the crash test kit must find. The adapter declares that its
+// external system drops duplicates. That system is a file to which lines are appended, so it does
+// not.
 #include <chrono>
 #include <fstream>
 #include <string>
@@ -28,7 +29,8 @@ class Careless final : public Adapter {
     std::ofstream file{out_, std::ios::app};
     file << effect.key << std::endl;
     if (!file) return EffectResult::failed(Verdict::unknown, "cannot write " + out_);
-    // A counterpart that takes its time to answer: what it has done is not known here yet.
+    // This simulates a slow response. The operation has taken effect, but the hub has not recorded
+    // that yet.
     std::this_thread::sleep_for(answer_time);
     return EffectResult::done();
   }

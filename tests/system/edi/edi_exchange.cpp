@@ -1,6 +1,9 @@
-// edi_exchange write DIRECTORY COUNT: random interchanges of every guide, "<n>.<standard>", and
-// beside each the segments in it as JSON, "<n>.json". edi_exchange read FILE: the segments of a
-// file.
+// A tool for the EDI exchange tests.
+//
+// `edi_exchange write DIRECTORY COUNT` writes random interchanges for every implementation guide to
+// files named "<n>.<standard>". It writes the segments of each interchange as JSON to "<n>.json".
+//
+// `edi_exchange read FILE` prints the segments of a file.
 #include <charconv>
 #include <cstdio>
 #include <filesystem>

@@ -1,6 +1,8 @@
-// Makes a stopped node differ from the others: changes the state hash in its record store, as a
-// wrong apply would have. For tests only.
-//   forge_state <data directory> [<number>]      another number, another state
+// A test tool that makes a stopped node diverge from the others. It changes the state hash in the
+// node's record store, as an incorrectly applied entry would. Different numbers give different
+// hashes.
+//
+//   forge_state <data directory> [<number>]
 #include <cstdio>
 #include <cstdlib>
 #include <string>

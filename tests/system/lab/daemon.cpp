@@ -1,11 +1,15 @@
-// mainstayd for tests: the same daemon in surroundings that its environment may change, to live
-// through in seconds what takes days, and hosts that differ.
-//   LAB_RETENTION_WINDOW_MS  how long operations and the timeline are kept; the same on every node
-//   LAB_CLOCK_AHEAD_MS       how far this host's wall clock is ahead
-//   LAB_RELEASE              the release it says it is
-//   LAB_LEAK_MIB_S           so much more memory it takes each second
-//   LAB_HANG_SPEEDUP         it hangs at its start, and the starter's deadline passes so much faster
-// and those of planted.cpp.
+// A build of mainstayd for tests. Environment variables let a test simulate differences between
+// hosts, and shorten waits of days to seconds:
+//
+//   LAB_RETENTION_WINDOW_MS  How long operation IDs and the change history are kept. Use the same
+//                            value on every node.
+//   LAB_CLOCK_AHEAD_MS       How far this host's wall clock is ahead.
+//   LAB_RELEASE              The release that the daemon reports.
+//   LAB_LEAK_MIB_S           How many MiB of memory the daemon leaks per second.
+//   LAB_HANG_SPEEDUP         Makes the daemon hang at startup, and divides the time until its
+//                            startup deadline by this factor.
+//
+// planted.cpp defines more variables.
 #include "runtime/daemon/daemon.hpp"
 
 #include <condition_variable>
@@ -47,7 +51,8 @@ void leak(const std::stop_token& ended, std::size_t bytes) {
   }
 }
 
-// The starter limits a trial with an alarm. If it has set none, this hangs for ever.
+// During an upgrade, the launching process sets an alarm to limit the trial start of a release.
+// This function shortens that alarm and hangs. Without an alarm, it hangs forever.
 [[noreturn]] void hang(unsigned long speedup) {
   const unsigned long seconds_left = ::alarm(0);
   ::alarm(static_cast<unsigned>((seconds_left + speedup - 1) / speedup));

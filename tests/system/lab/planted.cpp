@@ -1,9 +1,11 @@
-// What a bad release does, for the lab's daemon: the linker puts these functions between the
-// product's and their callers.
-//   LAB_WRONG=patch  a merge patch changes nothing
-//   LAB_WRONG=read   a read as of a revision shows the one before
-//   LAB_WRONG=actor  the upgrader fails four times
-//   LAB_SLOWER       the node works on each read and write for so many percent longer than it took
+// Simulates the bugs of a bad release in the test daemon (daemon.cpp). The linker's --wrap option
+// puts these functions between the real functions and their callers. Environment variables enable
+// the bugs:
+//
+//   LAB_WRONG=patch  A merge patch changes nothing.
+//   LAB_WRONG=read   A read at a given revision returns the state of the previous revision.
+//   LAB_WRONG=actor  The upgrader actor fails four times.
+//   LAB_SLOWER       Each read and write takes this many percent longer.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -28,7 +30,7 @@ decltype(record::record_at) real_record_at asm("__real_" RECORD_AT), record_at
     asm("__wrap_" RECORD_AT);
 decltype(upgrade::installed) real_installed asm("__real_" INSTALLED), installed
     asm("__wrap_" INSTALLED);
-// Member functions, which take their object first.
+// These wrap member functions, so the object is the first parameter.
 using CountAnswer = void(metrics::Ledger&, Millis, bool);
 using Observe = void(metrics::Histogram&, double);
 CountAnswer real_count_answer asm("__real_" ANSWERED), count_answer asm("__wrap_" ANSWERED);
@@ -43,7 +45,8 @@ const char* variable(const char* name) {
 
 const std::string_view wrong = variable("LAB_WRONG");
 const double slower = std::strtod(variable("LAB_SLOWER"), nullptr) / 100;
-constexpr double longer_seconds_max = 0.01;  // or it would miss its heartbeats
+// A longer delay would make the node miss its heartbeats.
+constexpr double longer_seconds_max = 0.01;
 thread_local bool answering = false;
 
 }  // namespace
@@ -63,7 +66,8 @@ std::vector<std::string> installed(const sys::Path& directory) {
   return real_installed(directory);
 }
 
-// Before it answers a read or a write, the gateway counts it, and then notes what it took.
+// Before the gateway responds to a read or a write, it counts the response and then records its
+// latency in a histogram. The flag makes observe() delay only that histogram call.
 void count_answer(metrics::Ledger& ledger, Millis took, bool served) {
   answering = slower > 0;
   real_count_answer(ledger, took, served);

@@ -1,5 +1,6 @@
-// Commits the fault that its argument names inside an actor's handler. planted_test.py expects the
-// hardening or a sanitizer to report it. With any other argument, the program is correct.
+// Triggers the memory error or other undefined behavior that its argument names, inside an actor's
+// handler. planted_test.py expects the build's hardening or a sanitizer to report it. With any
+// other argument, the program is correct.
 #include <atomic>
 #include <climits>
 #include <cstring>

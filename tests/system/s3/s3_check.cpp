@@ -1,4 +1,5 @@
-// Run by s3_test.py, which starts the servers: where they are is in the environment.
+// Tests backup storage in S3. s3_test.py starts the servers and runs this program, passing their
+// addresses in environment variables.
 #include <chrono>
 #include <cstdlib>
 #include <fstream>
@@ -39,7 +40,7 @@ std::unique_ptr<Place> impatient(const std::string& url) {
   return open_place(options).value();
 }
 
-// Returns the sizes of `count` files that it writes, as names_in() shows them.
+// Writes `count` files, and returns their names and sizes in the format of names_in().
 std::vector<std::string> fill(Place& place, int count) {
   std::vector<std::string> names;
   for (int i = 10; i < 10 + count; ++i) {
@@ -49,7 +50,7 @@ std::vector<std::string> fill(Place& place, int count) {
   return names;
 }
 
-// With any server.
+// The tests of the S3 suite run against every server.
 TEST(S3, ABucketKeepsTheRules) {
   const bool has_conditions = env("S3_WITHOUT_CONDITIONS").empty();
   expect_the_rules(*bucket("s3://plain"), has_conditions);
@@ -63,7 +64,8 @@ TEST(S3, WhoeverHasNoRightIsRefused) {
   EXPECT_EQ(code_of(bucket("s3://missing")->make()), Errc::not_found);
 }
 
-// With the stand-in alone. s3rver lists no folder that holds nothing but folders.
+// The S3StandIn tests run only against the project's own mock server. The s3rver emulator does not
+// list a folder that contains only folders.
 TEST(S3StandIn, HoldsABackup) {
   const auto place = bucket("s3://v1/backups");
   const SecretKey key = SecretKey::generate();
@@ -115,7 +117,7 @@ TEST(S3StandIn, LaterAndNeverAreDifferent) {
 TEST(S3StandIn, ThrottlingAndBrokenConnectionsAreRetried) {
   const auto place = bucket("s3://flaky");
   expect_the_rules(*place);
-  // More pages than there are requests between two faults.
+  // The listing needs more pages than the server serves between two injected faults.
   const std::vector<std::string> names = fill(*place, 14);
   EXPECT_EQ(names_in(*place, "many"), names);
 }

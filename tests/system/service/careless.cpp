@@ -26,7 +26,8 @@ bool is_release(const std::string& release) {
   return running != nullptr && release == running;
 }
 
-// Writes a record to `answers` for each record of `requests`, after doing what its key says.
+// For each record in `requests`, performs the action that its key names and then writes a record to
+// `answers`.
 class Careless {
  public:
   explicit Careless(service::Self& self) : self_{self} {}
@@ -88,7 +89,8 @@ MAINSTAY_SERVICES(kinds) {
   kinds.add<Careless>("careless");
 }
 
-// The first adapter of a process only checks the definition, so it always succeeds.
+// The first adapter that a process creates is only used to validate the definition, so its creation
+// always succeeds.
 MAINSTAY_ADAPTERS(kinds) {
   kinds.add("careless",
             [](const integration::AdapterContext& context)

@@ -1,5 +1,5 @@
-// Run by sftp_server.py, which starts the server: its address, keys and directory are in the
-// environment.
+// Tests the SFTP file transport. sftp_server.py starts the server and runs this program, passing
+// the server's address, keys and directory in environment variables.
 #include <cstdlib>
 
 #include <gmock/gmock.h>
@@ -85,7 +85,7 @@ TEST_F(SftpTest, FilesAreListedReadWrittenAndMoved) {
   ASSERT_TRUE(folder.write("in/new.json", large));
   EXPECT_EQ(read("in/new.json"), large);
   EXPECT_THAT(names("in"), ElementsAre("b c.csv", "new.json"));
-  // Once more: it is there already.
+  // Writing the file again succeeds although it already exists.
   ASSERT_TRUE(folder.write("in/new.json", large));
   EXPECT_THAT(names("in"), ElementsAre("b c.csv", "new.json"));
   EXPECT_EQ(folder.list("missing").error().code, Errc::unavailable);
@@ -174,7 +174,7 @@ TEST_F(SftpTest, TheAdapterWorksAsOnADirectory) {
   EXPECT_THAT(names("in"), ElementsAre("c.csv.part"));
   EXPECT_THAT(names("archive"), SizeIs(1));
   EXPECT_THAT(names("quarantine"), SizeIs(2));
-  // The same file once more: known, and its archived copy stays.
+  // When the same file arrives again, it counts as a duplicate, and the archive keeps one copy.
   write("in/a.csv", "no\n1\n2\n3\n");
   inbox.drain(*adapter);
   EXPECT_EQ(inbox.duplicates, 3u);

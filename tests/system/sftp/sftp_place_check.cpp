@@ -1,4 +1,4 @@
-// Backups at an SFTP server; run by sftp_server.py.
+// Tests backup storage on an SFTP server. sftp_server.py runs this program.
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>

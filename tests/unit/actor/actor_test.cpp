@@ -1,5 +1,5 @@
-// The worker's side of the protocol in docs/formats/actors.md. serve() ends its process, so it runs
-// in a child, for which the test has written the node's lines in advance.
+// Tests the worker's side of the protocol in docs/formats/actors.md. serve() exits its process, so
+// it runs in a child process. The test writes the node's messages to the socket in advance.
 #include "runtime/actor/actor.hpp"
 
 #include <array>
@@ -37,7 +37,8 @@ Kind counter_kind() {
 
 class WorkerProgramTest : public testing::Test {
  protected:
-  // The pair also keeps GoogleTest's own pipe away from the worker's descriptor.
+  // Creating the socket pair first also keeps GoogleTest's death test pipe from getting the
+  // descriptor number that the worker uses.
   void SetUp() override { ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends_.data()), 0); }
   void TearDown() override {
     for (const int end : ends_) ::close(end);
@@ -50,7 +51,8 @@ class WorkerProgramTest : public testing::Test {
     return {{"within", within_ms}, {"turns", Json::array(turns)}};
   }
 
-  // Returns the worker's lines after its first one, which becomes `greeting`.
+  // Runs the worker and returns its output lines, except for the first, which is stored in
+  // `greeting`.
   std::vector<Json> run(const std::vector<Json>& lines, int exit_code = EXIT_SUCCESS,
                         const char* log = "", const char* kind = "counter") {
     std::string input = Json{{"kind", kind}, {"settings", R"({"step":2})"}}.dump() + '\n';

@@ -31,7 +31,7 @@ class ActorDraftTest : public testing::Test {
   void post(const std::string& from, const std::string& to) {
     apply(record::single(record::post_action("stock", from + to, entry(from, to))));
   }
-  // The command of one turn, which also writes the record `key`.
+  // Runs `handler` as one turn that also writes the record `key`, and returns the turn's command.
   record::Command command_of(const std::string& key, const std::function<void(Draft&)>& handler) {
     Draft batch{records};
     Draft turn{records, &batch};

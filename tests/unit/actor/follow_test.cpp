@@ -23,7 +23,8 @@ class FollowTest : public record::TwoRegions {
       region->must(record::declare_rows(follow_positions, "{}"));
   }
 
-  // Routes pages as a new runner would, and handles their messages.
+  // Routes up to `pages` pages of changes to actors, as a freshly started runner would, and
+  // consumes the resulting messages.
   void follow(TestRegion& region, int pages = 20) {
     Following following{"tally", {{"orders", pointer, method, "deleted"}}};
     for (; pages != 0; --pages) {
@@ -54,7 +55,8 @@ class FollowTest : public record::TwoRegions {
   std::string method = "put", pointer;
   std::vector<std::string> got;
   std::set<std::string> names;
-  std::map<std::pair<std::string, std::string>, std::string> holdings;  // By actor and record.
+  // The last value that each actor has received for each record.
+  std::map<std::pair<std::string, std::string>, std::string> holdings;
   int repeats = 0;
 };
 
@@ -72,7 +74,7 @@ TEST_P(FollowSeedTest, EachChangeOfEitherRegionArrivesOnceThroughHandOvers) {
       TestRegion& writer = dice == 0 ? *standby : *primary;
       record::Command command;
       std::string key;
-      // A page ends inside a large commit.
+      // Some commits are so large that a page of changes ends inside them.
       for (int left = random.between(0, 15) == 0 ? 230 : 1; left != 0; --left) {
         key = std::to_string(written.size());
         record::append(command, writing("orders", key, key));
@@ -183,7 +185,7 @@ TEST_F(FollowTest, LateChangesAreRoutedUnlessTheLostRegionHasDoneSo) {
     follow(south);
     pull(south, north, 1);
   }
-  // North never hears of the take-over, as after a one-way cut.
+  // North never learns of the take-over, as happens when the link is cut in one direction.
   north.must(record::region_heartbeat());
   pull(south, north);
   follow(south);

@@ -1,5 +1,5 @@
-// Answers, callers, fences, and the order of waiting and failed mail. The handlers speak the worker
-// protocol directly.
+// Tests the messages of durable actors: replies, caller identities, fences, and the order of
+// waiting and failed messages. The handlers use the worker protocol directly.
 #include <gmock/gmock.h>
 
 #include "runtime/actor/in_memory.hpp"
@@ -12,7 +12,8 @@
 namespace mainstay::actor {
 namespace {
 
-// Ends each method with the message that the test has set.
+// A fake actor program that ends each method with the protocol message that the test has set for
+// it.
 struct ScriptedEnds final : Program {
   bool is_ready() const override { return true; }
   const std::set<std::string>& methods() const override { return names; }

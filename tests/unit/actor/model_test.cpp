@@ -1,8 +1,10 @@
-// Two runners compete for the same actors, without an epoch to keep them apart. Their replicas lag,
-// commands are reordered or lost, outcomes and replies go missing, and runners are killed. Each
-// turn also writes its number to a journal. After each commit, the journal's turns are replayed one
-// by one in a sequential model, which must have seen what they saw. ACTOR_SEEDS sets the number of
-// runs.
+// A randomized test in which two runners compete for the same actors, with no epoch to fence them.
+// Their replicas lag, commands are reordered or lost, outcomes and replies are lost, and runners
+// are killed.
+//
+// Each turn also writes its number to a journal. After each commit, the journal's turns are
+// replayed one by one in a sequential model. The values that each turn read must match the model.
+// ACTOR_SEEDS sets the number of runs.
 #include <array>
 #include <cstdlib>
 
@@ -25,7 +27,7 @@ struct Attempt {
   std::string key, method, other;
   std::int64_t token = 0, amount = 0;
   std::uint64_t now = 0;
-  std::int64_t total = 0, shared = 0, stored = 0, shipped = 0;  // What it has read.
+  std::int64_t total = 0, shared = 0, stored = 0, shipped = 0;  // The values that the turn read.
 };
 
 struct Model {
@@ -102,11 +104,14 @@ struct Model {
   std::map<std::string, std::int64_t> totals;
   std::map<std::string, Timer> timers;
   std::map<std::int64_t, Input> waiting;
-  std::map<std::int64_t, std::int64_t> done;  // The turn of each token, or 0 for a dead letter.
-  std::map<std::int64_t, std::int64_t> shipped_before;  // When each call began.
-  std::map<std::int64_t, std::uint64_t> prompt_calls;   // With the times at which they began.
-  std::int64_t alone_from = INT64_MAX;  // After this number, one runner works alone.
-  std::set<std::string> postponed;      // Calls may pass the mail of these actors.
+  // The turn that handled each token, or 0 for a dead letter.
+  std::map<std::int64_t, std::int64_t> done;
+  // The value of `shipped` when each call began.
+  std::map<std::int64_t, std::int64_t> shipped_before;
+  std::map<std::int64_t, std::uint64_t> prompt_calls;  // The start time of each synchronous call.
+  std::int64_t alone_from = INT64_MAX;  // After this turn number, only one runner is working.
+  // The actors that have postponed a message. Calls may overtake their waiting messages.
+  std::set<std::string> postponed;
   std::int64_t shared = 0, stored = 0, shipped = 0;
 };
 
@@ -169,7 +174,7 @@ class World {
     std::string queue;
   };
   struct Flight {
-    Runner* runner;  // Null if nobody waits for the outcome.
+    Runner* runner;  // Null if no runner is waiting for the outcome.
     Shard::Submission submission;
   };
 
@@ -333,7 +338,8 @@ class World {
       model_.waiting[token()] = {calls_.at(token()).key, "", clock_.millis};
   }
 
-  // The token of an actor's message is the number of the turn that has sent it.
+  // Checks whether retrying each dead letter is correctly reported as in order or out of order. The
+  // token of an actor's message is the number of the turn that sent it.
   void check_letters() const {
     for (const auto& [name, retry] : mail::judge_retries(leader_.state(), "account")) {
       const mail::Row letter = mail::find(leader_.state(), "account", name).value();
@@ -360,7 +366,8 @@ class World {
     }
   }
 
-  // A backup restores one revision, so this also holds after any restore.
+  // Checks that the total amount is conserved. A backup restores a single revision, so the
+  // invariant also holds after any restore.
   void check_total() const {
     std::int64_t total = 0;
     record::scan_rows(leader_.state(), "account", "", [&](std::string_view, const Json& state) {
@@ -389,11 +396,13 @@ class World {
   std::vector<Flight> flights_;
   std::vector<std::string> methods_;
   std::vector<FollowRule> rules_;
-  std::int64_t numbers_ = 1'000'000;  // The journal's keys sort like their numbers.
+  // All numbers have seven digits, so that the journal's keys sort numerically.
+  std::int64_t numbers_ = 1'000'000;
   std::map<std::int64_t, Attempt> attempts_;
   std::map<std::int64_t, wire::ActorCall> calls_;
   std::map<std::int64_t, wire::ActorReply> replies_;
-  std::map<std::string, std::int64_t> failures_;  // The last number before each letter.
+  // The last turn number before each dead letter was created.
+  std::map<std::string, std::int64_t> failures_;
   std::map<std::int64_t, Sent> sent_;
   Model model_;
 };

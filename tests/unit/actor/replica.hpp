@@ -1,4 +1,5 @@
-// A replica that applies a shared log only when it is told to.
+// A test replica that applies entries from a shared log only on request, so that a test can make it
+// lag.
 #pragma once
 
 #include <utility>
@@ -8,6 +9,7 @@
 
 namespace mainstay::actor {
 
+// Each entry is a command with its time in milliseconds.
 using Log = std::vector<std::pair<record::Command, std::uint64_t>>;
 
 struct Replica final : MemoryRecords {

@@ -110,7 +110,8 @@ TEST_F(ActorSandboxTest, AReceiptLastsForTheRetentionWindowAndItsKeyThenPostsAga
   start([this](Turn& turn) { turn.post("stock", {1, 0}, here, there); });
   call(1, "same");
   EXPECT_THAT(call(2, "same"), HasSubstr("operation_reused"));
-  sandbox.run(100h);  // Without a write, the store has not seen this time pass.
+  // The store's time advances only with a write, so the call's receipt has not expired yet.
+  sandbox.run(100h);
   call(1, "same");
   EXPECT_EQ(sandbox.balance("stock", there), Decimal(1, 0));
   sandbox.put("things", "a", 1);
@@ -230,7 +231,7 @@ TEST_F(ActorSandboxTest, WrongSettingsAreRefused) {
     EXPECT_THROW(start({}, settings), Sandbox::Refused) << settings;
 }
 
-// Stored mail depends on these.
+// Stored messages and timers contain these names, so their format must not change.
 TEST(ActorMail, SlotsAndNamesNeverChange) {
   EXPECT_EQ(cluster::mail::timer_queue("A-1", 5), "t/04/0000000000005");
   EXPECT_EQ(cluster::mail::timer_name("A/1", "ring/2"), "t/3/A/1/ring/2");
@@ -260,7 +261,8 @@ class ActorRulesTest : public ActorSandboxTest {
                                   turn.sender.substr(7) + ";");
       });
   }
-  // The kind always follows `others`. With a method, it also follows `things`.
+  // Starts the actor kind with a rule that follows the collection `others`. If `method` is not
+  // empty, a second rule follows `things`.
   void follow(const std::string& method, const std::string& key = "/to") {
     json::Array rules;
     rules.push_back(Json{{"collection", "others"}, {"key", "/to"}, {"method", "put"}});
@@ -288,7 +290,8 @@ TEST_F(ActorRulesTest, AChangedRuleGivesNoActorARecordAgain) {
   follow("renamed");
   follow("put", "/for");
   EXPECT_EQ(got("B"), "initial 2;");
-  // With another method and another key, this could also be an unrelated rule.
+  // Both the method and the key have changed, so this could be an unrelated rule. The runner
+  // therefore only reports the change.
   EXPECT_THAT(notices(), HasSubstr("things/2 now names another actor"));
   follow("put");
   EXPECT_EQ(got("B"), "initial 2;gone 2;");

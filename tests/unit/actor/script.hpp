@@ -1,6 +1,6 @@
-// Random scripts for turns, and their interpreter. A script is a list of steps, and a step names a
-// method of Turn and its arguments. The serial replay runs them concurrently, and
-// tests/system/actors/agreement_test.py runs them in both sandboxes and on a node.
+// Generates and interprets random scripts for actor turns. A script is a list of steps, and each
+// step names a method of Turn and its arguments. serial_test.cpp runs the scripts concurrently.
+// tests/system/actors/agreement_test.py runs them in the C++ and Python sandboxes and on a node.
 #pragma once
 
 #include <string>
@@ -61,7 +61,8 @@ inline Json run_step(Turn& turn, const Array& step) {
   return {};
 }
 
-// The scripts use the collection `things` with the index `by-tag`, and the ledger `stock`.
+// Generates random scripts. They use the collection `things` with the index `by-tag`, and the
+// ledger `stock`.
 class Generator {
  public:
   struct Call {
@@ -69,7 +70,8 @@ class Generator {
     Json steps;
   };
 
-  // A seed concentrates on some verbs, so that one guard does not cover up for another.
+  // Each seed concentrates on a few kinds of steps, so that one conflict check does not hide a bug
+  // in another.
   explicit Generator(std::uint64_t seed) : random_{seed} {
     const std::vector<std::vector<const char*>> themes{{"get", "put", "patch", "remove"},
                                                        {"list", "put", "put", "remove"},
@@ -91,7 +93,7 @@ class Generator {
   }
   const char* actor() { return one_of({"k1", "k1", "k2", "k/3", "k4"}); }
   const char* key() { return one_of({"a", "a/1", "a/2", "a/3", "b"}); }
-  // An index cannot tell the two long tags apart.
+  // The two long tags differ only beyond the length that an index stores.
   std::string tag() { return below(2) == 0 ? "red" : std::string(90 + below(2), 'x'); }
 
   Json steps(bool may_send) {

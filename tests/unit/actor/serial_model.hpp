@@ -1,4 +1,5 @@
-// Runs scripts one at a time on plain maps. It shares no logic with drafts or the state machine.
+// The reference model for actor scripts, which runs them one at a time on plain maps. It shares no
+// logic with the runtime's transactions (Draft) or with the state machine.
 #pragma once
 
 #include <map>
@@ -11,7 +12,8 @@
 
 namespace mainstay::actor::script {
 
-// A change in the feed. An entry's key is left out, and a deletion has the value null.
+// Formats one change of the change feed for comparison. The key of a ledger entry is omitted, and a
+// deletion has the value null.
 inline std::string change_line(const std::string& collection, const std::string& key,
                                const Json& value) {
   return collection + " " + (collection == "stock" ? "" : key) + " " + json::canonical_text(value);
@@ -19,17 +21,19 @@ inline std::string change_line(const std::string& collection, const std::string&
 
 struct Store {
   std::map<std::string, Json> things;
-  std::map<std::pair<std::string, std::string>, Decimal> stock;  // By lot and place.
+  // The balances, by lot and location.
+  std::map<std::pair<std::string, std::string>, Decimal> stock;
   std::map<std::string, std::int64_t> turns;
 };
 
-// One turn, on a copy of the store.
+// Runs the script of one turn on a copy of the store.
 class SerialTurn {
  public:
-  static constexpr std::int64_t n_max = 93;  // The schema of `things` rejects more.
+  static constexpr std::int64_t n_max = 93;  // The schema of `things` rejects larger values of `n`.
 
   SerialTurn(const Store& before, const Json& steps) : after{before} {
-    // A worker sends its effects with its next read, so a refusal before that hides their errors.
+    // A worker sends its buffered writes with its next read, so a failed write ends the turn only
+    // there. A `refuse` step before that read replaces the write's error.
     static const std::set<std::string> reads{"get", "list", "find", "balance", "balances"};
     for (const auto& step : steps.items()) {
       if (error && reads.contains(step.items()[0].text())) break;

@@ -1,7 +1,7 @@
-// Two runners with lagging replicas run random scripts, while a client writes to the same records.
-// Commands overlap, change their order and lose their outcomes. Each commit of the change feed is
-// then replayed alone in a model, which must give the same changes, replies and final records.
-// ACTOR_SEEDS sets the number of runs.
+// Tests that actor turns are serializable. Two runners with lagging replicas run random scripts,
+// while a client writes to the same records. Commands overlap, are reordered and lose their
+// outcomes. Each commit of the change feed is then replayed alone in a model, which must give the
+// same changes, replies and final records. ACTOR_SEEDS sets the number of runs.
 #include <array>
 #include <cstdlib>
 #include <stdexcept>
@@ -37,7 +37,8 @@ Kind script_kind() {
   return kind;
 }
 
-// Unlike a worker, it keeps taking groups after a turn has needed a read.
+// An in-process program that runs turns in groups. Unlike a real worker, it still accepts groups
+// after a turn has needed a read.
 class GroupingProgram final : public Program {
  public:
   bool is_ready() const override { return true; }
@@ -81,7 +82,8 @@ class Replay {
     if (!outcome.refused) store_ = SerialTurn{store_, steps}.after;
   }
 
-  // A turn that the cluster rejects has its place in the order here. Its error is stored later.
+  // Replays a turn that the cluster has rejected. The turn takes its position in the serial order
+  // at the rejection, although its error is stored later.
   void on_rejection(const record::Command& command, Errc code) {
     for (const record::Action& action : record::actions_of_step(command, 0)) {
       if (action.collection != "script") continue;
@@ -138,8 +140,8 @@ class Replay {
     }
 
     std::multiset<std::string> changes;
-    Generator::Call call;  // As its state names it.
-    mail::Row end;         // A receipt or dead letter.
+    Generator::Call call;  // The call, as recorded in the actor's new state.
+    mail::Row end;         // The receipt or dead letter that ended the call.
   };
 
   static std::string name_of(const Generator::Call& call) { return call.key + call.steps.dump(); }
@@ -209,7 +211,7 @@ class ConcurrentRun {
     Shard shard;
   };
   struct Flight {
-    Runner* runner;  // Null if nobody waits for the outcome.
+    Runner* runner;  // Null if no runner is waiting for the outcome.
     Shard::Submission submission;
   };
 
@@ -323,7 +325,8 @@ TEST(SerialReplay, ATurnThatRanAheadRunsAgainIfAnEarlierOneWritesItsState) {
   for (const auto& [key, steps] :
        {std::pair{"A", R"([["put","script","B",{"turns":10}]])"}, {"B", "[]"}, {"C", "[]"}})
     shard.call({"script", key, "run", key, steps, false, 60'000}, [](const wire::ActorReply&) {});
-  for (int count = 0; count < 3; ++count) commit_next();  // Two of them declare collections.
+  // Two of these three commands declare collections.
+  for (int count = 0; count < 3; ++count) commit_next();
   EXPECT_EQ(Json(record::find_value(records.state(), "script", "B").value()).integer("turns"), 11);
   EXPECT_EQ(program.alone, 1U);
 

@@ -33,7 +33,7 @@ class ActorShardTest : public testing::Test {
     return kind;
   }
 
-  // Returns the number of commands.
+  // Runs the shard until it has no work left, and returns the number of commands that it made.
   int drain(Shard& shard) {
     int commands = 0;
     const auto has_work = [&] {
@@ -94,7 +94,8 @@ TEST_F(ActorShardTest, ABacklogAndItsTimersRunInTheOrderOfTheirTimes) {
           .value();
       clock.millis += pause;
     }
-    // As in a runner, scans also happen during commits, and before the replica is known as current.
+    // As in a real runner, scans also happen during commits. A time of 0 simulates a scan before
+    // the replica is known to be up to date.
     for (int round = 0; round < 60; ++round) {
       shard.scan(records.state(), round % 3 == 0 ? clock.millis : 0);
       while (const auto made = shard.next()) {

@@ -1,4 +1,4 @@
-// Deliveries to scripted web and mail servers on loopback.
+// Tests the delivery of alerts to scripted web and mail servers on the loopback interface.
 #include <cstdlib>
 #include <future>
 #include <map>
@@ -17,7 +17,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-// Responses by command. Any other command gets 250.
+// The response to each SMTP command. Any other command gets the response 250.
 using MailScript = std::map<std::string, std::string>;
 
 // Serves one SMTP session, and returns all that the client has sent.
@@ -149,7 +149,7 @@ TEST_F(Channels, AHeartbeatUsesItsProxyAndNoProblemShowsACredential) {
   EXPECT_THAT(mistyped.problem, Not(HasSubstr("SESAME")));
 }
 
-// RFC 5321, 3.2 and 4.2.1.
+// See RFC 5321, sections 3.2 and 4.2.1.
 TEST_F(Channels, OnlyATemporaryRejectionDefersARecipient) {
   const Delivery result = mail({{"EHLO", "502 unknown"},
                                 {"RCPT TO:<a@example.org>", "452 mailbox full"},

@@ -104,7 +104,8 @@ class Notifiers : public ::testing::Test, public sys::Clock {
     }
   }
 
-  // Returns the messages of that time. "+" is firing, "!" a reminder, and "-" resolved.
+  // Advances the clock by `seconds` and returns the messages that were sent meanwhile. The prefix
+  // "+" marks a firing alert, "!" a reminder, and "-" a resolved alert.
   Texts run(int seconds) {
     received.clear();
     for (; seconds > 0; seconds -= 2) {
@@ -202,7 +203,8 @@ TEST_F(Notifiers, AChangedReceiverHearsOfTheOpenAlertsOnce) {
   EXPECT_EQ(nodes.at(1)->status().find("hidden"), std::string::npos);
   definition.channels[0].to = {"night@example.org"};
   EXPECT_EQ(run(2), Texts{"+token-expiring"});
-  definition.channels[0].to = {"day@example.org"};  // The last delivery is not recorded yet.
+  // The recipient changes again before the last delivery has been recorded.
+  definition.channels[0].to = {"day@example.org"};
   EXPECT_EQ(run(30), Texts{"+token-expiring"});
   definition.channels[0].secret = "rotated";
   start(1);

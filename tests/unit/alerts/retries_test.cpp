@@ -65,7 +65,8 @@ class FullMailboxes : public ::testing::Test, public sys::Clock {
     if (!result.delivered) result.deferred.clear();
     return result;
   }
-  // Returns who receives what in five minutes. "+" is firing, "-" resolved, and "?" a test.
+  // Runs for five minutes and returns the recipients with their messages. "+" marks a firing alert,
+  // "-" a resolved alert, and "?" a test message.
   std::string run() {
     for (int i = 0; i < 60; ++i) {
       passed_ += Millis{5'000};

@@ -19,7 +19,7 @@ class AccessTest : public testing::Test, protected ApiFixture {
     for (const char* name : {"orders", "wms-in", "secrets"}) backend.declare(name);
   }
 
-  // Kept as if a request had made it; gives its text.
+  // Stores a token as if a request had created it, and returns the token's text.
   std::string token(const std::string& id, Role role,
                     std::optional<std::vector<std::string>> collections = {},
                     std::optional<std::string> expires = {}) {
@@ -81,7 +81,8 @@ TEST_F(AccessTest, DeniedAdministrativeCallsAreInTheTrail) {
   ASSERT_EQ(entries().size(), 2U);
   EXPECT_EQ(ask(Method::remove, "/v1/tokens/\xff").status, 401);
   EXPECT_EQ(entries().back(), well_formed(entries().back())) << "or nobody can read the trail";
-  // What is no administrative call is not told, and not all that come at once are.
+  // Only denied administrative calls are audited, and the number of entries from a burst is
+  // limited.
   EXPECT_EQ(ask(Method::get, "/v1/cluster").status, 401);
   EXPECT_EQ(entries().size(), 3U);
   for (int i = 0; i < 100; ++i) ask(Method::post, "/v1/tokens");
@@ -135,7 +136,8 @@ TEST_F(AccessTest, AnOperationOnOtherCollectionsIsToldWithoutItsParts) {
   EXPECT_FALSE(fenced.contains("detail"));
 }
 
-// `mainstay member add` asks it for its incarnation, with a token that only the cluster knows.
+// `mainstay member add` asks the new node for its incarnation, using a token that exists only in
+// the cluster.
 TEST_F(AccessTest, ANodeWithoutAClusterTellsWhoItIsAndNothingElse) {
   const std::string known = token("newknown", Role::admin);
   backend.view_refusal = Error{Errc::not_ready, "planted"};
@@ -153,7 +155,8 @@ TEST_F(AccessTest, EveryRowOfTheTableIsARoute) {
   EXPECT_EQ(access_table().size(), routes);
 }
 
-// The whole matrix: each role may do what its rows and those below say, and nothing else.
+// Checks every role against every route. A role may use the routes that require it or a lower role,
+// and no others.
 TEST_F(AccessTest, RolesAreALadder) {
   const std::vector<std::pair<Role, std::string>> tokens{
       {Role::reader, token("reader00", Role::reader)},
@@ -171,7 +174,7 @@ TEST_F(AccessTest, RolesAreALadder) {
       if (const auto at = target.find(name); at != std::string::npos)
         target.replace(at, std::string_view{name}.size(), value);
     for (const auto& [role, text] : tokens) {
-      // A bad query is refused by every handler, but only after the gate.
+      // Every handler rejects this query, but only after the access check.
       const auto response = ask(row.method, target + "?nonsense=1", "", with(text));
       EXPECT_EQ(response.status == 403, role < std::min(row.role, Role::admin))
           << to_string(role) << " " << http::to_string(row.method) << " " << row.pattern;
@@ -280,7 +283,7 @@ TEST_F(AccessTest, WrongAndOldTokensAreRefused) {
   EXPECT_THAT(text_of(expired, "detail"), testing::HasSubstr("expired"));
 }
 
-// A client makes a token through one node and uses it at once through another, which lags.
+// A client creates a token on one node and immediately uses it on another node, which lags.
 TEST_F(AccessTest, ATokenThatIsNotKnownYetIsLookedForOnceMore) {
   std::string text = "mst_fresh000_" + std::string{secret};
   backend.on_barrier = [&] {

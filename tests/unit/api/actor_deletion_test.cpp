@@ -1,4 +1,4 @@
-// The commands that must treat an actor as more than its record.
+// Tests the commands that must handle an actor's timers and messages as well as its record.
 #include <gmock/gmock.h>
 
 #include "runtime/api/undone_turns.hpp"
@@ -220,7 +220,7 @@ TEST_F(ActorDeletionTest, APurgeCountsTimersAndKeepsWhatFollowersStillNeed) {
   EXPECT_EQ(live("order"), 2);
   EXPECT_EQ(body_of(ask(Method::remove, "/v1/actors/order/7?dry_run=true")).at("awaits_change"),
             true);
-  // No node defines the kind any longer.
+  // From here on, no node defines the actor kind.
   backend.declare(placement::services.nodes);
   turn("7", {record::put_action(placement::services.nodes, "1",
                                 to_value(placement::services, placement::Node{}))});

@@ -64,12 +64,12 @@ TEST_F(AdaptersTest, WhatWasNotTakenCountsOnceThoughTheInboxKnowsIt) {
     row.adapter = "wms", row.id = id, row.type = "order", row.hash = "h";
     put_row(backend, hub::inbox, integration::inbox_key("wms", id, ""), to_value(row));
   };
-  put_inbox("order-17");  // parked
+  put_inbox("order-17");  // This message is a dead letter.
   put_inbox("gone");
   put_letter(backend, "in", "gone", "refused", integration::LetterState::discarded);
   put_inbox("mended");
   put_letter(backend, "in", "mended", "refused", integration::LetterState::resolved);
-  put_inbox("first");  // then another content came under its name
+  put_inbox("first");  // A message with the same ID but different content arrived later.
   put_letter(backend, "in", "first@othercontent", "conflict");
   const auto in = body_of(ask(Method::get, "/v1/adapters/wms")).at("in").as_object();
   EXPECT_EQ(in.at("acknowledged"), 3);

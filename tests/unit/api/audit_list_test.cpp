@@ -22,7 +22,7 @@ class AuditListTest : public testing::Test, protected ApiFixture {
     backend.state->put_record(record::system_collection::audit, key, row);
     return key;
   }
-  // The IDs of all pages.
+  // Fetches all pages and returns the IDs of their entries.
   std::vector<std::string> list(const std::string& query) {
     std::vector<std::string> ids;
     std::string next;

@@ -19,7 +19,7 @@ class BackupsTest : public testing::Test, protected ApiFixture {
     backend.declare("orders");
     fill_services(backend);
   }
-  // The only one, after the service has told that everything is saved.
+  // Returns the only entry of the response to GET /v1/backups.
   boost::json::object told(const std::string& query = "") {
     return items_of(ask(Method::get, "/v1/backups" + query), "backups").at(0).as_object();
   }
@@ -53,7 +53,7 @@ TEST_F(BackupsTest, DefinitionsThatDifferBetweenNodesAreReported) {
   EXPECT_FALSE(told().contains("definitions_differ")) << "node 2 was removed";
 }
 
-// The service writes nothing while nobody else does.
+// The backup service does not update its status while the cluster has no writes.
 TEST_F(BackupsTest, WhatIsSavedWhileNobodyWritesIsRestorableUntilNow) {
   save_all();
   clock.passed += Millis{3'600'000};

@@ -30,7 +30,7 @@ class BalancesTest : public testing::Test, protected ApiFixture {
                 R"("},"to":{"location":")" + to + "\"}}");
     ASSERT_EQ(posted.status, 201) << posted.body.view();
   }
-  // "A/L1/R1 5.0" for each balance, over all pages.
+  // Fetches all pages and returns a string such as "A/L1/R1 5.0" for each balance.
   std::vector<std::string> balances(const std::string& parameters) {
     std::vector<std::string> found;
     const std::string first = std::string{path} + "?" + parameters;
@@ -52,7 +52,7 @@ class BalancesTest : public testing::Test, protected ApiFixture {
     }
     return {"endless"};
   }
-  // Stores one piece of each of so many lots of item A at the location OUT.
+  // Stores a balance of one piece of item A at the location OUT for each of `count` lots.
   void fill_lots(int count) {
     for (int lot = 0; lot < count; ++lot)
       backend.state->put_balance("stock",
@@ -134,7 +134,7 @@ TEST_F(BalancesTest, DimensionsMayHaveTheNamesOfParametersAndFields) {
               testing::HasSubstr("dimensions[level]=VALUE"));
 }
 
-// Any selection of dimensions, any kept ones: the sums of a plain search.
+// For any filter and any grouping of dimensions, the sums equal those of a brute-force search.
 TEST_F(BalancesTest, AgreeWithAPlainSearch) {
   EXPECT_TRUE(rc::check("any movements", [this] {
     backend.state = std::make_shared<record::MemoryState>();

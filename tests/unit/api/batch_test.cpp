@@ -61,7 +61,8 @@ TEST_F(BatchTest, WhatChangedNothingWasSeenToo) {
                            R"({"quantity":"1","from":{"at":"A"},"to":{"at":"B"}}}}]})";
   EXPECT_EQ(header(run(post), session_header), "r3");
   ask(Method::put, "/v1/collections/orders/records/a", "1");
-  // The entry is there already; so is what was written since.
+  // The entry already exists, so the batch changes nothing. Its session revision must still cover
+  // the write in between.
   const int views = backend.views;
   EXPECT_EQ(header(run(post), session_header), "r4");
   EXPECT_EQ(backend.views, views) << "a view may have to wait for a snapshot; the thread must not";

@@ -7,8 +7,8 @@ namespace {
 
 using http::Method;
 
-// As a connection on a borrowed loop: the handler runs there, and what is resumed; what is posted
-// does not.
+// Simulates a connection that is served on an event loop that must not block. The handler and work
+// passed to resume() run on the loop. Work passed to post() runs elsewhere.
 class LoopExchange final : public http::Exchange {
  public:
   void answer(http::Response response) override { status = response.status; }
@@ -41,7 +41,8 @@ class BriefTest : public testing::Test, protected ApiFixture {
     token_ = text_of(made, "token");
   }
 
-  // Its status, and whether all of it was done on the loop. Nothing that may wait is.
+  // Serves a request. Returns the response status, and whether all work ran on the loop. Also
+  // checks that no blocking call runs on the loop.
   std::string serve(Method method, const std::string& target, const std::string& body = "") {
     const auto exchange = std::make_shared<LoopExchange>();
     backend.on_wait = [&] { EXPECT_FALSE(exchange->on_loop) << target; };

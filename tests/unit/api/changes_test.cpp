@@ -15,8 +15,8 @@ using testing::StartsWith;
 class ChangesTest : public testing::Test, protected ApiFixture {
  protected:
   ChangesTest() {
-    backend.declare("orders");  // revision 1
-    backend.declare("other");   // revision 2
+    backend.declare("orders");  // This creates revision 1.
+    backend.declare("other");   // This creates revision 2.
   }
 
   void put(const std::string& key, const std::string& value = "1",
@@ -88,8 +88,8 @@ TEST_F(ChangesTest, PlacesCountWhatTheFeedShows) {
   EXPECT_EQ(both.at("changes").as_array().size(), 4U);
 }
 
-// Its length would tell who watches the line what other collections hold beside a writer's own
-// text.
+// The feed mixes a writer's own text with data from other collections. If it were compressed, its
+// length would leak that data to an eavesdropper.
 TEST_F(ChangesTest, AFeedIsNeverCompressedAndAListMayBe) {
   put("a");
   EXPECT_FALSE(ask(Method::get, "/v1/changes").compressible);
@@ -118,7 +118,8 @@ TEST_F(ChangesTest, ALongPollWaitsForTheFirstChange) {
   EXPECT_EQ(idle->answers[0].body.view(), R"({"changes":[],"next":3})");
 }
 
-// A reader of a quiet collection goes on past the changes of others, without waking for each.
+// A poll that is filtered to one collection skips the changes of other collections, without
+// responding to each of them.
 TEST_F(ChangesTest, AFilteredPollGoesOnPastOtherChanges) {
   const auto waiting = begin(Method::get, "/v1/changes?after=2&collection=orders&wait=30000");
   put("x", "1", "other");
@@ -212,7 +213,7 @@ TEST_F(ChangesTest, WhoComesTooLateIsHandedOver) {
   EXPECT_EQ(body_of(late).at("snapshot").at("revision"), counters.revision);
   EXPECT_EQ(lines("after=2")->answers[0].status, 410);
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=" + std::to_string(counters.floor)).status, 200);
-  // A stream that is too slow ends with the same.
+  // A stream that has fallen too far behind ends with the same error.
   stream->pull();
   ASSERT_EQ(stream->pieces.size(), 1U);
   EXPECT_THAT(stream->pieces[0], StartsWith(R"({"problem":{"type":"/errors/compacted")"));
@@ -237,7 +238,8 @@ TEST_F(ChangesTest, ALongPollThatFallsBehindLearnsTheHistoryToResumeIn) {
   EXPECT_EQ(header(waiting->answers[0], "Mainstay-History"), "00000000000000010000000000000002");
 }
 
-// What the feed would have shown, each to be read where the answer says.
+// When the requested changes have been compacted, the error gives a URL for reading the records of
+// each collection that the feed would have covered.
 TEST_F(ChangesTest, WhoIsHandedOverLearnsWhereTheRecordsAre) {
   backend.declare("stock", R"({"kind":"ledger","ledger":{"dimensions":["location"]}})");
   const std::string entry =
@@ -264,8 +266,9 @@ TEST_F(ChangesTest, WhoIsHandedOverLearnsWhereTheRecordsAre) {
   EXPECT_EQ(items_of(page, "records").size(), 3U);
 }
 
-// A cluster that was made anew has counted past the old position: it would be taken for one of its
-// own, and the changes before it be missed.
+// A re-created cluster's revision may already have passed a client's old position. Without the
+// history ID, the cluster would accept that position, and the client would miss the earlier
+// changes.
 TEST_F(ChangesTest, APositionFromBeforeTheClusterWasMadeAnewBeginsAgain) {
   backend.cluster_view.cluster = ClusterId{{1, 2}};
   const std::string old = header(ask(Method::get, "/v1/changes"), "Mainstay-History");
@@ -287,7 +290,7 @@ TEST_F(ChangesTest, APositionFromBeforeTheClusterWasMadeAnewBeginsAgain) {
             "compacted");
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/changes?after=9&history=" + old)), "compacted")
       << "not a revision that has not been yet";
-  // From here on, and as clients do that know no histories.
+  // These requests succeed: `after=now`, the current history ID, and no history ID at all.
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=now&history=" + old).status, 200);
   EXPECT_EQ(header(lines("after=3&history=" + history)->answers[0], "Mainstay-History"), history);
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=2").status, 200);
@@ -308,7 +311,7 @@ TEST_F(ChangesTest, BadRequestsAreRefused) {
   EXPECT_EQ(problem_of(lines("")->answers[0]), "not_ready");
 }
 
-// A node that lags is asked for what a client saw elsewhere: it waits.
+// A client may pass a revision from another node to a lagging node. The lagging node then waits.
 TEST_F(ChangesTest, ALocalReaderMayBeAheadOfTheNode) {
   const auto waiting = begin(Method::get, "/v1/changes?after=3&level=local&wait=1000");
   EXPECT_TRUE(waiting->answers.empty());
@@ -321,7 +324,8 @@ TEST_F(ChangesTest, ALocalReaderMayBeAheadOfTheNode) {
   EXPECT_EQ(body_of(waiting->answers[0]).at("changes").at(0).at("key"), "b");
 }
 
-// Any commits, read in pieces of any size from any revision: each change once, in order.
+// Random commits are read from any revision in pieces of any size. Each change must arrive once and
+// in order.
 TEST_F(ChangesTest, NothingIsLostOrDoubled) {
   EXPECT_TRUE(rc::check("pages and streams agree with the timeline", [this] {
     backend.state = std::make_shared<record::MemoryState>();
@@ -363,7 +367,7 @@ TEST_F(ChangesTest, NothingIsLostOrDoubled) {
   }));
 }
 
-// Large values: pieces stay small, and a commit goes over several of them.
+// Even with large values, the pieces of a stream stay small. A commit may span several pieces.
 TEST_F(ChangesTest, PiecesAreBounded) {
   const std::string value = "\"" + std::string(100'000, 'x') + "\"";
   for (int i = 0; i < 20; ++i) put("k" + std::to_string(i), value);

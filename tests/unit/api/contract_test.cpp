@@ -1,5 +1,5 @@
-// The OpenAPI document against the handlers: every operation is asked with its examples, and what
-// it answers is held against the schemas of the document.
+// Checks the handlers against the OpenAPI document. Every operation is called with its examples,
+// and the response is validated against the document's schemas.
 #include <algorithm>
 #include <set>
 
@@ -38,7 +38,7 @@ const Value& member(const Value& object, std::string_view name) {
   return found != nullptr ? *found : none;
 }
 
-// What a "$ref" leads to.
+// Follows "$ref" references, and returns the value that they lead to.
 const Value& resolved(const Value& value) {
   const Value* reference = value.find("$ref");
   if (reference == nullptr) return value;
@@ -72,7 +72,7 @@ struct Operation {
       if (member(*parameter, "in").text() == where) names.insert(member(*parameter, "name").text());
     return names;
   }
-  // With the examples of its parameters.
+  // Returns the request target, filled in with the parameters' example values.
   std::string target() const {
     std::string text = path, query;
     for (const Value* parameter : parameters) {
@@ -105,7 +105,7 @@ std::vector<Operation> operations() {
   return all;
 }
 
-// A body to send: its name in the document, its media type, its text.
+// An example request body, with its name in the document, its media type and its text.
 struct Example {
   std::string name, media, text;
   Value value;
@@ -136,7 +136,7 @@ void add_referenced(const Value& schema, Value& definitions) {
   }
 }
 
-// A schema of the document with everything it refers to.
+// Compiles a schema of the document together with the schemas that it refers to.
 std::shared_ptr<const record::Schema> compiled(const Value& schema) {
   Value definitions = Value::object();
   add_referenced(schema, definitions);
@@ -165,7 +165,7 @@ struct WelcomingProvider : oidc::Provider {
 
 class ContractTest : public testing::Test {
  protected:
-  // A node with something in it; of its own for every request.
+  // A node with sample data. Each request gets a fresh node.
   struct Node : ApiFixture {
     using ApiFixture::ask;
     using ApiFixture::Fields;
@@ -272,7 +272,8 @@ class ContractTest : public testing::Test {
         pair.pass(Millis{30'000});
     }
 
-    // The id of a conflict and the position of a page cannot be chosen.
+    // Replaces example values in `target` that depend on this node's data, such as a conflict ID or
+    // a page position.
     std::string with_real_names(std::string target) const {
       if (const auto end = target.find("/forget"); end != std::string::npos)
         return target.substr(0, target.rfind('/', end - 1)) + "/offsite" + target.substr(end);
@@ -308,7 +309,7 @@ class ContractTest : public testing::Test {
   static http::Response send(const Operation& operation, const Example& example,
                              const std::string& target) {
     Node node;
-    // Only an empty collection is removed, or becomes a ledger.
+    // Only an empty collection can be removed or turned into a ledger.
     if (operation.name != "get" && operation.path == "/v1/collections/{collection}")
       node.ask(Method::remove, "/v1/collections/orders/records/A-1");
     node.add_target_of(operation);
@@ -320,7 +321,8 @@ class ContractTest : public testing::Test {
     return node.ask(operation.method, node.with_real_names(target), example.text, fields);
   }
 
-  // The answer is one that the document tells of: status, media type, body, our header fields.
+  // Checks that the document describes the response's status, media type, body and
+  // Mainstay-specific headers.
   static void check_answer(const Operation& operation, const http::Response& answer) {
     const Value& responses = member(*operation.value, "responses");
     const Value* told = responses.find(std::to_string(answer.status));
@@ -398,7 +400,7 @@ TEST_F(ContractTest, ThePlansOfActionsOnRegionsAreAsTold) {
 TEST_F(ContractTest, PlansAreAsToldAndChangeNothing) {
   std::size_t asked = 0;
   for (const Operation& operation : operations()) {
-    // The plan of a group needs a group that exists, and plans for nodes have their own tests.
+    // A dry run for a group needs an existing group, and dry runs for nodes have their own tests.
     const std::string told = json::to_text(*operation.value);
     if (told.find("parameters/dry_run") == std::string::npos ||
         operation.path.find("{group}") != std::string::npos)
@@ -451,10 +453,12 @@ TEST_F(ContractTest, NeededRolesAreAsTold) {
   }
 }
 
-// The refusal of an unknown parameter lists the known ones: they are those of the document.
+// The error for an unknown query parameter lists the known parameters. That list must match the
+// document.
 TEST_F(ContractTest, QueryParametersAreAsTold) {
   for (const Operation& operation : operations()) {
-    if (operation.path.ends_with("/balances")) continue;  // takes the names of dimensions
+    // This route also accepts the names of ledger dimensions as parameters.
+    if (operation.path.ends_with("/balances")) continue;
     const auto answer =
         send(operation, examples_of(operation).front(),
              operation.target() + (operation.target().find('?') == std::string::npos ? "?" : "&") +
@@ -472,7 +476,8 @@ TEST_F(ContractTest, QueryParametersAreAsTold) {
       }
     }
     std::set<std::string> told = operation.names_in("query");
-    // The path parameter's description covers ?key=, because generators need unique names.
+    // The document describes ?key= under the path parameter of the same name, because client
+    // generators need unique parameter names.
     if (operation.path.starts_with("/v1/actors/{kind}/{key}")) told.insert("key");
     EXPECT_EQ(known, told) << operation.text() << ": " << detail;
   }
@@ -498,11 +503,13 @@ TEST_F(ContractTest, UnknownMembersAndMissingBodiesAreRefused) {
         EXPECT_EQ(none.status, 400) << operation.text();
         check_answer(operation, none);
       }
-      if (operation.path.ends_with("/records/{key}")) continue;  // any JSON is a value
+      // Any JSON is a valid record value.
+      if (operation.path.ends_with("/records/{key}")) continue;
       example.value.set("nonsense", Value::number("1"));
       example.text = json::to_text(example.value);
       const auto answer = send(operation, example, operation.target());
-      if (operation.path.ends_with("/{method}"))  // The fields are the actor's, which echoes them.
+      // The body is passed to the actor, which echoes it.
+      if (operation.path.ends_with("/{method}"))
         EXPECT_EQ(answer.body.view(), example.text);
       else
         EXPECT_EQ(answer.status, 400) << operation.text() << answer.body.view();
@@ -511,7 +518,8 @@ TEST_F(ContractTest, UnknownMembersAndMissingBodiesAreRefused) {
   }
 }
 
-// Header fields that the document tells of are read: nonsense in them is refused.
+// An invalid value in any documented request header must be rejected. That proves that the header
+// is read.
 TEST_F(ContractTest, HeaderParametersAreRead) {
   for (const Operation& operation : operations())
     for (const std::string& name : operation.names_in("header")) {

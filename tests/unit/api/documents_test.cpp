@@ -39,7 +39,7 @@ TEST_F(DocumentsTest, EveryRouteIsInTheOpenApiDocumentAndViceVersa) {
   EXPECT_EQ(operations_of(body_of(served)), routes);
 }
 
-// Every "#/…" reference leads somewhere.
+// Checks that every "#/…" reference resolves.
 void check_references(const boost::json::value& value, const boost::json::value& document) {
   if (const auto* array = value.if_array())
     for (const auto& element : *array) check_references(element, document);
@@ -68,7 +68,7 @@ TEST_F(DocumentsTest, TheOpenApiDocumentIsWhole) {
     }
 }
 
-// What the server says of a cluster is what the document says it says.
+// The response to GET /v1/cluster has exactly the JSON fields that the OpenAPI document lists.
 TEST_F(DocumentsTest, TheClusterAnswerHasTheDocumentedMembers) {
   backend.cluster_view.members.emplace_back();
   const auto answer = body_of(ask(Method::get, "/v1/cluster"));

@@ -1,5 +1,5 @@
-// A node of one, in memory, for the tests of the API: the real state machine behind a backend whose
-// answers a test can hold back or refuse, and whose time a test moves.
+// A fake single-node backend for the API tests. It runs the real state machine in memory. A test
+// can delay its responses, make it fail, and advance its clock.
 #pragma once
 
 #include <atomic>
@@ -100,7 +100,7 @@ class FakeBackend final : public Backend {
 
   record::Revision revision() override { return state->counters().revision; }
 
-  // As the view that a test has set shows it.
+  // Derives the result from `cluster_view`, which the test sets.
   cluster::Standing standing() override {
     cluster::Standing standing{
         is_started,          cluster_view.draining,         cluster_view.self,
@@ -139,7 +139,7 @@ class FakeBackend final : public Backend {
   }
   std::string make_operation_id() override { return "made-" + std::to_string(++made); }
 
-  // Applies past the list of commands.
+  // Applies a command directly, without adding it to `commands`.
   record::Outcome apply(record::Command command) {
     record::LogBatch batch;
     batch.wall_millis = sys::millis_of(clock_.wall());
@@ -162,7 +162,8 @@ class FakeBackend final : public Backend {
     const auto outcome = apply(std::move(command));
     ASSERT_MSG(!outcome.refused, outcome.detail.c_str());
   }
-  // One entry of the log without commands: time passes, indexes are built.
+  // Applies one log entry without commands, which advances background work such as building
+  // indexes.
   void tick() {
     record::apply_nothing(*state, declarations, state->counters().applied_index + 1, 1,
                           {limits::retention_window_ms});
@@ -173,7 +174,8 @@ class FakeBackend final : public Backend {
     for (const auto& done : std::exchange(held_barriers, {})) done({});
   }
 
-  // Ends the waits that have something to see, or whose time is over.
+  // Completes each wait_revision() call for which a newer revision exists or the deadline has
+  // passed.
   void wake() {
     std::deque<Waiter> waiting;
     waiting.swap(waiters);
@@ -194,14 +196,18 @@ class FakeBackend final : public Backend {
 
   std::shared_ptr<record::MemoryState> state = std::make_shared<record::MemoryState>();
   record::Declarations declarations;
-  std::optional<Error> refusal;       // of submit, read_barrier, administer, metrics
-  std::string lost_collection;        // writes to it do not arrive
-  bool is_full = false;               // every write is refused for want of disk space
-  bool sends_twice = false;           // the outcome of the second copy is the one that comes
-  std::optional<Error> view_refusal;  // of view
-  bool takes_time = false;            // nothing can be done without waiting
+  // If set, submit(), read_barrier(), administer() and metrics() fail with this error.
+  std::optional<Error> refusal;
+  // Writes to this collection are dropped, and report an unknown outcome.
+  std::string lost_collection;
+  bool is_full = false;  // If true, every write fails for lack of disk space.
+  // If true, each command is applied twice, and the second outcome is returned.
+  bool sends_twice = false;
+  std::optional<Error> view_refusal;  // If set, view() and record lookups fail with this error.
+  // If true, the non-blocking calls submit_briefly() and glance() always decline.
+  bool takes_time = false;
   std::function<void()> on_submit, on_barrier;
-  std::function<void()> on_wait;  // by the calls that may wait on a node
+  std::function<void()> on_wait;  // Called by each function that may block on a real node.
   bool hold_barriers = false;
   std::vector<std::function<void(Result<void>)>> held_barriers;
   std::vector<record::Command> commands;
@@ -225,7 +231,7 @@ class FakeBackend final : public Backend {
   const ManualClock& clock_;
 };
 
-// What the server would do with an answer, or with the pieces of a stream.
+// Takes the place of the HTTP server's connection, and records the responses and stream pieces.
 class Recorder final : public http::Exchange {
  public:
   void answer(http::Response response) override { answers.push_back(std::move(response)); }
@@ -242,7 +248,7 @@ class Recorder final : public http::Exchange {
       work();
     }
   }
-  // The next piece, if there is one by now: ask once, then look again with `given`.
+  // Requests the next piece of the stream. It is appended to `pieces` as soon as it is available.
   void pull() {
     source->next([this](const Bytes& piece) { pieces.emplace_back(piece.view()); });
     run();
@@ -274,7 +280,8 @@ class ApiFixture {
   explicit ApiFixture(const ApiOptions& options = without_auth()) {
     add_routes(router, backend, clock, options);
   }
-  // As the server does when a client has gone: a stream holds its call, and the call the exchange.
+  // Releases the streams, as the server does when a client disconnects. This breaks a reference
+  // cycle: a stream holds its call, which holds the exchange.
   ~ApiFixture() {
     for (const auto& recorder : begun_) recorder->source.reset();
   }
@@ -303,7 +310,7 @@ class ApiFixture {
     return recorder->answers.front();
   }
 
-  // What the reads so far asked for.
+  // Returns the consistency levels that the reads so far have requested.
   std::vector<ReadLevel> levels() const {
     std::vector<ReadLevel> all;
     for (const ReadNeed& need : backend.needs) all.push_back(need.level);
@@ -325,7 +332,7 @@ class ApiFixture {
     const auto* value = body.if_contains(member);
     return value != nullptr && value->is_string() ? std::string{value->as_string()} : "";
   }
-  // The last part of the problem type, "" for no problem.
+  // Returns the last part of the problem type, or an empty string if the response is not an error.
   static std::string problem_of(const http::Response& response) {
     if (response.content_type != "application/problem+json") return {};
     return text_of(response, "type").substr(8);

@@ -1,4 +1,5 @@
-// A node with two healthy adapters: wms receives orders, and erp exports them.
+// A test fixture with a node that has two healthy adapters. Adapter wms receives orders, and
+// adapter erp exports them.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -28,7 +29,8 @@ class FlowFixture : public testing::Test, protected ApiFixture {
 
   std::string now() const { return time_text(sys::millis_of(clock.wall())); }
 
-  // As the intake parks a message that the mapping rejects: without a trace ID.
+  // Stores a dead letter like the one that the hub creates when the mapping rejects an inbound
+  // message. Such a dead letter has no trace ID.
   integration::LetterRow park(const std::string& id, const std::string& body,
                               const std::string& reason) {
     integration::LetterRow row;
@@ -42,7 +44,8 @@ class FlowFixture : public testing::Test, protected ApiFixture {
             integration::letter_key(row.adapter, row.direction, row.id), to_value(row));
   }
 
-  // The JSON text at a pointer into the answer, a string without its quotes; "" if there is none.
+  // Returns the JSON text at `pointer` in the response body, or an empty string if there is none. A
+  // string value is returned without its quotes.
   static std::string at(const http::Response& response, const std::string& pointer) {
     const json::Value body = json::parse(response.body.view()).value();
     const json::Value* found = json::find(body, pointer);

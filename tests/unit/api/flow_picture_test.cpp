@@ -1,4 +1,4 @@
-// The flow picture, and the summary of a trace.
+// Tests the overview of message flows between adapters and collections, and the summary of a trace.
 #include "tests/unit/api/flow_fixture.hpp"
 
 namespace mainstay::api {
@@ -8,7 +8,7 @@ class FlowPictureTest : public FlowFixture {
  protected:
   using EffectState = integration::EffectState;
 
-  // One commit with the record and the inbox row, as the intake makes it.
+  // Writes the record and its inbox row in one commit, as the hub does for an inbound message.
   void receive(const std::string& id, const std::string& order) {
     clock.passed += Millis{10};
     integration::InboxRow row;

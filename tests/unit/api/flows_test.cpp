@@ -1,4 +1,4 @@
-// The rows of the hub are read with grants, and written by nobody but the hub.
+// Reading the integration hub's collections requires a grant, and only the hub may write to them.
 #include "runtime/api/flows.hpp"
 
 #include <gmock/gmock.h>

@@ -12,11 +12,11 @@ constexpr Millis window{48LL * 3600 * 1000};
 
 class HistoryTest : public testing::Test, protected ApiFixture {
  protected:
-  HistoryTest() { backend.declare("orders"); }  // revision 1
+  HistoryTest() { backend.declare("orders"); }  // This creates revision 1.
 };
 
 TEST_F(HistoryTest, ARecordIsReadAsItWas) {
-  ask(Method::put, a1, "1");  // revision 2
+  ask(Method::put, a1, "1");  // This creates revision 2.
   ask(Method::put, a1, "2");
   ask(Method::remove, a1);
   ask(Method::put, a1, "4");

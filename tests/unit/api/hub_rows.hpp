@@ -1,4 +1,5 @@
-// Rows of the integration hub in a fake backend, as its workers write them.
+// Helpers that store the integration hub's rows in a FakeBackend, as the hub's workers would write
+// them. An effect is an outbound operation, and a letter is a dead letter.
 #pragma once
 
 #include <string>
@@ -100,7 +101,8 @@ inline ApiOptions with_definitions(ApiOptions options = without_auth()) {
   return options;
 }
 
-// Adapter wms, which ran at node 3, with something of everything; erp is defined, not placed.
+// Stores a row of every kind for adapter wms, which is assigned to node 3. Adapter erp is defined
+// but not assigned to a node.
 inline void fill_hub(FakeBackend& backend) {
   namespace hub = integration::hub;
   for (const auto& each : integration::hub_collections())
@@ -157,14 +159,14 @@ inline void fill_hub(FakeBackend& backend) {
   backend.tick();
 }
 
-// The adapters are in doubt, as after a restore.
+// Starts the verification that adapters go through after a restore.
 inline void doubt_hub(FakeBackend& backend) {
   for (const record::Action& row : integration::begin_doubt(*backend.state, {"wms"}))
     put_row(backend, row.collection.c_str(), row.key, json::parse(row.value.view()).value());
   backend.tick();
 }
 
-// Services low-stock and backup, which run at node 3.
+// Stores the rows of the services backup, drill and low-stock, which run on node 3.
 inline void fill_services(FakeBackend& backend) {
   using placement::services;
   namespace backups = cluster::backups;

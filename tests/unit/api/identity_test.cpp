@@ -43,7 +43,8 @@ TEST_F(IdentityTest, GrantsAreCheckedForTheCollectionThatIsAskedAbout) {
   EXPECT_EQ(put("_audit").at("allowed"), false);
 }
 
-// Each token is granted the collection that was missing, until nothing is missing.
+// For each route, the test keeps granting the collection that is reported as missing, until no
+// grant is missing.
 TEST_F(IdentityTest, ThePermissionsAgreeWithEveryHandler) {
   const std::regex capture{R"(\{[a-z]+\})"};
   for (const Access& access : access_table()) {

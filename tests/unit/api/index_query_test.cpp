@@ -110,7 +110,7 @@ TEST_F(IndexQueryTest, AnIndexThatIsBeingBuiltIsNotReady) {
   EXPECT_EQ(body_of(ask(Method::get, target)).at("records").as_array().size(), 600U);
 }
 
-// Against a plain sort of all records.
+// Compares index queries with a plain sort of all records.
 TEST_F(IndexQueryTest, AgreesWithAPlainSearch) {
   EXPECT_TRUE(rc::check("any records, any bounds", [this] {
     backend.state = std::make_shared<record::MemoryState>();
@@ -151,7 +151,8 @@ TEST_F(IndexQueryTest, ACursorOfAnotherQueryDoesNotChangeTheFilter) {
 }
 
 TEST_F(IndexQueryTest, EachSpellingOfATimeGivesTheSameRange) {
-  using Spellings = std::vector<std::vector<std::string>>;  // Of ascending times.
+  // Each inner list spells one time in several ways. The times are in ascending order.
+  using Spellings = std::vector<std::vector<std::string>>;
   const Spellings zoned{
       {"2026-12-31T23:59:59+01:00", "2026-12-31T22:59:59.000Z"},
       {"2027-01-01T00:00:00+01:00", "2026-12-31T23:00Z", "2026-12-31T23:00:00+00:00"},

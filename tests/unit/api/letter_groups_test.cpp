@@ -1,4 +1,4 @@
-// Dead letters in groups, and the preview of a replay.
+// Tests the grouping of dead letters and the preview of a replay.
 #include "runtime/integration/hub/letters/letter_groups.hpp"
 
 #include "tests/unit/api/flow_fixture.hpp"

@@ -119,7 +119,8 @@ TEST_F(LettersTest, AnEditHasRoomForWhatFollows) {
   EXPECT_EQ(edited(in, document(700'000)), "taken");
   EXPECT_EQ(edited(in, document(800'000)), "too_large");
   EXPECT_EQ(edited(in, document(700'000), std::string(100'000, 'x')), "too_large");
-  // The document of an effect is stored there, and with its letter once more.
+  // The document of an outbound operation is stored twice, in the operation and in its dead letter,
+  // so its size limit is lower.
   EXPECT_EQ(edited(out, document(400'000)), "taken");
   EXPECT_EQ(edited(out, document(500'000)), "too_large");
   EXPECT_EQ(edited(out, "{no json"), "invalid_argument");

@@ -1,4 +1,5 @@
-// When docs/answers.md calls an answer partial: missing messages, doubtful orders and purges.
+// Tests the cases in which docs/answers.md marks a query result as partial: missing messages,
+// orders with uncertain data, and purges.
 #include <chrono>
 #include <string>
 #include <vector>
@@ -18,7 +19,8 @@ namespace {
 
 class PartialAnswerTest : public QuestionTest {
  protected:
-  // Ten kilograms of item A. The arguments add fields to the order and to its line.
+  // Stores an order for ten kilograms of item A. `more` adds JSON fields to the order, and
+  // `of_line` adds them to its line.
   void order(const char* number, const char* more = "", const char* of_line = "") {
     put("orders", number,
         fmt::format(R"({{"order":"{}",

@@ -1,4 +1,4 @@
-// The plans of actions, and the progress of an upgrade.
+// Tests the dry runs of operator actions, and the progress report of an upgrade.
 #include "runtime/api/planned_change.hpp"
 
 #include "tests/unit/api/flow_fixture.hpp"
@@ -14,7 +14,7 @@ class PlannedChangeTest : public FlowFixture {
     fill_services(backend);
     fill_upgrade(backend);
   }
-  // The codes of the plan's steps and warnings.
+  // Makes a dry run, and returns the codes of its steps and warnings.
   std::string codes(const std::string& target, const std::string& body = "") {
     const auto plan = post(target + "?dry_run=true", body);
     std::string all = problem_of(plan);
@@ -30,7 +30,8 @@ class PlannedChangeTest : public FlowFixture {
     plan.state = state, plan.moved = moved, plan.why = why, plan.paused = paused;
     put_row(backend, upgrade::rows, upgrade::plan_key, to_value(plan));
   }
-  // The node has run the old release, and is twice as slow if it runs the new one.
+  // Stores a node's latency history. The node first ran the old release. If `release` is the new
+  // one, the later measurements are twice as slow.
   void set_host(std::uint64_t node, const std::string& release, const std::string& problem = "") {
     upgrade::Host host{.node = node, .release = release, .ready_since = 1, .problem = problem};
     for (std::uint64_t i = 0; i < 24; ++i) {

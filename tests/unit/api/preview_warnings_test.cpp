@@ -1,4 +1,5 @@
-// A preview reports what would fail, and admits what it cannot know.
+// Tests that a preview reports the steps that would fail, and warns about results that it cannot
+// predict.
 #include <gmock/gmock.h>
 
 #include "runtime/record/dry_run.hpp"
@@ -8,7 +9,8 @@
 namespace mainstay::api {
 namespace {
 
-// Adapter erp can export only orders in kilos. It keeps the hash that the fixture's node reports.
+// Returns options in which adapter erp can export only orders in kilos. The changed definition
+// keeps the hash that the fixture's node reports.
 ApiOptions with_strict_export() {
   const auto read = [](const std::string&) -> Result<std::string> {
     return std::string{R"({"mapping":"out","version":1,"trace":"/_record/key",
@@ -29,7 +31,7 @@ class PreviewWarningTest : public FlowFixture {
  protected:
   PreviewWarningTest() : FlowFixture{with_strict_export()} {}
 
-  // The outcome, followed by the codes of the warnings.
+  // Requests a preview, and returns its outcome followed by the codes of its warnings.
   std::string preview(const std::string& target, const std::string& body) {
     const record::Revision before = backend.revision();
     last = post("/v1/" + target + "/preview", body);

@@ -1,4 +1,5 @@
-// A plant with the warehouse W and a ledger of stock moves. The clock starts on 2023-11-14.
+// A fixture for the tests of business queries. It models a plant with the warehouse W and a ledger
+// of stock moves. The clock starts on 2023-11-14.
 #pragma once
 
 #include <initializer_list>
@@ -60,7 +61,7 @@ class QuestionTest : public FlowFixture {
   http::Response query(const std::string& target) {
     return ask(http::Method::get, "/v1/" + target, "", caller);
   }
-  // These fields of each item in the list, as in "A 1;B 2;".
+  // Runs the query and returns the given fields of each item in `list`, formatted like "A 1;B 2;".
   std::string rows(const std::string& target, std::initializer_list<const char*> fields,
                    const char* list = "rows") {
     const auto response = query(target);

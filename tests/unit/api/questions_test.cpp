@@ -1,4 +1,5 @@
-// What docs/answers.md promises, asked through the routes. The clock starts on 2023-11-14.
+// Tests the business queries of docs/answers.md through the HTTP routes. The clock starts on
+// 2023-11-14.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -50,7 +51,7 @@ TEST_F(QuestionTest, PastStockEndsWithTheLastMillisecondInThePlantsZone) {
   EXPECT_EQ(stock("at=2020-02-29&zone=UTC"), "W 7;");
   EXPECT_EQ(stock("at=2020-02-28&zone=UTC"), "");
   EXPECT_EQ(stock("at=2020-02-29T16:00:00Z"), "W 3;");
-  // This day had 25 hours.
+  // This day had 25 hours, because daylight saving time ended.
   EXPECT_EQ(at(query("stock?at=2023-10-29&zone=Europe/Berlin"), "/until"),
             "2023-10-29T23:00:00.000Z");
 }
@@ -292,7 +293,7 @@ TEST_F(QuestionTest, ASpreadsheetConvertsOnlyAmountsAndDatesThatItKeepsExact) {
 
 class LongAnswerTest : public QuestionTest {
  protected:
-  // A page holds 1000 records.
+  // Stores one record more than fits on a page, which holds 1000.
   LongAnswerTest() {
     for (int i = 0; i < 1001; ++i) put("notes", std::to_string(i), "{}");
   }

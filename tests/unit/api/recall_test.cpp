@@ -1,5 +1,5 @@
-// The section "Recall a lot" of docs/answers.md. Most tests show a gap next to a similar case that
-// must leave the answer complete.
+// Tests the section "Recall a lot" of docs/answers.md. Most tests pair a case in which the result
+// reports a gap in the data with a similar case in which the result must be complete.
 #include <string>
 
 #include <fmt/format.h>
@@ -24,7 +24,8 @@ class RecallTest : public QuestionTest {
                              fmt::format(R"({{"id":"m{}",{}}})", ++entries, fields), caller);
     EXPECT_EQ(posted.status, 201) << posted.body.view();
   }
-  // `more` has further fields of the data, each after a comma. The move happens on `day`.
+  // Posts a stock move dated `day`. `more` holds additional JSON fields for the entry's data, each
+  // preceded by a comma.
   void move(const Goods& goods, const char* from, const char* to, const char* reason,
             const std::string& more = "") {
     enter(fmt::format(R"("quantity":"{}","item":"{}","lot":"{}","unit":"{}",
@@ -43,7 +44,8 @@ class RecallTest : public QuestionTest {
   void make(const Goods& goods, const char* job) {
     move(goods, "PRODUCTION", "W", "production", of_job(job));
   }
-  // The key is the shipment's number, after an optional system.
+  // Stores a shipment of `goods`. `key` is the shipment's number, optionally prefixed with a system
+  // name and a slash.
   void list(const std::string& key, const char* customer, const Goods& goods,
             const std::string& more = "") {
     put("shipments", key,
@@ -174,7 +176,8 @@ TEST_F(RecallTest, ReceiptsMayExceedTheMovesByFivePercentUnlessGoodsArrivedWitho
 }
 
 TEST_F(RecallTest, ReportsSufficeForAnIntermediateThatIsNeverStored) {
-  for (const char* count : {"60", "100"})  // The readings of one counter do not add up.
+  // Readings of one cumulative counter must not be added together.
+  for (const char* count : {"60", "100"})
     put("production_reports", count,
         fmt::format(R"({{"order":"mix","lot":"L","good":"{}","scrap":"2","unit":"KG",
             "cumulative":true,"machine":"M1","session":"1"}})",

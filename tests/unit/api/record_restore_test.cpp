@@ -1,4 +1,5 @@
-// A record at a time, its restore, and what else a client needs to browse records and ledgers.
+// Tests reading a record at a point in time, restoring it, and the other routes for browsing
+// records and ledgers.
 #include "tests/unit/api/flow_fixture.hpp"
 
 namespace mainstay::api {
@@ -6,7 +7,7 @@ namespace {
 
 class RecordRestoreTest : public FlowFixture {
  protected:
-  // Returns a time at which the record has this value.
+  // Writes the record, and returns a time at which it has this value.
   std::string write(const std::string& value) {
     clock.passed += Millis{1'000};
     EXPECT_LT(ask(http::Method::put, path + key, value).status, 300);

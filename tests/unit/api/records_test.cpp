@@ -77,7 +77,8 @@ TEST_F(RecordsTest, ARepeatedOperationGetsTheFirstAnswer) {
   EXPECT_EQ(body_of(other).at("operation"), "order-7");
 }
 
-// The leader refuses before anybody has looked at what was carried out.
+// With full disks, the leader rejects a write before the state machine can detect a duplicate. A
+// retry must still get the original response.
 TEST_F(RecordsTest, ARepeatedOperationGetsTheFirstAnswerThoughDisksAreFull) {
   const Fields key{{"Idempotency-Key", "order-7"}};
   const auto first = ask(Method::put, a1, "1", key);
@@ -111,7 +112,8 @@ TEST_F(RecordsTest, ConditionalReads) {
   EXPECT_EQ(ask(Method::get, a1, "", {{"If-None-Match", "\"2\""}}).status, 200);
   EXPECT_EQ(ask(Method::get, a1, "", {{"If-Match", "\"2\""}}).status, 412);
   EXPECT_EQ(ask(Method::get, a1, "", {{"If-Match", "\"1\""}}).status, 200);
-  // A proxy that compresses makes the tag a weak one: good for what was read, not for writing.
+  // A compressing proxy turns the ETag into a weak one. A weak ETag matches in If-None-Match, but
+  // never in If-Match.
   EXPECT_EQ(ask(Method::get, a1, "", {{"If-None-Match", "W/\"1\""}}).status, 304);
   EXPECT_EQ(ask(Method::get, a1, "", {{"If-Match", "W/\"1\""}}).status, 412);
   EXPECT_EQ(ask(Method::put, a1, "2", {{"If-None-Match", "W/\"1\""}}).status, 412);

@@ -7,7 +7,7 @@ namespace {
 
 class RecoveryTest : public FlowFixture {
  protected:
-  // The service reports that it has saved everything up to now.
+  // Stores a status in which the backup service has saved all writes so far.
   void save_all(const std::string& more = "") {
     put_row(
         backend, cluster::backups::states, "backup",
@@ -66,7 +66,7 @@ TEST_F(RecoveryTest, TheLossIsUnknownIfTheRepositoryIsNotTheOneThatWasWritten) {
   };
   EXPECT_EQ(report("any words", now()), "failing null null repository_wrong");
   EXPECT_THAT(at(get("/v1/recovery"), "/exposure/text"), testing::HasSubstr("could lose all"));
-  // Release 0.6.0 has run the service since, and has kept the old code.
+  // Release 0.6.0 has run the service since, and has left an outdated problem code in the status.
   EXPECT_EQ(report("the disk is full", "earlier"), "failing 0 0 repository_error");
   EXPECT_EQ(report("cannot use it: conflict: empty", "earlier"),
             "failing null null repository_wrong");

@@ -1,4 +1,5 @@
-// Pairs the fake backend, as region north, with a second state machine.
+// Sets up two paired regions for the API tests. The fake backend is region north, and a second
+// state machine is region south.
 #pragma once
 
 #include "tests/unit/api/callers.hpp"
@@ -27,6 +28,7 @@ class RegionPair {
     const record::Outcome outcome = backend_.apply(std::move(command));
     EXPECT_FALSE(outcome.refused) << outcome.detail;
   }
+  // Replicates the pending changes in both directions.
   void exchange() {
     for (int round = 0; round < 3; ++round) {
       const record::RegionFacts north{to_string(backend_.cluster_view.cluster), 3, 3, south.now};
@@ -40,7 +42,8 @@ class RegionPair {
     clock_.passed += time;
     south.now = sys::millis_of(clock_.wall());
   }
-  // North's version, {"by":"north"}, loses. Returns the id of the conflict.
+  // Writes the record concurrently in both regions, so that north's version {"by":"north"} loses.
+  // Returns the ID of the conflict.
   std::string make_conflict(const std::string& collection, const std::string& key = "k") {
     in_north(record::writing(collection, key, R"({"by":"north"})"));
     pass(Millis{10});

@@ -43,8 +43,8 @@ TEST(RequestHash, HoldsAllConditions) {
   EXPECT_EQ(seen.size(), 6U);
 }
 
-// Stored in every deduplication row: another value would refuse the repetitions of requests made
-// before an upgrade.
+// The hash is stored in every deduplication row. If it changed, retries of requests from before an
+// upgrade would be rejected.
 TEST(RequestHash, NeverChanges) {
   EXPECT_EQ(hex_of(request_hash({"record", "PUT", "orders", "A-1", "{\"n\":1}", "is 3"})),
             "3391c14aeaf9012a567a293a027418fb");

@@ -10,7 +10,8 @@ namespace {
 using http::Method;
 using placement::services;
 
-// low-stock runs at node 1, audit everywhere and failed at node 2, broken has a file that is wrong.
+// Sets up three services. `low-stock` runs on node 1. `audit` runs on every node and has failed on
+// node 2. `broken` has an invalid definition file.
 class ServicesTest : public testing::Test, protected ApiFixture {
  protected:
   ServicesTest() {
@@ -86,7 +87,9 @@ TEST_F(ServicesTest, AllShardsPauseInOneTransaction) {
   put_row(backend, services.nodes, "3", to_value(services, row));
   backend.commands.clear();
   EXPECT_LT(ask(Method::post, "/v1/services/order/pause").status, 300);
-  int placing = 0;  // Another command writes the audit entry.
+  // Only the commands that change placements are counted, because another command writes the audit
+  // entry.
+  int placing = 0;
   for (const record::Command& command : backend.commands)
     if (!command.actions.empty() && command.actions.front().collection == services.placed)
       ++placing;

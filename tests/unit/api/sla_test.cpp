@@ -12,7 +12,8 @@ class SlaRouteTest : public testing::Test, protected ApiFixture {
  protected:
   SlaRouteTest() { backend.declare(cluster::service_levels::spans); }
 
-  // The times are in November 2023, the month of the fixture's clock.
+  // Records a period in which the cluster was available. The times are in November 2023, the month
+  // of the fixture's clock.
   void served(const std::string& from, const std::string& until) {
     const cluster::service_levels::Span span{time_of("2023-11-" + from + "Z").value(),
                                              time_of("2023-11-" + until + "Z").value()};
@@ -41,7 +42,7 @@ TEST_F(SlaRouteTest, OutagesUseUpTheBudgetOfTheWholeMonth) {
 }
 
 TEST_F(SlaRouteTest, TheFiguresAreStaleWhileNothingIsMeasured) {
-  served("01T00:00:00", "14T22:00:00");  // It is now 22:13:20 on that day.
+  served("01T00:00:00", "14T22:00:00");  // The fixture's clock shows 22:13:20 on the 14th.
   EXPECT_EQ(report().at("measured"), true);
   EXPECT_EQ(report().at("stale"), true);
   served("14T22:00:00", "14T22:12:50");

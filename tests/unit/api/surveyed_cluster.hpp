@@ -1,4 +1,5 @@
-// The API of node 2 in a healthy cluster of three, with tokens and an adapter that has problems.
+// A test fixture with the API of node 2 in a healthy three-node cluster. Authentication is enabled,
+// and one adapter has problems.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -18,7 +19,7 @@ class SurveyedCluster : public ::testing::Test, protected ApiFixture {
     backend.cluster_view = doctor::healthy_report(2).view;
   }
 
-  // Continues as a reader who may see only the collection "orders".
+  // Switches to a reader token that is limited to the collection "orders".
   void use_limited_token() {
     token = text_of(send(http::Method::post, "/v1/tokens",
                          R"({"name":"limited","role":"reader","collections":["orders"]})"),

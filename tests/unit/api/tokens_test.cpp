@@ -21,7 +21,7 @@ class TokensTest : public testing::Test, protected ApiFixture {
     fields.insert(fields.end(), root.begin(), root.end());
     return ask(Method::post, "/v1/tokens", body, fields);
   }
-  // Of the newest entry.
+  // Returns the newest audit entry.
   boost::json::object newest_audit() {
     std::string text = "{}";
     backend.state->scan_records(record::system_collection::audit, "", "",
@@ -129,7 +129,7 @@ TEST_F(TokensTest, AdministrativeCallsLeaveATrail) {
   EXPECT_EQ(newest_audit().at("outcome"), "asked");
 }
 
-// A node that cannot tell what became of the write sends it again.
+// A node sends a write again when it does not know the outcome of the first attempt.
 TEST_F(TokensTest, TheSecretIsToldThoughTheWriteWasSentTwice) {
   backend.sends_twice = true;
   const std::string body = R"({"name":"wms","role":"reader"})";
@@ -142,7 +142,7 @@ TEST_F(TokensTest, TheSecretIsToldThoughTheWriteWasSentTwice) {
 TEST_F(TokensTest, ARepeatedCallIsInTheTrailOnce) {
   Fields key{{"Idempotency-Key", "declare-new"}};
   key.insert(key.end(), root.begin(), root.end());
-  // The node could not write the entry.
+  // The write of the audit entry is lost.
   backend.lost_collection = record::system_collection::audit;
   EXPECT_EQ(ask(Method::put, "/v1/collections/new", "{}", key).status, 201);
   EXPECT_EQ(audits(), 0U);

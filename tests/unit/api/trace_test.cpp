@@ -53,7 +53,8 @@ TEST_F(TraceTest, TellsOfEffectsUnderWayAndOfRecordsAlone) {
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/trace/nothing")), "not_found");
 }
 
-// Order 7 was made by job 3 into lot L3 and left with shipment 5. Shipment 7 is of another order.
+// Job 3 produced lot L3 for order 7, and shipment 5 delivered it. Shipment 7 belongs to another
+// order.
 class WholeStoryTest : public TraceTest {
  protected:
   void SetUp() override {
@@ -70,7 +71,7 @@ class WholeStoryTest : public TraceTest {
     received("job-3", "3", {"production_orders", "erp/3"});
     received("shipped-5", "5", {"shipments", "wms/5"});
     received("shipped-7", "7", {"shipments", "wms/7"});
-    put_letter(backend, "out", "late");  // of A-1
+    put_letter(backend, "out", "late");  // This dead letter belongs to order A-1.
   }
 
   static std::string shipment(const std::string& number, const std::string& order) {
@@ -156,7 +157,8 @@ TEST_F(WholeStoryTest, GivesUpWhenTooMuchHasToBeReadForIt) {
 }
 
 TEST_F(TraceTest, WorksBeforeTheIndexesAreBuilt) {
-  // Declared again with other indexes: they are being built until the log goes on.
+  // Declaring the collection again changes its indexes. They stay unfinished until more log entries
+  // are applied.
   backend.declare("hub-effects");
   EXPECT_THAT(whats("A-2"), ElementsAre("intended", "sent"));
 }

@@ -161,7 +161,8 @@ TEST_F(TransactionsTest, TooManyPartsAreRefused) {
             "too_large");
 }
 
-// Whatever is cut out of or put into a good body: an answer, and never a half of it.
+// A valid request body is randomly mutated. Each request must get a response, and must be applied
+// either completely or not at all.
 TEST_F(TransactionsTest, MutatedBodiesDoAllOrNothing) {
   SeededRandom random{11};
   const std::string good =

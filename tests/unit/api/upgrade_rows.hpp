@@ -1,4 +1,5 @@
-// Three nodes that could go to release 0.5.2, for tests of the API.
+// Test data for the upgrade API: three nodes that run release 0.5.1 and have release 0.5.2
+// installed.
 #pragma once
 
 #include "runtime/upgrade/plan.hpp"
@@ -19,7 +20,8 @@ inline void fill_upgrade(FakeBackend& backend) {
   backend.cluster_view.leader = NodeId{1};
 }
 
-// All nodes have made it; people decide.
+// Stores an upgrade in which all nodes run the new release. It waits for an operator to finalize it
+// or roll it back.
 inline void open_upgrade(FakeBackend& backend) {
   upgrade::Plan plan;
   plan.number = plan.since = 1'700'000'000'000;

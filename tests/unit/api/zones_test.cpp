@@ -42,7 +42,8 @@ TEST_F(ZonesTest, OnlyASafeIsolationStarts) {
   EXPECT_THAT(at(send(http::Method::get, "/v1/audit"), ""), testing::HasSubstr("isolate zone"));
 }
 
-// The status reports never show an isolation, as in the first moments of a real one.
+// In this fixture, the nodes' status reports never show a zone isolation. A real cluster is in that
+// state just after an isolation starts.
 class ZoneReservationTest : public ZonesTest {
  protected:
   ZoneReservationTest() { pass(Millis{0}); }

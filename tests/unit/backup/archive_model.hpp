@@ -1,4 +1,6 @@
-// An archive with holes and overlaps, drawn from a seed, and what plans must find in it.
+// A reference model for the tests of restore plans. It generates a random backup archive whose log
+// segments have gaps and overlaps, and computes which entries a restore can reach. A set is a
+// backup.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +18,7 @@ class ArchiveModel {
  public:
   using Index = consensus::Index;
 
-  // At most three times `unit` lie between two entries.
+  // Consecutive log entries are at most three times `unit` apart.
   explicit ArchiveModel(std::uint64_t seed, std::chrono::seconds unit = std::chrono::seconds{1})
       : random_{seed}, last_{random_.between(1, 60)} {
     const auto some = [&](std::uint64_t most) {
@@ -29,12 +31,12 @@ class ArchiveModel {
       term += random_.between(0, 20) / 20;
       log_.push_back({entry, term, at});
     }
-    ASSERT(last_ != 0);  // for clang-tidy, which thinks of dividing by it
+    ASSERT(last_ != 0);  // Without this, clang-tidy warns of a division by zero.
     for (std::uint64_t i = random_.between(0, 25); i > 0; --i) {
       const Index first = random_.between(1, last_);
       const Index end = std::min(last_, first + random_.between(0, 12));
       const SegmentName one{{}, first, point(end)};
-      std::erase(archive.segments, one);  // a name is there once
+      std::erase(archive.segments, one);  // Segment names must be unique.
       archive.segments.push_back(one);
     }
     for (std::uint64_t i = random_.between(1, 5); i > 0; --i) {
@@ -54,18 +56,18 @@ class ArchiveModel {
       return one.first <= entry && entry <= one.end.entry;
     });
   }
-  // As far as the log goes on behind an entry.
+  // Returns the last entry of the gapless archived log that follows `entry`.
   Index reach(Index entry) const {
     while (entry < last_ && is_archived(entry + 1)) ++entry;
     return entry;
   }
-  // From a set.
+  // Returns whether `entry` can be reached from some backup by replaying the archived log.
   bool leads_to(Index entry) const {
     return std::any_of(archive.sets.begin(), archive.sets.end(), [&](const SetName& set) {
       return set.entry <= entry && reach(set.entry) >= entry;
     });
   }
-  // Nothing is known of a later one.
+  // Returns whether the archive contains no entry after `entry`.
   bool ends_at(Index entry) const {
     return std::all_of(archive.sets.begin(), archive.sets.end(),
                        [entry](const SetName& set) { return set.entry <= entry; }) &&
@@ -81,7 +83,8 @@ class ArchiveModel {
   std::vector<LogPoint> log_;
 };
 
-// Where a plan ends. Each of its segments must go on from what is before it.
+// Returns the entry at which a plan ends. Checks that each segment continues from the previous one
+// without a gap.
 inline consensus::Index follow(const Plan& plan) {
   consensus::Index entry = plan.set.entry;
   for (const SegmentName& one : plan.segments) {

@@ -1,4 +1,5 @@
-// What the tests of backups share: content, files, and the tools of Debian that judge ours.
+// Helpers for the backup tests. They generate content, read and write files, and run external tools
+// such as age to cross-check the file formats.
 #pragma once
 
 #include <cstdio>
@@ -26,7 +27,7 @@ inline void write_whole(const std::filesystem::path& path, const std::string& co
   std::ofstream{path, std::ios::binary} << content;
 }
 
-// Bytes that no packing makes fewer.
+// Returns random, practically incompressible bytes.
 inline std::string noise(Random& random, std::size_t bytes) {
   std::string content;
   for (; content.size() < bytes; content += std::to_string(random.next()))
@@ -35,7 +36,7 @@ inline std::string noise(Random& random, std::size_t bytes) {
   return content;
 }
 
-// Through the shell; what it printed.
+// Runs a shell command, expects it to succeed, and returns its standard output.
 inline std::string output_of(const std::string& command) {
   std::string output;
   std::FILE* pipe = ::popen(("set -e; " + command).c_str(), "r");

@@ -1,4 +1,4 @@
-// Bytes as the RFCs print them.
+// Decodes hexadecimal strings, the form in which RFCs print their test vectors.
 #pragma once
 
 #include <string>

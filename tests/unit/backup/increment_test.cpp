@@ -1,4 +1,5 @@
-// Increments: what they write, what they read as, and when a full set takes their place.
+// Tests differential backups (increments): what they store, how they are read back, and when a full
+// backup is made instead.
 #include <map>
 
 #include <gmock/gmock.h>
@@ -14,7 +15,7 @@ using State = std::map<std::pair<std::uint8_t, std::string>, std::string>;
 
 class IncrementTest : public BackupTest {
  protected:
-  // Of entry `entry`, an hour for each.
+  // Returns a manifest for log entry `entry`. Its time advances by one hour per entry.
   static Manifest about(std::uint64_t entry) {
     Manifest manifest = some_manifest();
     manifest.counters.applied_index = entry;
@@ -148,13 +149,13 @@ TEST_F(IncrementTest, WithoutItsFullSetIsRefusedByName) {
   const Error missing = read(increment).error();
   EXPECT_EQ(missing.code, Errc::not_found);
   EXPECT_THAT(missing.message, ::testing::HasSubstr(SetName::of(full).text()));
-  // Another full set in its place.
+  // A different full backup is put in the folder of the missing one.
   const Manifest other = write_full({{{0, "a"}, "3"}}, 3).value();
   std::filesystem::rename(directory_.path() / SetName::of(other).folder(), folder);
   EXPECT_EQ(read(increment).error().code, Errc::corrupt);
 }
 
-// What was interrupted leaves the digest of the full set before.
+// An interrupted full backup leaves the digest of the previous full backup in place.
 TEST_F(IncrementTest, OnlyAFinishedFullSetLeavesADigest) {
   const State state{{{0, "a"}, "1"}};
   ASSERT_TRUE(write_full(state, 1));

@@ -1,4 +1,4 @@
-// A manifest with a value of its own in every field.
+// Provides a backup manifest for tests, with a distinct value in every field.
 #pragma once
 
 #include "runtime/backup/format/manifest.hpp"

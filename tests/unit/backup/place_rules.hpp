@@ -1,4 +1,5 @@
-// What every Place does: for an empty one, which is empty again afterwards.
+// A conformance test that every implementation of backup storage (`Place`) must pass. The storage
+// must be empty at the start, and is empty again at the end.
 #pragma once
 
 #include <string>
@@ -19,13 +20,14 @@ inline std::vector<std::string> names_in(Place& place, const std::string& folder
   return names;
 }
 
-// nullopt: fine.
+// Returns the error code, or nullopt on success.
 template <class Value>
 std::optional<Errc> code_of(const Result<Value>& result) {
   return result ? std::nullopt : std::optional{result.error().code};
 }
 
-// `has_conditions`: the server can refuse to replace a file.
+// `has_conditions` means that the server supports conditional writes, so it can refuse to replace a
+// file.
 inline void expect_the_rules(Place& place, bool has_conditions = true) {
   using ::testing::ElementsAre;
   using ::testing::IsEmpty;

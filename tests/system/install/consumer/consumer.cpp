@@ -22,7 +22,7 @@ struct GreetReply {
 
 }  // namespace consumer
 
-// Message numbers from 30 000 on are free for actors outside the tree.
+// CAF type IDs from 30,000 upwards are free for actors outside Mainstay's source tree.
 CAF_BEGIN_TYPE_ID_BLOCK(mainstay_consumer, 30'000)
 MAINSTAY_MESSAGE(consumer, consumer::Greet)
 MAINSTAY_MESSAGE(consumer, consumer::GreetReply)

@@ -1,5 +1,6 @@
-// An adapter outside the tree: reads lines of a file as messages, and prints effects as lines of
-// another. docs/writing-an-adapter.md explains it.
+// An example of an adapter that is built outside Mainstay's source tree. It reads the lines of one
+// file as inbound messages, and appends each outbound operation (Effect) as a line to another file.
+// docs/writing-an-adapter.md explains it.
 #include <fstream>
 #include <string>
 
@@ -47,7 +48,7 @@ class LinePrinter final : public Adapter {
     std::ofstream file{out_, std::ios::app};
     if (!file) return EffectResult::failed(Verdict::transient, "cannot open " + out_);
     file << effect.key << ' ' << json::to_text(effect.document) << std::endl;
-    // The line may be there in part.
+    // The outcome is unknown, because part of the line may have been written.
     if (!file) return EffectResult::failed(Verdict::unknown, "cannot write " + out_);
     return EffectResult::done();
   }

@@ -1,4 +1,4 @@
-// A service and an adapter that crash the process in the way that they are told to.
+// A service and an adapter that crash the process on request, in the way that the test chooses.
 #include <array>
 #include <cstdlib>
 #include <stdexcept>
@@ -31,7 +31,8 @@ void crash(const std::string& how) {
   if (how == "thread-stack") std::thread{recurse, 0}.join();
 }
 
-// Obeys the records of the collection that has the service's name.
+// Follows the collection that has the service's name, and crashes in the way that a record's value
+// names.
 class Obedient {
  public:
   explicit Obedient(service::Self& self) : self_{self} {}

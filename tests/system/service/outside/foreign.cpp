@@ -1,4 +1,4 @@
-// A library that was built for another release.
+// A service library that claims to be built for another release.
 #include "actors/kit/service.hpp"
 
 extern "C" __attribute__((visibility("default"))) const char* const mainstay_service_release =

@@ -1,4 +1,5 @@
-// One that throws, one that blocks, one that never starts.
+// Three faulty services for supervision tests. The first throws, the second blocks in a handler,
+// and the third never finishes starting.
 #include <chrono>
 #include <future>
 #include <stdexcept>

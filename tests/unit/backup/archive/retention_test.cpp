@@ -52,7 +52,8 @@ TEST(RetentionTest, ADiskWhoseEndWasWrittenOverIsNoBeginning) {
   EXPECT_EQ(dispensable({{full, rescued}, {log}}, now, days{10})->sets, (std::vector{full}));
 }
 
-// The disk held more than the archive, which had gone on in a later term.
+// A backup that was rescued from a node's disk has more entries than the archived log, but the
+// archived log continued in a later term.
 TEST(RetentionTest, ADiskThatIsAheadOfTheArchiveIsNoBeginningEither) {
   SetName rescued = taken(15, 60);
   rescued.term = 1;
@@ -112,7 +113,7 @@ TEST_F(PruningTest, FindsTheFilesAndWhatACrashLeft) {
     name.cluster = cluster;
     return name;
   };
-  // Without a catalogue, one more full backup stays.
+  // Without a catalogue, retention keeps one extra full backup.
   const SetName old = named(taken(30, 10)), last = named(taken(20, 20)),
                 spare = named(taken(15, 25)), begun = named(taken(2, 30)),
                 running = named(taken(0, 40));

@@ -25,7 +25,7 @@ class TrackedChangesTest : public store::StoreTest {
     }));
     full_ = set->finish().value();
   }
-  // Twenty minutes pass with each entry, so that rows expire.
+  // Applies `count` entries. Their times are twenty minutes apart, so that rows expire.
   void write(int count) {
     std::vector<consensus::Entry> entries;
     for (int i = 0; i < count; ++i) {

@@ -7,7 +7,7 @@
 namespace mainstay::backup {
 namespace {
 
-// No upload begins before the gate is opened.
+// Uploads block until the test signals `is_open_`.
 class UploadsTest : public BackupTest {
  protected:
   Spool spool(std::size_t memory_bytes = 100) {

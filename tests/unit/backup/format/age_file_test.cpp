@@ -16,7 +16,7 @@ class AgeFileTest : public ::testing::Test {
     return writer->finish();
   }
 
-  // Nothing: it is refused.
+  // Decrypts the file. Returns nullopt if it is rejected.
   std::optional<std::string> opened(const std::string& file) const {
     auto content = open_age(file, {key_});
     return content ? std::optional{*std::move(content)} : std::nullopt;
@@ -43,7 +43,8 @@ TEST_F(AgeFileTest, IsRefusedWhereverAByteChanged) {
   const std::string content = noise(random, chunk + 100);
   const std::string file = sealed(content, chunk);
   ASSERT_EQ(opened(file), content);
-  const std::size_t begin = file.size() - content.size() - 2 * 16;  // of the chunks
+  // The offset of the first chunk. Each of the two chunks has a 16-byte authentication tag.
+  const std::size_t begin = file.size() - content.size() - 2 * 16;
   std::vector<std::size_t> places;
   for (std::size_t at = 0; at < begin + 16; ++at) places.push_back(at);
   for (std::size_t at = begin + chunk - 16; at < file.size(); ++at) places.push_back(at);
@@ -67,7 +68,7 @@ TEST_F(AgeFileTest, IsRefusedWhereverItIsCut) {
     ASSERT_EQ(opened(file.substr(0, size)), std::nullopt) << size << " bytes";
   for (const std::size_t more : {std::size_t{1}, std::size_t{16}, chunk + 16})
     ASSERT_EQ(opened(file + file.substr(begin, more)), std::nullopt) << more << " more";
-  // Chunks exchanged, and one left out.
+  // The file is also rejected if its chunks are swapped or one is missing.
   const std::string first = file.substr(begin, chunk + 16);
   const std::string second = file.substr(begin + chunk + 16);
   ASSERT_EQ(opened(file.substr(0, begin) + second + first), std::nullopt);

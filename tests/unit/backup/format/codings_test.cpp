@@ -7,7 +7,7 @@
 namespace mainstay::backup {
 namespace {
 
-// RFC 4648, 10.
+// The test vectors are from RFC 4648, section 10.
 TEST(Base64, IsTheUsualOneWithoutItsEnd) {
   const std::pair<const char*, const char*> examples[] = {
       {"", ""},           {"f", "Zg"},          {"fo", "Zm8"},         {"foo", "Zm9v"},
@@ -24,7 +24,7 @@ TEST(Base64, HasOneTextForGivenBytes) {
     EXPECT_EQ(bytes_of_base64(text), std::nullopt) << text;
 }
 
-// BIP 173, valid strings whose digits are whole bytes.
+// The test vectors are the valid strings of BIP 173 that encode a whole number of bytes.
 TEST(Bech32, IsThatOfTheProposal) {
   const std::string bytes = of_hex("00443214c74254b635cf84653a56d7c675be77df");
   EXPECT_EQ(bech32("a", ""), "a12uel5l");

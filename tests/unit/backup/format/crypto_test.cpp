@@ -7,7 +7,7 @@
 namespace mainstay::backup::crypto {
 namespace {
 
-// RFC 7748, 6.1.
+// The test vectors are from RFC 7748, section 6.1.
 TEST(Crypto, SharesASecret) {
   const std::string alice =
       of_hex("77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a");
@@ -22,7 +22,7 @@ TEST(Crypto, SharesASecret) {
   EXPECT_EQ(x25519(alice, std::string(key_bytes, '\0')), std::nullopt);
 }
 
-// RFC 5869, A.1, and RFC 4231, test case 2.
+// The test vectors are from RFC 5869, appendix A.1, and RFC 4231, test case 2.
 TEST(Crypto, DerivesKeys) {
   EXPECT_EQ(hkdf_sha256(std::string(22, '\x0b'), of_hex("000102030405060708090a0b0c"),
                         of_hex("f0f1f2f3f4f5f6f7f8f9")),

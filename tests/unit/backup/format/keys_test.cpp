@@ -14,7 +14,7 @@ using ::testing::Not;
 
 class KeysTest : public BackupTest {};
 
-// The examples of the specification.
+// The example keys from the age specification.
 constexpr const char* known_secret =
     "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX";
 constexpr const char* known_recipient =
@@ -31,7 +31,8 @@ TEST_F(KeysTest, AreWrittenAsAgeWritesThem) {
 }
 
 TEST_F(KeysTest, OthersAreRefused) {
-  // Of another kind, mistyped, too short, and a point with which every secret gives the same.
+  // The invalid keys include another key type, a typo, a key that is too short, and a low-order
+  // point, which gives the same shared secret for every private key.
   for (const std::string& text :
        {std::string{"ssh-ed25519 AAAA"}, std::string{known_recipient} + "q", bech32("age", "short"),
         bech32("age", std::string(32, '\0')), std::string{}})

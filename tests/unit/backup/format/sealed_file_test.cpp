@@ -34,7 +34,7 @@ TEST_F(SealedFileTest, HoldsWhatWasWritten) {
   }
 }
 
-// Sealed whole, but by somebody who packed otherwise.
+// The file is correctly encrypted, but its content is not compressed in the expected format.
 TEST_F(SealedFileTest, IsRefusedWhereItIsNotPacked) {
   write_whole(file("file"), sealed(std::string(100, 'x')));
   const std::string key = file("key").string();

@@ -18,7 +18,7 @@ WallTime at(std::uint64_t millis) {
 
 class SegmentTest : public BackupTest {
  protected:
-  // Three entries behind the seventh.
+  // Returns the three entries that follow entry 7.
   static std::vector<Entry> entries() {
     return {store::noop(8, 3),
             store::batch_entry(9, 3, {store::put("op1", "A", "{\"a\":1}")}, then_millis),
@@ -108,7 +108,7 @@ TEST_F(SegmentTest, DamageAndStrangersAreRefused) {
   EXPECT_EQ(read(other).error().code, Errc::corrupt) << "under another name";
 }
 
-// Whoever has the recipient's name can seal anything.
+// Anyone who has the public key can encrypt arbitrary content, so the reader must validate it.
 TEST_F(SegmentTest, WhatIsNoSegmentIsRefused) {
   const SegmentName name = segment().name;
   ASSERT_TRUE(write_segment(place_, segment(), {key_.recipient()}));

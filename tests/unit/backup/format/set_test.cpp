@@ -30,7 +30,7 @@ class SetTest : public BackupTest {
     }
   }
 
-  // Two files of different content.
+  // Writes a backup that is large enough to need two data files.
   void write_two_files() {
     Rows rows;
     for (int i = 100; i < 170; ++i) rows[{0, std::to_string(i)}] = std::string(limits::mib, 'x');
@@ -81,7 +81,7 @@ TEST_F(SetTest, LeavesNothingUnlessItIsFinished) {
   EXPECT_FALSE(std::filesystem::exists(folder_));
 }
 
-// Stores everything, and says of one kind of files that it did not answer in time.
+// Backup storage that stores every file, but reports a timeout for files of one kind.
 class SlowPlace final : public Place {
  public:
   explicit SlowPlace(Place& place) : place_{place} {}
@@ -158,7 +158,7 @@ TEST_F(SetTest, OfAnotherPlaceOrKeyIsRefused) {
   EXPECT_EQ(SetReader::open(place_, other, {key_}).error().code, Errc::corrupt);
 }
 
-// Whoever has the recipient's name can seal anything.
+// Anyone who has the public key can encrypt arbitrary content, so the reader must validate it.
 TEST_F(SetTest, WhatIsNoRowIsRefused) {
   const auto error_of = [&](const std::string& content, std::uint64_t rows) {
     std::filesystem::remove_all(folder_);
