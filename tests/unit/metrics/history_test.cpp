@@ -7,18 +7,18 @@ namespace {
 
 class MetricHistoryTest : public testing::Test {
  protected:
-  static constexpr Step base = 340'000'020;  // The beginning of a coarse step.
+  static constexpr Step base = 340'000'020;  // A step number at which a coarse interval begins.
 
   static LoadSample reads(double rate) {
     LoadSample sample;
     sample.reads = rate;
     return sample;
   }
-  // Reads when `last` is the newest step that is shown.
+  // Reads the history at the time when `last` is the newest visible step.
   HistorySeries read(Step last, const HistoryQuery& query = {}) const {
     return history_.read(query, WallTime{(last + 2) * fine_step});
   }
-  // The reads per second, and -1 for a gap.
+  // Returns the reads per second of each point, or -1 for a point without data.
   static std::vector<double> rates_of(const HistorySeries& series) {
     std::vector<double> rates;
     for (const HistoryPoint& point : series.points)
@@ -53,7 +53,7 @@ TEST_F(MetricHistoryTest, TheClusterIsTheSumOfRatesAndTheWorstOfLevels) {
   other.adapters["erp"] = {4, 1};
   history_.record(NodeId{1}, base, own);
   from_peer(base, other);
-  history_.receive(NodeId{2}, peer_.recent());  // The same samples arrive every second.
+  history_.receive(NodeId{2}, peer_.recent());  // A peer sends overlapping samples every second.
   const HistorySeries series = read(base);
   const HistoryPoint& point = series.points.at(0);
   EXPECT_EQ(point.nodes, 2U);
@@ -104,8 +104,8 @@ TEST_F(MetricHistoryTest, AfterTheClockWasSetBackOldSamplesDoNotPoseAsNewOnes) {
 TEST(LatencyQuantileTest, IsInterpolatedWithinItsBucket) {
   BucketCounts counts{};
   EXPECT_EQ(quantile_of(counts, 0.5), std::nullopt);
-  counts[5] = 98;  // From 1 to 2 ms.
-  counts[9] = 2;   // From 20 to 50 ms.
+  counts[5] = 98;  // The bucket from 1 to 2 ms.
+  counts[9] = 2;   // The bucket from 20 to 50 ms.
   EXPECT_NEAR(quantile_of(counts, 0.49).value(), 0.0015, 1e-9);
   EXPECT_NEAR(quantile_of(counts, 0.99).value(), 0.035, 1e-9);
   counts.back() = 100;

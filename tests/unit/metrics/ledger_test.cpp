@@ -21,13 +21,13 @@ TEST(LedgerTest, AGapNeedsSomebodyWaiting) {
   Ledger ledger;
   ledger.acknowledged(at(100), at(90));
   EXPECT_EQ(ledger.longest_gap(), Millis{10});
-  // Nobody asked for ten seconds: no gap.
+  // No write was waiting during these ten seconds, so they do not count as a gap.
   ledger.acknowledged(at(10'105), at(10'100));
   EXPECT_EQ(ledger.longest_gap(), Millis{10});
-  // One waited since 10'110, and was answered at 10'400.
+  // A write waited from 10'110 ms until it was acknowledged at 10'400 ms.
   ledger.acknowledged(at(10'400), at(10'110));
   EXPECT_EQ(ledger.longest_gap(), Millis{290});
-  // It waited long, but others were acknowledged meanwhile.
+  // This write waited long too, but the gap only counts from the previous acknowledgement.
   ledger.acknowledged(at(10'420), at(10'110));
   EXPECT_EQ(ledger.last_gap(), Millis{20});
   EXPECT_EQ(ledger.longest_gap(), Millis{290});

@@ -49,7 +49,7 @@ std::string all_instruments() {
 }
 
 TEST(NodeMetricsTest, PassesPromtool) {
-  // ./check unpacks promtool into build/tools where it is not installed.
+  // If promtool is not installed, the ./check script unpacks it into build/tools.
   FILE* pipe = popen("PATH=$PATH:build/tools promtool check metrics", "w");
   ASSERT_NE(pipe, nullptr);
   const std::string text = all_instruments();

@@ -1,4 +1,5 @@
-// Whole sign-ins against a scripted identity provider on loopback.
+// Tests complete OpenID Connect sign-ins against a scripted identity provider on the loopback
+// address.
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
@@ -114,7 +115,8 @@ class SignIn : public ::testing::Test, public sys::Clock {
                        {"userinfo_endpoint", Value::string(issuer_ + "user")}});
     serve(discovery_path, 200, patched(json::to_text(metadata), patch));
   }
-  // The form of the last request, with its Authorization field as "header".
+  // Returns the form fields of the last request to `path`. The entry "header" holds the request's
+  // Authorization header.
   Fields sent_to(const std::string& path) {
     const std::lock_guard lock{mutex_};
     return requests_[path];
@@ -138,7 +140,8 @@ class SignIn : public ::testing::Test, public sys::Clock {
                    [result](Result<Person> got) { result->set_value(std::move(got)); });
     return future.get();
   }
-  // The arguments are merge patches for valid claims and for a valid token response.
+  // Runs a sign-in. The arguments are JSON merge patches that modify the ID token's claims and the
+  // token response, which are both valid by default.
   Result<Person> sign_in(const std::string& claims = "{}", const std::string& tokens = "{}") {
     if (query_.empty()) TRY(start());
     const std::string valid = R"({"sub":"7","aud":"urn:plant","iat":900,"exp":2000,"groups":"it",
@@ -187,14 +190,15 @@ TEST_F(SignIn, APublicClientUsesTheCodeFlowWithPkce) {
   EXPECT_EQ(sent_to("/user"), Fields{});
 }
 
-// RFC 6749, 2.3 and 2.3.1.
+// See RFC 6749, sections 2.3 and 2.3.1.
 TEST_F(SignIn, TheSecretIsFormEncodedAndSentInOneWayPerRequest) {
   configure("client_secret_file = 'secret'");
   const auto credentials = [this] {
     EXPECT_EQ(reason(sign_in()), "accepted");
     return sent_to("/token")["header"] + sent_to("/token")["client_secret"];
   };
-  const std::string basic = "Basic dXJuJTNBcGxhbnQ6YSUyQmIlMjZj";  // urn%3Aplant:a%2Bb%26c
+  // The Base64 encoding of "urn%3Aplant:a%2Bb%26c".
+  const std::string basic = "Basic dXJuJTNBcGxhbnQ6YSUyQmIlMjZj";
   EXPECT_EQ(credentials(), basic);
   publish(R"({"token_endpoint_auth_methods_supported":["client_secret_post"]})");
   EXPECT_EQ(credentials(), "a+b&c");
@@ -202,7 +206,8 @@ TEST_F(SignIn, TheSecretIsFormEncodedAndSentInOneWayPerRequest) {
   EXPECT_EQ(credentials(), basic);
 }
 
-// OpenID Connect Core 1.0, 2 and 3.1.3.7. The clock shows 1000 and may be wrong by 60 seconds.
+// See OpenID Connect Core 1.0, sections 2 and 3.1.3.7. The current time is 1000, and the client
+// allows 60 seconds of clock skew.
 TEST_F(SignIn, EachClaimOfTheIdTokenIsValidated) {
   for (const auto& [patch, expected] :
        Fields{{R"({"exp":940.5,"nbf":1.06e3,"aud":["urn:plant"],"azp":"urn:plant"})", "accepted"},
@@ -226,7 +231,7 @@ TEST_F(SignIn, EachClaimOfTheIdTokenIsValidated) {
   EXPECT_THAT(reason(sign_in()), HasSubstr("unsigned"));
 }
 
-// RFC 6749, 10.12, and RFC 9207, 2.4.
+// See RFC 6749, section 10.12, and RFC 9207, section 2.4.
 TEST_F(SignIn, TheCodeOfAnotherAttemptOrIssuerIsNotSent) {
   publish(R"({"authorization_response_iss_parameter_supported":true})");
   EXPECT_THAT(reason(sign_in()), HasSubstr("'iss'"));

@@ -5,7 +5,7 @@
 namespace mainstay::placement {
 namespace {
 
-// Node 1 leads, and an operator wants the shard on node 2.
+// Node 1 is the leader, and an operator has requested that the shard runs on node 2.
 class LinkHistoryTest : public testing::Test {
  protected:
   LinkHistoryTest() {

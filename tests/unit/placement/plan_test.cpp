@@ -15,7 +15,7 @@ Node node(std::uint64_t id, std::vector<std::string> names, const std::string& b
   return row;
 }
 
-// Writes what was planned.
+// Runs the planner and stores the resulting placements in its input.
 void carry_out(PlanInput& input) {
   for (Placement& row : plan(input)) input.placed[row.name] = row;
 }
@@ -45,7 +45,7 @@ TEST(PlanTest, WhatADeadNodeRanGoesElsewhereUnderANewEpoch) {
   EXPECT_TRUE(plan(input).empty()) << "it does not go back by itself";
 }
 
-// Node 1 is in the third zone. "near" prefers the zone west.
+// Returns three nodes in the zones "third", "east" and "west". The service "near" prefers "west".
 PlanInput three_zones() {
   PlanInput input;
   const std::pair<const char*, std::uint64_t> labels[] = {
@@ -175,7 +175,8 @@ TEST(PlanTest, WhatRunsEverywhereHasNoPlace) {
   PlanInput input;
   input.nodes = {node(1, {"a", "b"}), node(2, {"a"})};
   input.nodes[1].candidates[0].everywhere = true;
-  input.placed["a"] = {"a", 1, "b", 3, true, 0, ""};  // from when it had one
+  // This placement is left over from before "a" ran on every node.
+  input.placed["a"] = {"a", 1, "b", 3, true, 0, ""};
   input.alive = {1, 2};
   const auto planned = plan(input);
   ASSERT_EQ(planned.size(), 1u);

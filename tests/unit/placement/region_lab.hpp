@@ -1,4 +1,5 @@
-// One region in memory. It can pair, and can then turn into the region that joins.
+// A test fixture with one region in memory. It can be paired as the region "north", and can then be
+// converted into the joining region "south".
 #pragma once
 
 #include <string>
@@ -29,6 +30,7 @@ struct RegionLabTest : testing::Test {
     EXPECT_FALSE(outcome.refused) << outcome.detail;
   }
   void pair() { must(record::pair_regions("north", "south")); }
+  // Joins the pair as "south", as if the current data were a restored backup of north.
   void become_south() {
     record::Counters counters = state.counters();
     const record::Revision copied = std::exchange(counters.revision, record::restored_revisions);

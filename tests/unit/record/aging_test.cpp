@@ -1,4 +1,4 @@
-// What leaves, in which order, and how much of it with one entry.
+// Tests the expiry of old rows: which rows expire, in which order, and how many per log entry.
 #include <gtest/gtest.h>
 
 #include "runtime/record/state_hash.hpp"
@@ -29,7 +29,7 @@ TEST(Aging, AnEntryForgetsAtMostTwiceWhatItAdds) {
   replica.entry(10, puts("many-", 100));
   const std::uint64_t operations = replica.state.counters().operations;
   replica.one(10 + retention, put("one", "l", "1"));
-  // A commit counts with its operation and its change.
+  // Each expired commit costs two rows of the budget, one for its operation and one for its change.
   EXPECT_EQ(replica.state.counters().operations, operations + 1 - 5);
 }
 
@@ -49,11 +49,13 @@ TEST(Aging, ALargeVersionCountsAsSeveralRows) {
   replica.options.expire_rows_min = 20;
   for (int i = 0; i < 10; ++i) replica.one(10, put("op-" + std::to_string(i), "k", large));
   replica.entry(10 + retention, {});
-  // One for the declaration is without a predecessor, as is the first; then 12 for each.
+  // The declaration and the first put superseded no version, so they are cheap to expire. Each
+  // later put costs 12 of the 20 rows in the budget, so two of the nine old versions expire.
   EXPECT_EQ(replica.state.counters().history, 7u);
 }
 
-// A history that was to be kept longer, with more versions than leave at once.
+// A replica whose history retention was shortened. It holds more old versions than one log entry
+// can expire.
 struct Shortened : Replica {
   static constexpr std::uint64_t versions = 30;
   Shortened() {
@@ -62,7 +64,8 @@ struct Shortened : Replica {
     for (std::uint64_t i = 0; i < versions; ++i)
       one(10, put("op-" + std::to_string(i), "k", std::to_string(i)));
     one(20, removal("removal", "k"));
-    // Without work on these two commands' own rows: all but what follows is in the queue now.
+    // These empty entries expire all commits so far, which moves their old versions and the
+    // tombstone into the expiry queue.
     for (int i = 0; i < 60; ++i) entry(20 + retention, {});
     one(30 + retention, declaration("shorter", "orders"));
     one(30 + retention, put("again", "k", "31"));
@@ -77,7 +80,8 @@ struct Shortened : Replica {
     });
     return revisions;
   }
-  // Each version as it was, or no longer held: never an older one.
+  // Checks that a read at each past revision returns exactly that version, or fails as compacted.
+  // It must never return an older version.
   void expect_no_gap() const {
     for (Revision revision = 2; revision < 2 + versions; ++revision) {
       const auto found = record_at(state, "orders", "k", revision);

@@ -92,7 +92,7 @@ TEST(Agreement, KeepsTheNewestIndexesOnly) {
   agreement.report(1, NodeId{1}, good, voters);
   agreement.report(2, NodeId{1}, good, voters);
   agreement.report(3, NodeId{1}, good, voters);
-  // Index 1 is gone: its first report no longer helps, and it does not come back.
+  // Index 1 was evicted. Its first report no longer counts, and a later report does not restore it.
   EXPECT_FALSE(agreement.report(1, NodeId{2}, good, voters));
   EXPECT_TRUE(agreement.report(2, NodeId{2}, good, voters));
   EXPECT_TRUE(agreement.report(3, NodeId{2}, good, voters));

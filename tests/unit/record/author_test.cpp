@@ -107,7 +107,8 @@ TEST_F(AuthorInRegions, ARegionOfVersionThreeNeitherSendsNorMergesThem) {
   north.options.version = south.options.version = regions_version;
   EXPECT_TRUE(check_page_format(page_for(south, north).value(), regions_version));
 
-  // The version may fall while a merge is on its way. Release 0.6.0 then hashes this outcome.
+  // The cluster version may be lowered while a merge is in flight. Release 0.6.0 then includes this
+  // outcome in its state hash, so the error text must not change.
   const Outcome late = south.run(merge_page(page));
   EXPECT_EQ(late.refused, Errc::wrong_version);
   EXPECT_EQ(late.detail, "the page of the other region has a newer format. Upgrade this region");

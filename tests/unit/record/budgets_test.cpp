@@ -1,4 +1,4 @@
-// What one command and one entry may cost every replica, whatever they ask.
+// Tests the limits on the work that one command or one log entry can cause on each replica.
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
@@ -40,9 +40,9 @@ TEST(Budgets, ACommandReadsABoundedAmount) {
   EXPECT_EQ(outcome.refused, Errc::too_large);
   EXPECT_EQ(outcome.part, Part::check);
   EXPECT_FALSE(replica.state.find_record("orders", "k"));
-  // It is as definite as any other refusal.
+  // The rejection is stored like any other, so a retry gets the same outcome.
   EXPECT_TRUE(replica.one(10, command).replayed);
-  // The same record again and again, which is parsed once, is passed over each time.
+  // Repeated checks of one record each count against the limit, although it is parsed only once.
   command.operation = "one";
   command.checks.assign(limits::transaction_checks_max, field_check("large-0"));
   EXPECT_EQ(replica.one(10, command).refused, Errc::too_large);
@@ -74,14 +74,14 @@ TEST(Budgets, WhatAnEntryHasNoTimeForIsBusyAndRunsLater) {
   const auto outcomes = replica.entry(10, patches);
   std::size_t done = 0;
   while (!outcomes[done].refused) ++done;
-  // Each reads the record and makes it anew.
+  // Each patch reads 1 MiB and builds another 1 MiB, and both count against the entry's limit.
   EXPECT_EQ(done, limits::entry_read_bytes_max / (2 * limits::mib) + 1);
   for (std::size_t i = done; i < 40; ++i) {
     EXPECT_EQ(outcomes[i].refused, Errc::busy);
     EXPECT_FALSE(replica.state.find_operation(patches[i].operation));
   }
   EXPECT_EQ(outcomes.back().refused, Errc::operation_fenced);
-  // What has run is answered again, and does not take the place of what has not.
+  // On a retry, the completed commands are replayed and leave the budget to the remaining commands.
   const auto again = replica.entry(10, patches);
   EXPECT_TRUE(again[0].replayed);
   EXPECT_FALSE(again[done].refused);
@@ -116,7 +116,7 @@ TEST(Budgets, CollectionsAreCountedWithThoseOfTheSameEntry) {
       10, {undeclared("u", "c7"), declaration("d", "one-more"), declaration("e", "one-too-many")});
   EXPECT_FALSE(next[1].refused);
   EXPECT_EQ(next[2].refused, Errc::conflict);
-  replica.declarations = {};  // as after a restart
+  replica.declarations = {};  // Clears the cache, as a restart would.
   EXPECT_EQ(replica.one(10, declaration("f", "one-too-many")).refused, Errc::conflict);
 }
 

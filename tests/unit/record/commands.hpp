@@ -1,4 +1,4 @@
-// Short ways to say commands and entries in tests of the record state machine.
+// Helpers that build commands and apply log entries in tests of the record state machine.
 #pragma once
 
 #include <string>
@@ -16,7 +16,8 @@ inline Action action(ActionKind kind, std::string collection, std::string key,
           value.empty() ? Bytes{} : Bytes{std::move(value)}};
 }
 
-// Under this operation id; the request's hash is that of what it asks.
+// Gives the command an operation ID (idempotency key), and a request hash computed from its
+// actions.
 inline Command named(std::string operation, Command command) {
   std::string text;
   for (const Action& each : command.actions)
@@ -45,6 +46,7 @@ inline Command transaction(std::string operation, std::vector<Action> actions) {
   return named(std::move(operation), std::move(command));
 }
 
+// Returns a fence, a command that prevents the given operation from being applied later.
 inline Command fence(std::string operation) {
   Command command;
   command.kind = CommandKind::fence;
@@ -64,9 +66,11 @@ inline Condition version_is(Version version) {
   return condition;
 }
 
+// The retention window in these tests, in milliseconds.
 inline constexpr std::uint64_t retention = 1000;
 
-// A state that takes one command or one list of commands as an entry.
+// A state machine in memory. entry() applies a list of commands as one log entry, one() applies a
+// single command, and nothing() applies an empty entry.
 struct Replica {
   MemoryState state;
   Declarations declarations;
@@ -83,7 +87,7 @@ struct Replica {
   void nothing() {
     apply_nothing(state, declarations, state.counters().applied_index + 1, 1, options);
   }
-  // At the start of time, under an operation id of its own.
+  // Declares a collection without advancing the time. The operation ID is derived from the name.
   Outcome declare(const std::string& name, const std::string& json = "{}") {
     return one(state.counters().stamp.millis, declaration("declare " + name, name, json));
   }
@@ -93,7 +97,7 @@ struct Replica {
   }
 };
 
-// With the collection 'orders' of plain documents, declared as revision 1.
+// A replica that starts with the document collection "orders", declared at revision 1.
 struct Orders : Replica {
   Orders() { declare("orders"); }
 };

@@ -76,7 +76,7 @@ Value random_scalar() {
                            std::to_string(*rc::gen::inRange(-60, 60)));
     case 4:
       return Value::string(*rc::gen::container<std::string>(rc::gen::inRange<char>(0, 4)));
-    default:  // long, with long equal beginnings
+    default:  // Long strings with a long common prefix.
       return Value::string(std::string(*rc::gen::inRange<std::size_t>(70, 90), 'x') +
                            *rc::gen::container<std::string>(rc::gen::inRange<char>(0, 127)));
   }
@@ -97,7 +97,8 @@ TEST(IndexKey, OrderIsThatOfTheValues) {
     const bool is_short =
         left.size() < index_value_bytes_max && right.size() < index_value_bytes_max;
     if (order != 0 && is_short) RC_ASSERT(left != right);
-    // Everything with this key, whatever the record's key behind it, comes before what follows.
+    // Every row with this index key sorts before after_index_key(), whichever record key follows
+    // it.
     RC_ASSERT(left + '\0' + "\xff\xff" < after_index_key(left));
     if (left < right) RC_ASSERT(after_index_key(left) <= right);
   }));

@@ -12,7 +12,7 @@ LedgerDeclaration stock() {
               ->ledger;
 }
 
-// The entry as it is stored, or what is wrong with it.
+// Returns the ledger entry in its stored form, or the error message if it is invalid.
 std::string stored(std::string_view json) {
   const auto entry = parse_entry(stock(), "e1", json);
   return entry ? to_json(*entry) : entry.error().message;

@@ -153,7 +153,7 @@ Command to_command(const Request& request) {
   return command;
 }
 
-// --- running ---
+// --- Applying requests ---
 
 std::vector<Outcome> Model::step(std::uint64_t wall_millis, const std::vector<Request>& requests) {
   now_ = std::max(now_, wall_millis);
@@ -205,7 +205,7 @@ Outcome Model::run(const Request& request) {
     }
   World next = world_;
   Outcome outcome;
-  std::vector<Place> touched;  // in order, each once
+  std::vector<Place> touched;  // The changed balances, in order and without duplicates.
   std::map<Place, std::size_t> lowered_by;
   for (std::size_t i = 0; i < request.acts.size(); ++i) {
     const Act& one = request.acts[i];

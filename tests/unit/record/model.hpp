@@ -1,6 +1,7 @@
-// The semantics of the record state machine once more, as plainly as possible: whole copies instead
-// of staging, searches instead of bookkeeping, plain integers instead of decimals, and no JSON.
-// Only the words of types.hpp are shared.
+// A simple reference model of the record state machine, for property tests. It copies the whole
+// state instead of staging changes, and searches instead of keeping auxiliary data. It uses
+// integers instead of decimals, and does not parse JSON. It shares only the basic types in
+// types.hpp with the real implementation.
 #pragma once
 
 #include <map>
@@ -15,19 +16,21 @@
 
 namespace mainstay::record::model {
 
-// {"n":…,"s":…}, either may be missing; n in tenths.
+// A document of the form {"n":…,"s":…}. Both fields are optional, and `n` is in tenths.
 struct Doc {
   std::optional<int> n;
   std::optional<std::string> s;
   bool operator==(const Doc&) const = default;
 };
 
-// A merge patch of a Doc: nothing, a new value, or removed.
+// A merge patch for a Doc. An empty outer optional leaves the field unchanged. An empty inner
+// optional removes the field.
 struct Patch {
   std::optional<std::optional<int>> n;
   std::optional<std::optional<std::string>> s;
 };
 
+// A ledger entry that moves a quantity of an item between two locations.
 struct Move {
   int tenths = 0;
   std::string item;
@@ -37,25 +40,28 @@ struct Move {
   bool operator==(const Move&) const = default;
 };
 
+// One action of a request. `kind` determines which of the other fields are used.
 struct Act {
   ActionKind kind = ActionKind::put;
-  std::string collection;  // of a declaration: its name
+  std::string collection;  // For a declaration, this is the collection to declare.
   std::string key;
   Doc doc;
   Patch patch;
   Move move;
-  int variant = 0;  // declare
+  int variant = 0;  // For a declaration, an index into variants().
 };
 
-// The declarations of the tests, by number.
+// One of the fixed collection declarations that the tests use, as JSON and as parsed rules.
 struct Variant {
   std::string json;
   bool is_ledger = false;
-  bool has_schema = false;    // n is there, a whole number, 0 or more
-  std::vector<char> indexed;  // 'n' or 's', as index "by-<position>"
+  bool has_schema = false;  // The schema requires `n` to be a non-negative integer.
+  // The indexed fields, 'n' or 's'. Each index is named "by-<position>".
+  std::vector<char> indexed;
   std::size_t records_max = 0;
   std::uint64_t history_ms = 0;
   unsigned scale = 0;
+  // Whether balances must not fall below zero, except at the location SUPPLIER.
   bool is_guarded = false;
 };
 const std::vector<Variant>& variants();
@@ -87,13 +93,15 @@ struct Request {
 Command to_command(const Request& request);
 std::string text_of(const Doc& doc);
 
-using Name = std::pair<std::string, std::string>;                 // collection, key
-using Place = std::tuple<std::string, std::string, std::string>;  // collection, item, location
+using Name = std::pair<std::string, std::string>;  // A collection and a key.
+// A collection, an item and a location.
+using Place = std::tuple<std::string, std::string, std::string>;
 
+// One version of a record.
 struct Version {
-  std::optional<Doc> doc;    // none: removed, or another kind of content
-  std::optional<Move> move;  // of a ledger's entry
-  int variant = 0;           // of a declaration
+  std::optional<Doc> doc;    // Empty if the record is deleted or is not a document.
+  std::optional<Move> move;  // Set if the record is a ledger entry.
+  int variant = 0;           // Used if the record is a declaration.
   bool live = false;
   record::Version version = 0;
   Revision revision = 0;
@@ -106,13 +114,14 @@ struct Declared {
   Revision created = 0;
 };
 
-// Everything that a refused command leaves as it was.
+// The part of the state that a rejected command must leave unchanged.
 struct World {
   std::map<Name, Version> rows;
   std::map<std::string, Declared> collections;
   std::map<Place, int> balances;
 };
 
+// The stored outcome of an operation, which a retry receives again.
 struct Done {
   Hash128 hash{};
   Outcome outcome;
@@ -123,13 +132,15 @@ class Model {
  public:
   explicit Model(std::uint64_t window_ms) : window_ms_{window_ms} {}
 
+  // Applies the requests as one log entry, and returns their outcomes.
   std::vector<Outcome> step(std::uint64_t wall_millis, const std::vector<Request>& requests);
 
   const World& world() const { return world_; }
   const std::map<std::string, Done>& done() const { return done_; }
   Revision revision() const { return revision_; }
+  // Returns the last revision whose commit has expired.
   Revision floor() const { return floor_; }
-  // Every version there ever was, in order.
+  // Returns all versions that each record has ever had, oldest first.
   const std::map<Name, std::vector<Version>>& all() const { return all_; }
 
  private:

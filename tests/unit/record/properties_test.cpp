@@ -1,4 +1,5 @@
-// Random histories of everything a command can ask, against the plain model of model.hpp.
+// Property tests that run random sequences of all kinds of commands, and compare the state machine
+// with the reference model in model.hpp.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -20,7 +21,8 @@ using model::Act;
 using model::Model;
 using model::Request;
 
-// Evenly: without the size, the first cases would always get the lowest number.
+// Draws uniformly from [low, high]. Without the fixed size, RapidCheck would always choose the
+// lowest number in its first test cases.
 int draw(int low, int high) {
   return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange(low, high + 1));
 }
@@ -32,7 +34,7 @@ T one_of(std::vector<T> values) {
   return *rc::gen::elementOf(std::move(values));
 }
 
-// Few names: most commands meet something that is there.
+// The set of names is small, so that most commands refer to existing records.
 std::string random_collection() {
   return one_of<std::string>({"docs", "docs", "parts", "stock", "stock", "misc"});
 }
@@ -126,7 +128,7 @@ struct Step {
   std::vector<Request> requests;
 };
 
-// The collections first, so that most commands find theirs.
+// A history begins by declaring the collections, so that most commands refer to an existing one.
 std::vector<Step> random_history() {
   Step first;
   first.wall_millis = 10'000;
@@ -148,7 +150,8 @@ std::vector<Step> random_history() {
   const int steps = draw(1, 20);
   std::uint64_t wall = first.wall_millis;
   for (int i = 0; i < steps; ++i) {
-    // Mostly a little ahead, sometimes back, sometimes past the window or the longest history.
+    // The clock usually advances a little. Sometimes it goes back, or jumps past the retention
+    // window or the longest history period.
     wall += *rc::gen::weightedElement<std::uint64_t>(
         {{12, 100}, {4, 0}, {2, retention}, {1, 30ULL * 3'600'000}});
     Step step{one_in(6) ? wall - 300 : wall, {}};
@@ -166,7 +169,7 @@ std::vector<Command> commands_of(const Step& step) {
   return commands;
 }
 
-// The texts of refusals are for people; the model has none.
+// Removes the error message from an outcome, because the model does not produce messages.
 Outcome bare(Outcome outcome) {
   if (outcome.refused) RC_ASSERT(!outcome.detail.empty());
   outcome.detail.clear();
@@ -207,7 +210,7 @@ void expect_same_records(const MemoryState& state, const model::World& world) {
   RC_ASSERT(seen == world.rows.size());
 }
 
-// Balances as the sum over the entries that are there.
+// Checks that each stored balance equals the sum of the live ledger entries.
 void expect_same_balances(const MemoryState& state, const model::World& world) {
   std::map<model::Place, int> sums;
   for (const auto& [name, row] : world.rows) {
@@ -317,7 +320,8 @@ TEST(Properties, ReplicasThatGetTheSameEntriesAreTheSame) {
 
 TEST(Properties, WhereEntriesAreCutDoesNotMatter) {
   EXPECT_TRUE(rc::check("one entry or several with the same time: the same rows", [] {
-    // Long retention: what is due goes at the end of an entry, so that there the cuts do matter.
+    // Expiry runs at the end of each entry, so it does depend on the entry boundaries. A long
+    // retention keeps it out of this test.
     Replica whole;
     Replica cut;
     whole.options.window_ms = cut.options.window_ms = 1'000'000'000'000;
@@ -336,7 +340,7 @@ TEST(Properties, WhereEntriesAreCutDoesNotMatter) {
     }
     Counters expected = whole.state.counters();
     expected.applied_index = cut.state.counters().applied_index;
-    RC_ASSERT(cut.state.counters() == expected);  // the hash covers all rows
+    RC_ASSERT(cut.state.counters() == expected);  // The counters include the hash of all rows.
   }));
 }
 
@@ -345,14 +349,14 @@ TEST(Properties, ARefusedCommandChangesNothingButItsOwnRow) {
     Replica replica;
     for (const Step& step : random_history()) {
       run(replica, step);
-      replica.nothing();  // no index is left to work on
+      replica.nothing();  // Finishes any index that is still being built.
       const Request request = random_request();
       const std::uint64_t now = replica.state.counters().stamp.millis;
       const bool is_known = replica.state.find_operation(request.operation).has_value();
       MemoryState before = replica.state;
       const Outcome outcome = replica.one(now, model::to_command(request));
       if (!outcome.refused && !outcome.replayed) continue;
-      // What may differ is taken over; everything else must be as it was.
+      // Copy the permitted changes into `before`. Everything else must be unchanged.
       const Counters after = replica.state.counters();
       Counters expected = before.counters();
       expected.applied_index = after.applied_index;
@@ -376,7 +380,7 @@ TEST(Properties, TheFeedTellsEveryChangeOnceAndRebuildsTheRecords) {
     std::map<model::Name, Record> copy;
     for (const Step& step : random_history()) {
       run(replica, step);
-      // Stops at any place, also within a commit, and goes on from there.
+      // Stop the scan at random points, even within a commit, and resume it from there.
       bool is_end = false;
       while (!is_end) {
         is_end = true;
@@ -473,7 +477,8 @@ TEST(Properties, ThePastIsToldRightOrNotAtAll) {
   }));
 }
 
-// The plain model forgets all that is due at once; here each version is taken down as it is made.
+// The reference model expires all due rows at once, so this test cannot use it. Instead, the test
+// records each version when it is written.
 TEST(Properties, ThePastIsToldRightAlsoWhileWhatIsDueHasToWait) {
   EXPECT_TRUE(rc::check("with few rows that leave at a time, nothing is told wrong", [] {
     Replica replica;
@@ -566,7 +571,8 @@ TEST(Properties, AnOperationTakesEffectAtMostOnceWithinItsRetention) {
       const auto outcomes = run(replica, step);
       for (std::size_t i = 0; i < outcomes.size(); ++i) {
         if (outcomes[i].refused == Errc::operation_reused) continue;
-        if (!replica.state.find_operation(step.requests[i].operation)) continue;  // not storable
+        // The outcome could not be stored.
+        if (!replica.state.find_operation(step.requests[i].operation)) continue;
         if (outcomes[i].refused == Errc::invalid_argument && outcomes[i].part == Part::whole)
           continue;
         const auto [at, is_first] = first.emplace(step.requests[i].operation, outcomes[i]);

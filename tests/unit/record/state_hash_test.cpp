@@ -112,7 +112,8 @@ TEST(StateHash, OrderOfWritingDoesNotCount) {
   EXPECT_NE(full_hash(one), full_hash(two));
 }
 
-// Replicas of different releases compare these: a change here needs a new cluster version.
+// Replicas of different releases compare these hashes, so changing one requires a new cluster
+// version.
 TEST(StateHash, ValuesAreFixedForEver) {
   const Record record{Bytes{R"({"a":1})"}, 1, 2, 3, {4, 5}, 6, false};
   EXPECT_EQ(hex_of(hash_of("orders", "A-1", record)), "04a73a0971c9ae2b64774bd5d6a10e71");

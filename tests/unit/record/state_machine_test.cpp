@@ -10,7 +10,8 @@
 namespace mainstay::record {
 namespace {
 
-// Revision 1 is the declaration of the collection, so that the commands of a test begin with 2.
+// Returns the expected outcome of a successful write. `revision` is shifted by one, because the
+// collection's declaration takes revision 1.
 Outcome done(Version version, Revision revision, bool created) {
   Outcome outcome;
   outcome.results = {{version, created, true}};
@@ -32,7 +33,7 @@ Outcome without_words(Outcome outcome) {
   return outcome;
 }
 
-// Without the words for people.
+// A replica that removes the error messages from its outcomes, so that they are easy to compare.
 struct Plain : Orders {
   Outcome one(std::uint64_t wall_millis, Command command) {
     return without_words(Orders::one(wall_millis, std::move(command)));
@@ -165,7 +166,7 @@ TEST(StateMachine, OperationIsForgottenAfterItsRetention) {
   replica.one(10, put("a", "k", "1"));
   EXPECT_TRUE(replica.one(9 + retention, put("a", "k", "1")).replayed);
   replica.one(10 + retention, put("b", "l", "1"));
-  // Later than promised: no trace is left, so it runs again.
+  // This retry arrives after the retention window. The operation ID has expired, so it runs again.
   EXPECT_EQ(replica.one(10 + retention, put("a", "k", "1")), done(2, 3, false));
   EXPECT_EQ(replica.state.counters().operations, 2u);
 }
@@ -202,7 +203,7 @@ TEST(StateMachine, TombstoneOfARecordThatWasWrittenAgainIsNotRemoved) {
   replica.entry(20, {removal("b", "k"), put("c", "k", "2")});
   replica.one(20 + retention, put("d", "other", "1"));
   EXPECT_EQ(replica.state.find_record("orders", "k")->value.view(), "2");
-  // The second deletion has its own time.
+  // The second tombstone expires according to its own deletion time.
   replica.one(20 + retention, removal("e", "k"));
   replica.one(30 + retention, put("f", "other", "1"));
   EXPECT_TRUE(replica.state.find_record("orders", "k"));
@@ -217,11 +218,12 @@ TEST(StateMachine, TwoDeletionsInOneMillisecondLeaveNoTombstoneForEver) {
 
 TEST(StateMachine, OneEntryForgetsABoundedNumberOfRows) {
   Plain replica;
-  constexpr std::size_t rows = 3;  // a commit, its change and the version that it superseded
+  constexpr std::size_t rows = 3;  // A commit, its change and the version that it superseded.
   const std::size_t many = limits::expire_rows_min / rows + 10;
   for (std::size_t i = 0; i < many; ++i) replica.one(10, put("op-" + std::to_string(i), "k", "1"));
   replica.one(10 + retention, put("x", "k", "1"));
-  EXPECT_EQ(replica.state.counters().operations, 11u);  // the first two superseded nothing
+  // The first two commits superseded no version, so they cost fewer rows.
+  EXPECT_EQ(replica.state.counters().operations, 11u);
   replica.one(10 + retention, put("y", "k", "1"));
   EXPECT_EQ(replica.state.counters().operations, 2u);
 }

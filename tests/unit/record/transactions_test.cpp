@@ -1,5 +1,5 @@
-// What the model leaves out: the words of refusals, long histories, indexes that take several
-// entries, and limits.
+// Tests the behavior that the reference model (model.hpp) does not cover: error messages, long
+// histories, indexes that take several log entries to build, and limits.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -210,7 +210,8 @@ TEST(History, ALongerRuleKeepsVersionsBeyondTheWindow) {
   put_at(2 * hour, "b", "2");
   put_at(40 * hour, "c", "3");
   EXPECT_EQ(record_at(replica.state, "archive", "k", first).value()->value.view(), "1");
-  EXPECT_GT(replica.state.counters().floor, first);  // though the timeline is gone
+  // The old version is readable although its commit has expired.
+  EXPECT_GT(replica.state.counters().floor, first);
   replica.entry(75 * hour, {});
   const auto gone = record_at(replica.state, "archive", "k", first);
   ASSERT_FALSE(gone);
@@ -241,7 +242,8 @@ TEST(History, PositionsWithinWhatARestoreLostAreCompacted) {
   }
 }
 
-// A rule that was longer once: whoever asks for a version that is gone must not get the one before.
+// After the history period is shortened, a read of an expired version must fail. It must not return
+// an older version that is still kept under the longer period.
 TEST(History, AShorterRuleLeavesNoGaps) {
   Replica replica;
   constexpr std::uint64_t hour = 3'600'000;
@@ -289,7 +291,8 @@ TEST(Indexes, AreBuiltAPieceAtATimeWhileWritesGoOn) {
   const auto rows = [&] { return replica.state.index_rows(); };
   EXPECT_EQ(rows(), limits::index_build_records);
   EXPECT_FALSE(replica.state.find_collection("orders")->indexes.at(0).ready);
-  // Changes before and behind the place that is built, with a cold cache as after a restart.
+  // Change records on both sides of the index build's current position. The cache is cleared first,
+  // as after a restart.
   replica.declarations = {};
   replica.entry(10, {removal("r1", key(1)), removal("r2", key(records - 1)),
                      put("r3", "a", value(7)), put("r4", "z", value(8))});

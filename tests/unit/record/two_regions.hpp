@@ -1,4 +1,5 @@
-// Two state machines that are paired as regions, with pages carried by hand.
+// A test fixture with two state machines that are paired as regions. The tests replicate between
+// them explicitly, by passing pages (batches of commits) from one to the other.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -48,7 +49,7 @@ struct TestRegion : Replica {
   std::string cluster;
   std::uint64_t now = start;
   bool is_confirmed = true;
-  ClusterVersion newest = regions_version;  // that its release knows
+  ClusterVersion newest = regions_version;  // The newest cluster version that its release supports.
 };
 
 inline Command writing(std::string collection, std::string key, std::string value) {
@@ -65,7 +66,8 @@ inline Command moving(std::string ledger, std::string id, int quantity, const st
                            (reverses.empty() ? "}" : R"(,"reverses":")" + reverses + R"("})")));
 }
 
-// North is the primary. `orders` and `moves` have no home, while `counters` and `stock` have one.
+// Two paired regions, of which north is the primary. Both may write to `orders` and `moves`.
+// `counters` and `stock` have a home, so only the region that holds it may write to them.
 class TwoRegions : public testing::Test {
  protected:
   static constexpr std::uint64_t second = TestRegion::second, hour = TestRegion::hour;
@@ -86,6 +88,7 @@ class TwoRegions : public testing::Test {
       EXPECT_EQ(full_hash(region->state), region->state.counters().hash) << region->cluster;
   }
 
+  // Makes `joining` a restored copy of `first`, and adds it to the pair under `name`.
   static void join(TestRegion& joining, const TestRegion& first, const std::string& name) {
     joining.state = first.state;
     joining.declarations = {};
@@ -115,12 +118,13 @@ class TwoRegions : public testing::Test {
     north.now += millis;
     south.now += millis;
   }
+  // Raises both regions to the newest cluster version, as at the end of an upgrade.
   void finalize() {
     for (TestRegion* region : {&north, &south})
       region->options.version = region->newest = newest_version();
     exchange();
   }
-  // North stops, and south takes over as soon as it may.
+  // Simulates the loss of north. South takes over after the minimum wait of 30 seconds.
   void lose_north() {
     wait(30 * second);
     south.must(take_over());

@@ -40,8 +40,8 @@ TEST(Validate, KeysAreWellFormedUtf8WithoutControlCharacters) {
                             "a\nb",
                             "\x7f",
                             "\xc2\x85",          // control character U+0085
-                            "\x80",              // continuation without a start
-                            "\xc3",              // cut off
+                            "\x80",              // continuation byte without a lead byte
+                            "\xc3",              // truncated sequence
                             "\xc0\xaf",          // overlong
                             "\xe0\x80\xaf",      // overlong
                             "\xf0\x80\x80\xaf",  // overlong
@@ -145,7 +145,8 @@ TEST(Validate, AFenceIsBare) {
   EXPECT_EQ(refusal_of(command), Errc::invalid_argument);
 }
 
-// More would be refused where every replica reads the log, after it was committed.
+// Validation must catch this. Otherwise the command would be committed, and every replica would
+// then reject it when it reads the log.
 TEST(Validate, BalanceConditionsHaveNoMoreDimensionsThanALedger) {
   Command command = put("a", "k", "1");
   BalanceCheck& check = command.balances.emplace_back();

@@ -15,7 +15,8 @@ class VersionRangesTest : public TwoRegions {
   static Version version_in(const TestRegion& region, const char* key) {
     return region.state.find_record("orders", key).value().version;
   }
-  // The loser then counts one write more than the winner.
+  // Makes both regions write record A concurrently. The later write wins. The losing region also
+  // applies that write, so it counts one more write than the winner.
   void collide(TestRegion& loser, TestRegion& winner) {
     write(loser, "A");
     wait(second);

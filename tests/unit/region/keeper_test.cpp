@@ -65,7 +65,7 @@ TEST_F(KeeperTest, ARegionLeavesTheArbiterOnlyWhenItsPeerKnows) {
   use_arbiter();
   set_link(false);
   at_north.restart(false);
-  run(60);  // It checks that the regions are never both primary.
+  run(60);  // run() also checks that the regions are never both primary.
   EXPECT_TRUE(at_south.acts());
 }
 
@@ -104,7 +104,8 @@ struct PairTimesTest : LinkedRegions {
     return plan_times(region.state, region.now, {lease * second, 2 * lease * second},
                       region.options.version);
   }
-  // The lease and the silence of north, and then of south, in seconds.
+  // Returns north's lease and silence times, followed by south's, in seconds. The silence time is
+  // how long a region must get no contact from its peer before it may take over.
   std::vector<std::uint64_t> times() const {
     const auto n = north.pairing().times, s = south.pairing().times;
     return {n.lease_ms / second, n.silence_ms / second, s.lease_ms / second, s.silence_ms / second};

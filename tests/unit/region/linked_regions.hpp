@@ -1,5 +1,5 @@
-// Two paired state machines with their links and an arbiter, in simulated time. Every call and
-// commit is answered within the same tick.
+// A test fixture with two paired regions, their replication links and an arbiter, in simulated
+// time. Every call and commit completes within the tick in which it starts.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ class LinkedRegions : public record::TwoRegions {
  protected:
   static constexpr std::uint64_t tick_ms = 250;
 
-  // One region's service, and its connections.
+  // One region's replication service, with flags that simulate failures.
   struct Site {
     explicit Site(TestRegion& own) : records{own} { restart(false); }
 
@@ -43,10 +43,11 @@ class LinkedRegions : public record::TwoRegions {
     bool can_commit = true;
     bool reaches_peer = true;
     bool reaches_arbiter = true;
-    std::optional<Fetch> fetch;  // that the peer holds
+    std::optional<Fetch> fetch;  // The request that is waiting at the peer.
     MonotonicTime fetch_ends{};
   };
 
+  // Advances the simulation, and checks that the running regions are never both the acting primary.
   void run(std::uint64_t seconds) {
     for (std::uint64_t passed = 0; passed < seconds * second; passed += tick_ms) {
       wait(tick_ms);
@@ -98,6 +99,8 @@ class LinkedRegions : public record::TwoRegions {
     }
   }
 
+  // Completes the site's pending fetch if the peer has a page or is unreachable. Returns whether it
+  // did.
   bool answer_fetch(Site& site, const Site& other) const {
     if (!site.fetch) return false;
     Result<std::optional<record::Page>> page = fail(Errc::unavailable, "connection refused");
@@ -113,6 +116,7 @@ class LinkedRegions : public record::TwoRegions {
     return true;
   }
 
+  // Simulates the arbiter as a compare-and-swap register. A call with an empty value is a read.
   Result<ArbiterAnswer> ask_arbiter(const Site& site, const ArbiterCall& call) {
     if (!site.reaches_arbiter) return fail(Errc::unavailable, "no route");
     if (call.value.empty()) return arbiter;

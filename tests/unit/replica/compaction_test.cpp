@@ -17,7 +17,7 @@ TEST(CompactionTest, IsDueByEntriesOrBytes) {
   EXPECT_FALSE(snapshot_due(policy, {51, 50, 1000})) << "nothing to forget";
 }
 
-// What is copied while a store fills up stays in proportion to what is written.
+// While a store grows, the bytes copied for snapshots must stay proportional to the bytes written.
 TEST(CompactionTest, ALargeStoreIsCopiedMoreRarely) {
   constexpr std::uint64_t gib = 1ULL << 30;
   for (std::uint64_t node = 1; node <= 3; ++node) {
@@ -62,7 +62,8 @@ TEST(CompactionTest, NodesMakeTheirSnapshotsAtDifferentTimes) {
   EXPECT_EQ(bytes.size(), 7u);
 }
 
-// What is not forgotten yet, with what is kept besides, has to fit into the log.
+// The entries since the last snapshot, plus the entries that are retained anyway, must fit in the
+// log.
 TEST(CompactionTest, ASmallLogIsForgottenEarlier) {
   const std::uint64_t map_bytes = 64ULL << 20;
   const CompactionPolicy small = staggered(policy_for(200'000, map_bytes), NodeId{7});
@@ -73,7 +74,7 @@ TEST(CompactionTest, ASmallLogIsForgottenEarlier) {
 TEST(CompactionTest, OfLargeEntriesFewerStay) {
   const CompactionPolicy small = fitted(policy, 100, 100);
   EXPECT_EQ(small.keep_entries, 10u);
-  const CompactionPolicy large = fitted(policy, 20, 1000);  // 20 of these make bytes_max
+  const CompactionPolicy large = fitted(policy, 20, 1000);  // These 20 entries add up to bytes_max.
   EXPECT_EQ(large.keep_entries, 2u);
   EXPECT_EQ(fitted(policy, 0, 0).keep_entries, 10u);
 }

@@ -7,7 +7,8 @@
 namespace mainstay::replica {
 namespace {
 
-// Three drivers. Messages travel one at a time, and `near_` always answers before `far_`.
+// A cluster of three drivers. Messages are delivered one at a time, and the follower `near_` always
+// responds before `far_`.
 class DeferralTest : public ::testing::Test {
  protected:
   DeferralTest() {

@@ -1,4 +1,4 @@
-// What a driver does about the state hashes that the replicas compare.
+// Tests how a driver reacts when the replicas compare their state hashes.
 #include <set>
 
 #include <gtest/gtest.h>
@@ -21,7 +21,8 @@ TEST(DriverTest, ANodeThatDiffersFromTheMajorityTakesItselfOut) {
   EXPECT_FALSE(view.hashes_agree);
 }
 
-// Node 1 of release 0.5.1 holds other records than nodes 2 and 3. Whether it takes itself out.
+// Returns whether node 1 quarantines itself when its state hash differs from that of nodes 2 and 3.
+// Node 1 runs release 0.5.1, and the others run `their_release`.
 bool leaves(const std::string& their_release, bool upgrading, bool damaged = false) {
   DriverOptions options;
   options.release = "0.5.1";
@@ -44,7 +45,8 @@ TEST(DriverTest, WhatANodeReportedBeforeItWentToAnotherReleaseCountsNoMore) {
   node.driver->applied(0, {{10, Hash128{1, 1}}});
   for (const std::uint64_t id : {2, 3}) node.driver->state_hash(NodeId{id}, 10, Hash128{2, 2});
   node.driver->peer_up(NodeId{3}, 1, "0.5.1");
-  node.driver->state_hash(NodeId{4}, 10, Hash128{3, 3});  // another verdict on the same entry
+  // This report triggers another comparison for the same entry.
+  node.driver->state_hash(NodeId{4}, 10, Hash128{3, 3});
   EXPECT_FALSE(node.driver->view().quarantined);
 }
 
@@ -61,7 +63,8 @@ DriverOptions met_damage() {
   return options;
 }
 
-// It has no hash of its own.
+// A suspect node is one whose last process stopped because of corrupted data. It applies no
+// entries, so it has no hash of its own to compare.
 TEST(DriverTest, ASuspectNodeTakesItselfOutWhenAMajorityAgreesWithoutIt) {
   for (const bool suspect : {false, true}) {
     TestNode node{1, members_of(3), suspect ? met_damage() : DriverOptions{}};
@@ -79,8 +82,8 @@ TEST(DriverTest, ASuspectNodeStaysWhereNoMajorityAgreesWithoutIt) {
   EXPECT_TRUE(pair.evidence.empty());
 }
 
-// What ended the last process could end this one, too. Where nobody can decide, such as with the
-// others down, it must not stay out for ever.
+// Applying entries could hit the corruption that stopped the last process, so the node waits for a
+// verdict. The wait is limited, because no verdict may come, such as when the other nodes are down.
 TEST(DriverTest, ASuspectNodeAppliesNothingForTenSecondsWithoutAVerdict) {
   TestNode node{1, members_of(1), met_damage()};
   node.run_ticks(999);
@@ -101,7 +104,7 @@ TEST(DriverTest, ASuspectNodeGoesOnWhenEverythingIsFoundWhole) {
   EXPECT_FALSE(node.applied.empty());
 }
 
-// Otherwise two of them would be a majority of three and throw the healthy one out.
+// Otherwise two corrupted nodes could form a majority of three and force out the healthy node.
 TEST(DriverTest, DamagedNodesAgreeWithNobody) {
   std::set<Hash128> hashes;
   for (const std::uint64_t id : {1, 2, 3}) {

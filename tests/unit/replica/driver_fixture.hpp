@@ -1,4 +1,5 @@
-// Drivers without actors: their effects are recorded, and what they send is delivered by hand.
+// Test fixtures that run replica drivers without actors. The fixtures record each driver's calls to
+// its Effects interface, and deliver its messages in memory.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +28,8 @@ inline consensus::Membership members_of(std::uint64_t count) {
   return membership;
 }
 
-// One node: a driver whose effects are recorded and, unless held back, answered at once.
+// One node, which records its driver's calls. Writes and applied entries stay pending until
+// catch_up() completes them.
 class TestNode final : public Effects {
  public:
   TestNode(std::uint64_t id, const consensus::Membership& membership, DriverOptions options = {})
@@ -62,7 +64,7 @@ class TestNode final : public Effects {
   void quarantined(const std::string& why) override { evidence.push_back(why); }
   void drain() override {}
 
-  // Makes durable and applied what waits.
+  // Completes all pending log writes, and reports all pending entries as applied.
   void catch_up() {
     while (!persists.empty() || (applies && told_applied < applied.size())) {
       for (; !persists.empty(); persists.pop_front()) {
@@ -93,7 +95,7 @@ class TestNode final : public Effects {
     for (int i = 0; i < 100 && driver->core().role() != CoreRole::leader; ++i) run_ticks(1);
   }
 
-  // Applied entries that only compare the state.
+  // Counts the applied check entries, whose only purpose is to compare the replicas' state hashes.
   std::ptrdiff_t checks() const {
     return std::count_if(applied.begin(), applied.end(), [](const consensus::Entry& entry) {
       return entry.kind == consensus::EntryKind::check;
@@ -108,7 +110,7 @@ class TestNode final : public Effects {
     driver->propose(from, id, Bytes{wire::encode(batch)});
   }
 
-  // Batches in the applied entry at this place.
+  // Returns the sequence numbers of the batches in a log entry.
   std::vector<std::uint64_t> batches_in(const consensus::Entry& entry) {
     std::vector<std::uint64_t> sequences;
     const auto decoded = wire::decode_log_batch(entry.payload);
@@ -123,7 +125,7 @@ class TestNode final : public Effects {
   std::size_t told_applied = 0;
   bool work_left = false;
   bool follows_versions = true;
-  bool applies = true;  // false: the applier hangs
+  bool applies = true;  // Set this to false to simulate an applier that hangs.
   std::vector<std::pair<NodeId, wire::Body>> sent;
   std::vector<wire::ProposeReply> answers;
   std::vector<consensus::ReadState> reads;
@@ -134,7 +136,7 @@ class TestNode final : public Effects {
   std::unique_ptr<Driver> driver;
 };
 
-// Nodes in one room: run() delivers until nothing moves.
+// A cluster of TestNodes. run() delivers their messages until no node has anything left to send.
 class Room {
  public:
   explicit Room(std::uint64_t count, const DriverOptions& options = {}) {
@@ -166,7 +168,8 @@ class Room {
     run();
   }
 
-  // The one that is gone may still take itself for one.
+  // Returns the leader, or null. It skips the `gone` node, which may still consider itself the
+  // leader.
   TestNode* leader() {
     for (auto& node : nodes)
       if (node->driver->core().role() == CoreRole::leader &&
@@ -181,7 +184,7 @@ class Room {
   }
 
   std::vector<std::unique_ptr<TestNode>> nodes;
-  NodeId gone;  // this one neither hears nor is heard
+  NodeId gone;  // A node that is cut off. All messages from and to it are dropped.
 };
 
 }  // namespace mainstay::replica

@@ -1,4 +1,4 @@
-// What a driver makes of a conflict with its leader's log, and of arbitrary frames from its peers.
+// Tests how a driver handles a conflict with its leader's log, and arbitrary frames from its peers.
 #include <gmock/gmock.h>
 
 #include "tests/harness/effort.hpp"
@@ -13,7 +13,7 @@ using consensus::MessageType;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-// Node 1 of three, whose leader is played by the test.
+// Runs node 1 of a three-node cluster. The test acts as its leader.
 class DriverRollbackTest : public ::testing::Test {
  protected:
   static Message from_node_2(MessageType type, consensus::Term term, consensus::Index commit) {

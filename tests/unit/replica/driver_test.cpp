@@ -44,7 +44,7 @@ TEST(DriverTest, BatchesGatherWhileTheDiskIsBusy) {
     node.driver->tick(1);
     node.driver->run(1000);
   }
-  // Two entries are on their way to the disk, the rest waits for one of them.
+  // Two entries are being written to the disk. The other proposals wait until one write finishes.
   EXPECT_EQ(node.persists.size(), 2u);
   EXPECT_EQ(node.driver->proposals_waiting(), 3u);
   node.applied.clear();
@@ -111,8 +111,8 @@ TEST(DriverTest, MuchDoesNotWaitForTheEntryBefore) {
   EXPECT_EQ(node.persists.size(), 2u);
 }
 
-// The entries that change the version when a cluster has had two leaders; `known`: by the members,
-// who are linked only after the first election.
+// Counts the version-change entries in the log after the cluster has had two leaders. `known` is
+// the highest version that the members support. They report it only after the first election.
 std::ptrdiff_t version_changes_at_first(record::ClusterVersion known) {
   DriverOptions options;
   options.first_version = options.version_max = 2;
@@ -262,7 +262,7 @@ TEST(DriverTest, AMembershipChangeIsAnsweredOnceItIsCommitted) {
   const NodeId other = leader.driver->core().status().id == NodeId{3} ? NodeId{2} : NodeId{3};
   leader.driver->administer(NodeId{}, removal_of(other));
   EXPECT_TRUE(leader.admin.empty());
-  // Asked again it is not done yet either: it may still be lost.
+  // A repeated request must not report success either, because the change is not yet committed.
   leader.driver->administer(NodeId{}, removal_of(other));
   ASSERT_EQ(leader.admin.size(), 1u);
   EXPECT_FALSE(leader.admin[0].done);
@@ -314,7 +314,7 @@ TEST(DriverTest, AVoterWhoseLinkHasJustEndedDoesNotCountAsAnswering) {
   EXPECT_EQ(leader.admin[0].refused, Errc::conflict);
 }
 
-// The new leader has not missed the old one's answers yet.
+// The new leader has not yet seen the old leader time out, but must not count it as responding.
 TEST(DriverTest, RightAfterAFailoverTheLastOtherVoterIsNotRemoved) {
   Room room{3};
   const NodeId dead = room.elect().driver->core().status().id;
@@ -374,7 +374,7 @@ TEST(DriverTest, ANodeThatLostItsDiskIsTakenInAsALearner) {
   if (again.id == leader.driver->core().status().id)
     again = leader.driver->core().membership().members[1];
   again.incarnation = Incarnation{777};
-  leader.driver->join(NodeId{99}, again);  // someone else asks for it: no
+  leader.driver->join(NodeId{99}, again);  // A request on behalf of another node is ignored.
   room.run();
   EXPECT_TRUE(leader.driver->core().membership().is_voter(again.id));
   leader.driver->join(again.id, again);

@@ -65,7 +65,7 @@ TEST(DriverVersionTest, ARequestIsBusyUntilThePreviousChangeIsApplied) {
             (record::VersionChange{3, 1}));
 }
 
-// The entries of the previous leader may contain a change.
+// The previous leader's entries may contain a version change that is not applied yet.
 TEST(DriverVersionTest, ANewLeaderIsBusyUntilItHasAppliedItsLog) {
   TestNode node{1, members_of(1), options_up_to_version_3()};
   node.applies = false;

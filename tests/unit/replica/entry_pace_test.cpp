@@ -5,7 +5,7 @@
 namespace mainstay::replica {
 namespace {
 
-// Whether entries are paced after so many equal ticks.
+// Runs `ticks` identical ticks. Returns whether the leader is then limited to one entry per tick.
 bool paced_after(EntryPace& pace, int ticks, Micros lateness, int read_rounds, std::size_t writes) {
   for (int tick = 0; tick < ticks; ++tick) {
     for (int i = 0; i < read_rounds; ++i) pace.count_read_round();

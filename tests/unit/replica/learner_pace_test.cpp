@@ -16,7 +16,8 @@ class LearnerPaceTest : public testing::Test {
  protected:
   LearnerPaceTest() { members_.members[2].role = consensus::MemberRole::learner; }
 
-  // Clients write for so many ticks. Returns the number of appends that left meanwhile.
+  // Simulates client writes for `ticks` ticks. Returns the number of append messages released
+  // meanwhile.
   std::size_t run(int ticks, std::size_t bytes_per_tick, Micros lateness) {
     const std::size_t before = left_.size();
     for (int tick = 0; tick < ticks; ++tick) {
@@ -110,7 +111,8 @@ TEST_F(LearnerPaceTest, ALostConnectionDropsWhatIsHeld) {
   EXPECT_EQ(run(100, heavy, busy_lateness), 0U);
 }
 
-// The ticks that a learner needs for a backlog of 10 MB, while clients write 2.5 MB a second.
+// Returns the ticks that a learner needs to catch up on 10 MB while clients write 2.5 MB per
+// second.
 int ticks_until_learner_caught_up(Micros lateness) {
   consensus::Membership members = members_of(2);
   members.members[1].role = consensus::MemberRole::learner;

@@ -34,7 +34,8 @@ Entry change_at(Index index, std::uint64_t count) {
   return entry;
 }
 
-// It keeps ten entries, or 64 000 to 640 000 bytes.
+// Returns a keeper that retains at most ten entries. Its size limit is between 64,000 and 640,000
+// bytes, depending on the size of the store.
 LogKeeper keeper(Membership membership = members(3)) {
   return LogKeeper{RetentionPolicy{10, 64'000, 640'000}, {std::move(membership), {}}};
 }

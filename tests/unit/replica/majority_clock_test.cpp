@@ -9,12 +9,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Node 1 of three voters. Times are given as differences from the true time.
+// Simulates node 1 of three voters. Each clock is given as its offset from the true time.
 class MajorityClockTest : public testing::Test {
  protected:
   static constexpr Millis year = std::chrono::days{365};
 
-  // One second passes, in which the clocks are reported. A peer without a clock is down.
+  // Advances time by one second and reports each node's clock. An empty optional means that the
+  // peer is down.
   void tick(Millis own, std::optional<Millis> second, std::optional<Millis> third) {
     now += 1s;
     for (const auto& [id, error] : {std::pair{NodeId{2}, second}, std::pair{NodeId{3}, third}}) {

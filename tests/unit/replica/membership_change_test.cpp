@@ -75,7 +75,7 @@ TEST(MembershipChangeTest, RemovingLeavesTheOthersButNeverNobody) {
   EXPECT_FALSE(*plan_change(two, request(Kind::remove_member, member(9)), everybody));
 }
 
-// The change itself could not be committed either, nor taken back.
+// Without a responding quorum, the cluster could neither commit the change nor roll it back.
 TEST(MembershipChangeTest, AMajorityThatAnswersIsLeft) {
   const Membership three{{member(1), member(2), member(3)}};
   const std::vector<NodeId> active{NodeId{1}, NodeId{2}};

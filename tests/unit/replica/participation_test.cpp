@@ -7,7 +7,8 @@
 namespace mainstay::replica {
 namespace {
 
-// Node 1 leads the voters 1, 2 and 3. The test plays the cores, and also tracks node 3 itself.
+// Node 1 leads the voters 1, 2 and 3. The test supplies the status of the Raft cores, and checks
+// which voters take part, both as the leader sees it and as node 3 sees it.
 class ParticipationTest : public testing::Test {
  protected:
   ParticipationTest() {
@@ -49,7 +50,7 @@ class ParticipationTest : public testing::Test {
     if (!old_leader) leader.add_report(body);
     follower.observe(body, now);
   }
-  // One heartbeat interval.
+  // Simulates one heartbeat interval.
   void beat() {
     now += Millis{50};
     at_leader = leader.update(leading, leading.status.commit, now);
@@ -99,7 +100,7 @@ TEST_F(ParticipationTest, ALagThatVariesUnderLoadDoesNotFlap) {
   for (int round = 1; round <= 1'000; ++round) {
     commit(leading.status.commit + 5'000);
     reach(2, leading.status.commit);
-    if (round % 60 == 0) reach(3, leading.status.commit - 50'000);  // up to 3.5 s behind
+    if (round % 60 == 0) reach(3, leading.status.commit - 50'000);  // Node 3 lags by up to 3.5 s.
     beat();
     ASSERT_TRUE(at_follower.caught_up) << round;
     ASSERT_EQ(at_leader.voters_taking_part, 3U) << round;
@@ -172,7 +173,8 @@ TEST_F(ParticipationTest, OnlyVotersThatAnswerAndStayCount) {
   reach(3, 500);
   const View well = leading;
   const std::vector<std::function<void()>> faults{
-      [this] { progress(3).recently_active = false; },  // another incarnation holds the link
+      // This happens when another incarnation of the node holds the connection.
+      [this] { progress(3).recently_active = false; },
       [this] { leading.connected.erase(NodeId{3}); },
       [this] { progress(3).state = consensus::ProgressState::probe; },
       [this] { progress(3).state = consensus::ProgressState::snapshot; },

@@ -7,7 +7,7 @@
 namespace mainstay::replica {
 namespace {
 
-// The fixture's node serves node 2 in chunks of 2000 bytes.
+// The fixture's node sends its rows to node 2 in chunks of 2000 bytes.
 class RowTransferTest : public store::StoreTest {
  protected:
   static constexpr NodeId source{1}, receiver{2};
@@ -32,7 +32,7 @@ class RowTransferTest : public store::StoreTest {
                               {store::put(name, name, '"' + std::string(500, 'v') + '"')})});
     }
   }
-  // Asks for one window of chunks.
+  // Requests one window of chunks from the sender, and passes them to the receiver.
   Result<void> exchange() {
     for (const wire::SnapshotRequest& request : fetch_->requests())
       if (const auto chunk = server_->answer(receiver, request, now_))

@@ -41,7 +41,7 @@ class PendingOperationsTest : public ::testing::Test {
     };
   }
 
-  // What this node's applier says of a batch: the n-th command gets revision n.
+  // Returns the outcome that this node's applier would report. The n-th command gets revision n.
   static record::BatchOutcome outcome_of(const OutgoingBatch& out) {
     record::BatchOutcome outcome;
     outcome.sequence = out.sequence;
@@ -63,7 +63,9 @@ class PendingOperationsTest : public ::testing::Test {
   using Names = std::vector<std::string>;
   PendingOptions options{NodeId{1},   BootId{7},  1,           2,
                          Millis{300}, Millis{10}, Millis{200}, Millis{2000}};
-  std::vector<std::string> ended;  // before `operations`: its destructor still answers
+  // Declared before `operations`, whose destructor still calls the handlers that write to this
+  // list.
+  std::vector<std::string> ended;
   PendingOperations operations{options};
 };
 
@@ -163,7 +165,8 @@ TEST_F(PendingOperationsTest, ALeaderWithoutSpaceEndsInsertsAndTakesDeletions) {
   EXPECT_EQ(names(*operations.next_batch(at(201))), Names{"later"});
 }
 
-// Who deletes records to make room would wait for days without a word.
+// Deleting records frees space only after the retention window. The error must mention this, or an
+// operator could wait for days without knowing why.
 TEST_F(PendingOperationsTest, AFullDisksRefusalSaysWhatHelpsAndWhatDoesNotYet) {
   Error why;
   record::Command command = record::single({record::ActionKind::put, "orders", "k", {}});
@@ -183,7 +186,7 @@ TEST_F(PendingOperationsTest, AFenceAndAWaitingWriteOfTheSameOperationAreTwoComm
   ASSERT_TRUE(second);
   EXPECT_EQ(second->batch.commands[0].kind, record::CommandKind::fence);
   EXPECT_EQ(second->batch.commands.size(), 1u);
-  // The fence comes first in the log: the write finds itself refused when its own turn comes.
+  // The fence precedes the write in the log, so the write is rejected when it is applied.
   record::BatchOutcome fenced = outcome_of(*second);
   fenced.outcomes[0] = {};
   fenced.outcomes[0].refused = Errc::operation_fenced;
@@ -241,7 +244,7 @@ TEST_F(PendingOperationsTest, ALostReplyIsFollowedByAnotherCopyAndTheFirstOutcom
   operations.expire(at(300));
   const auto second = operations.next_batch(at(300));
   ASSERT_TRUE(second);
-  // The first copy had arrived after all.
+  // The first copy of the batch did reach the leader, despite the timeout.
   operations.applied(10, 3, {outcome_of(*first)}, false, at(301));
   EXPECT_EQ(ended, Names{"a=1"});
   operations.applied(11, 3, {outcome_of(*second)}, false, at(302));
@@ -282,7 +285,7 @@ TEST_F(PendingOperationsTest, AnAcceptedBatchIsLostWhenItsPlaceWasAppliedWithout
   add("a");
   const auto first = operations.next_batch(at(0));
   operations.applied(12, 4, {}, false, at(1));
-  operations.accepted(first->sequence, 4, 10, at(2));  // the answer comes late
+  operations.accepted(first->sequence, 4, 10, at(2));  // The leader's response arrives late.
   EXPECT_EQ(names(*operations.next_batch(at(2))), Names{"a"});
 }
 
@@ -290,7 +293,8 @@ TEST_F(PendingOperationsTest, AJumpOverAnAcceptedBatchSendsItAgain) {
   add("a");
   const auto first = operations.next_batch(at(0));
   operations.accepted(first->sequence, 3, 10, at(1));
-  operations.applied(12, 3, {}, true, at(2));  // a snapshot: its outcome was skipped
+  // Installing a snapshot skips the entry, so the batch's outcome is not reported.
+  operations.applied(12, 3, {}, true, at(2));
   EXPECT_EQ(names(*operations.next_batch(at(2))), Names{"a"});
 }
 

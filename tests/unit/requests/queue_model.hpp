@@ -1,5 +1,6 @@
-// A seeded queueing model of a cluster, in steps of a millisecond. Three real WriteQueues feed one
-// log. Like the real applier, the model takes all waiting batches and reports them together.
+// A seeded simulation of a cluster under write load, in steps of one millisecond. Three real
+// WriteQueues feed one log. Like the real applier, the model applies all waiting batches together.
+// Load is measured in abstract units of work, of which the applier can do `capacity` per second.
 #pragma once
 
 #include <algorithm>
@@ -12,16 +13,16 @@
 
 namespace mainstay::requests {
 
-// Requests that arrive at random, whatever becomes of earlier ones.
+// An open-loop client. Its requests arrive at random, independently of the outcome of earlier ones.
 struct ModelClient {
   WriteClass write_class = WriteClass::bulk;
-  double rate = 0;  // work per second
+  double rate = 0;  // Units of work per second.
   std::size_t commands = 4, command_work = 25;
   Millis deadline{1000};
-  std::size_t nodes = 3;  // that it sends to
+  std::size_t nodes = 3;  // The number of nodes over which the client spreads its requests.
 
   struct Tally {
-    double done = 0, rejected = 0, timed_out = 0;  // work
+    double done = 0, rejected = 0, timed_out = 0;  // In units of work.
     Millis slowest{0};
   } tally = {};
 };
@@ -34,8 +35,10 @@ class QueueModel {
   }
 
   double capacity;
-  Millis round_trip{3};      // until a batch is committed
-  Millis longest_in_log{0};  // A read waits at most twice as long.
+  Millis round_trip{3};  // The time that it takes to commit a batch.
+  // The longest time from proposing a batch until it was applied. A read waits at most twice as
+  // long.
+  Millis longest_in_log{0};
   std::deque<ModelClient> clients;
 
   void run(Millis time) {
@@ -46,7 +49,8 @@ class QueueModel {
     longest_in_log = {};
   }
   void stall(Millis time) { busy_until_ = std::max(busy_until_, now_) + time; }
-  // The leader hangs, and the batches that it has not committed are lost.
+  // Simulates a failover. The leader hangs for `unnoticed`, and then there is no leader for
+  // `leaderless`. Uncommitted batches are lost.
   void elect(Millis unnoticed, Millis leaderless) {
     stall(unnoticed + leaderless);
     run(unnoticed);
@@ -65,7 +69,8 @@ class QueueModel {
       return;
     }
     record::Command command;
-    command.request_hash[0] = client.command_work;  // for the model's applier
+    // The hash field carries the command's cost to the model's applier.
+    command.request_hash[0] = client.command_work;
     const auto done = [this, &client, work, sent = now_](const Result<record::Outcome>& outcome) {
       (outcome ? client.tally.done : client.tally.timed_out) += work;
       client.tally.slowest = std::max(client.tally.slowest, since(sent));
@@ -96,6 +101,7 @@ class QueueModel {
     for (ModelClient& client : clients) {
       const double due =
           client.rate / static_cast<double>(1000 * client.commands * client.command_work);
+      // Adding a random fraction rounds the count up or down so that its mean is `due`.
       for (auto count = static_cast<int>(due + uniform()); count > 0; --count) send(client);
     }
     if (now_ >= busy_until_) apply();
@@ -119,6 +125,8 @@ class QueueModel {
     }
   }
 
+  // Reports the batches that the applier has finished, and starts on all that are committed by now.
+  // They keep it busy in proportion to their work, with 30% of random variation.
   void apply() {
     for (std::size_t node = 0; node < nodes_.size() && !applying_.empty(); ++node) {
       longest_in_log = std::max(longest_in_log, since(applying_.front().sent));
@@ -141,7 +149,8 @@ class QueueModel {
   std::uint64_t index_ = 0, term_ = 1;
   bool has_leader_ = true;
   std::deque<Entry> log_, applying_;
-  std::deque<WriteQueues> nodes_;  // last, because their destructors call the handlers
+  // Declared last, because their destructors call the handlers, which use the other members.
+  std::deque<WriteQueues> nodes_;
 };
 
 }  // namespace mainstay::requests

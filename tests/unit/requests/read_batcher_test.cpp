@@ -103,7 +103,7 @@ TEST_F(ReadBatcherTest, ARoundUsedLateGetsASecondLook) {
   add("a");
   const auto first = reads.next_round(at(0));
   reads.read_point(*first, 7, at(1));
-  // The process was paused here.
+  // Simulate a pause of the process, during which the read point becomes too old to use.
   reads.applied(7, at(201));
   EXPECT_TRUE(ended.empty());
   const auto second = reads.next_round(at(201));

@@ -9,13 +9,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Each case starts a new cluster. The parameter is its capacity, and also the seed.
+// Each test starts a fresh cluster model. The parameter is both its capacity and its random seed.
 class Overload : public ::testing::TestWithParam<int> {
  protected:
   ModelClient& trickle(WriteClass write_class) {
     return model.clients.emplace_back(ModelClient{write_class, 30, 1, 1});
   }
-  // The bulk writer's goodput during the next seconds, as a share of the capacity.
+  // Runs the model for `seconds`. Returns the bulk client's completed work as a share of the
+  // capacity.
   double goodput(int seconds) {
     const double before = bulk.tally.done;
     model.run(seconds * 1000ms);

@@ -1,5 +1,5 @@
-// Power cuts on a simulated disk: an environment without flushes must open as of its last
-// checkpoint, whatever reached the disk since.
+// Tests power cuts on a simulated disk. An LMDB environment that does not sync its commits must
+// reopen at its last checkpoint, regardless of which later writes reached the disk.
 #include "runtime/store/checkpoint.hpp"
 
 #include <cerrno>
@@ -25,7 +25,7 @@ lmdb::EnvOptions options_in(const std::filesystem::path& directory) {
   return options;
 }
 
-// One table of numbered rows; each commit rewrites many of them, so that LMDB has pages to re-use.
+// A table of numbered rows. Each commit rewrites many rows, so that LMDB has freed pages to reuse.
 class NumberedRows {
  public:
   static constexpr int rows = 300;
@@ -50,7 +50,7 @@ class NumberedRows {
     ASSERT_TRUE(txn->commit());
   }
 
-  // Values 1 to 14, with checkpoints at 4 and 9.
+  // Writes the values 1 to 14, and takes checkpoints after 4 and 9.
   void write_past_two_checkpoints() {
     for (int value = 1; value <= 14; ++value) {
       write(value);
@@ -60,7 +60,8 @@ class NumberedRows {
     }
   }
 
-  // Every row must be what the writes 1..value left; returns value.
+  // Reads the last value written, checks that every row matches the writes up to it, and returns
+  // it.
   int check() {
     auto txn = lmdb::Txn::begin(env.env(), lmdb::Txn::Kind::write);
     auto table = txn->open_table("rows", MDB_CREATE);
@@ -175,8 +176,9 @@ TEST(Checkpoint, AFailedFlushIsReported) {
   disk.clear_failure();
 }
 
-// What the log acknowledges meanwhile is in a journal that needs the checkpoint. So the next write
-// must end the process, not only the one that wants to use the older journal file again.
+// Writes that the log acknowledges during a checkpoint go to a journal file that depends on this
+// checkpoint. If its sync fails, the very next write must fail and so stop the process. It is not
+// enough to fail when the older journal file is about to be reused.
 TEST(Checkpoint, TheNextWriteOfTheLogMeetsAFailedFlush) {
   harness::SimDisk disk{fresh_directory("checkpoint")};
   SeededRandom random{1};
@@ -191,13 +193,14 @@ TEST(Checkpoint, TheNextWriteOfTheLogMeetsAFailedFlush) {
     const auto persist = appends({opaque(++last, 1, std::string(bytes, 'x'))});
     return (*node)->log().write({&persist});
   };
-  // The eighth goes into the other file, which starts the flush and has room for all that follow.
+  // The eighth write switches to the second journal file, which starts the checkpoint's sync. That
+  // file has room for all the writes below.
   for (int i = 0; i < 8; ++i) ASSERT_TRUE(write(1 << 20));
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{10};
   Result<void> written;
   for (int i = 0; written && i < 30'000 && std::chrono::steady_clock::now() < deadline; ++i) {
     written = write(1);
-    // The pause keeps the writes from running out before the flushing thread has had its turn.
+    // Pause, so that the loop does not finish before the syncing thread has been scheduled.
     const auto next = std::chrono::steady_clock::now() + std::chrono::milliseconds{1};
     while (std::chrono::steady_clock::now() < next) std::this_thread::yield();
   }
@@ -205,7 +208,8 @@ TEST(Checkpoint, TheNextWriteOfTheLogMeetsAFailedFlush) {
   EXPECT_EQ(written.error().code, Errc::io_error);
 }
 
-// A flush that fails shows at which entry the journal's first file is left.
+// The test makes the checkpoint's sync fail. The first failed write then reveals the entry at which
+// each node takes its checkpoint.
 TEST(Checkpoint, NodesTakeThoseOfTheSameLogAtDifferentEntries) {
   std::vector<consensus::Index> at;
   for (const NodeId id : {NodeId{1}, NodeId{2}, NodeId{3}}) {
@@ -230,8 +234,9 @@ TEST(Checkpoint, NodesTakeThoseOfTheSameLogAtDifferentEntries) {
   EXPECT_GT(at[1], at[2] + 10);
 }
 
-// The flush of a checkpoint fails, and the process ends. The next life finds it in the page cache
-// all the same; when the power goes then, it must be on the disk.
+// The sync of a checkpoint fails, and the process stops. After a restart, the unsynced checkpoint
+// is still readable from the page cache. It must be written again, so that it survives a later
+// power cut.
 TEST(Checkpoint, WhatAFailedFlushLeftIsWrittenAgain) {
   for (std::uint64_t seed = 1; seed <= 160; ++seed) {
     SeededRandom random{seed};
@@ -239,7 +244,7 @@ TEST(Checkpoint, WhatAFailedFlushLeftIsWrittenAgain) {
     {
       NumberedRows rows{disk.directory()};
       rows.write_past_two_checkpoints();
-      disk.fail_after(seed % 4, EIO);  // 2: the flush of the slot
+      disk.fail_after(seed % 4, EIO);  // With 2, the sync of the checkpoint's slot fails.
       static_cast<void>(rows.env.checkpoint("14"));
     }
     disk.clear_failure();
@@ -263,7 +268,8 @@ TEST(Checkpoint, WhatAFailedFlushLeftIsWrittenAgain) {
   }
 }
 
-// Behind the older slot pages were used again since the newer one: it is no way out of damage.
+// The checkpoint file has two slots. Falling back to the older slot after corruption is unsafe,
+// because its pages may have been reused since the newer checkpoint.
 TEST(Checkpoint, AnyDamageIsRefused) {
   const auto directory = fresh_directory("checkpoint");
   std::filesystem::create_directories(directory);
@@ -300,7 +306,7 @@ TEST(Checkpoint, AnyDamageIsRefused) {
   std::filesystem::remove_all(directory);
 }
 
-// What a power cut can leave of the newer slot: some sectors of it new, some as they were.
+// A power cut can leave the newer slot partly written, with a mix of new and old sectors.
 TEST(Checkpoint, ATornSlotFallsBackToTheOlderOne) {
   const auto directory = fresh_directory("checkpoint");
   std::filesystem::create_directories(directory);

@@ -7,7 +7,8 @@ namespace {
 
 class CopyPaceTest : public testing::Test {
  protected:
-  // Works for `time` in steps, waits `waiting` for the processor in each, and returns all rests.
+  // Simulates `time` of copying in steps. Each step waits `waiting` for a CPU. `is_written`
+  // simulates concurrent client writes. Returns the total time for which the copy was paused.
   Micros copy(Millis time, Micros waiting, bool is_written) {
     Micros rested{0};
     for (Millis done{0}; done < time; done += CopyPace::work_time) {
@@ -25,7 +26,8 @@ class CopyPaceTest : public testing::Test {
   static constexpr Millis second{1000};
 
   CopyPace pace_;
-  sys::ThreadTimes times_{Micros{90'000'000}, Micros{70'000'000}};  // of the thread's earlier work
+  // The times are not zero, because the thread has done other work before.
+  sys::ThreadTimes times_{Micros{90'000'000}, Micros{70'000'000}};
   std::uint64_t applied_ = 10;
   MonotonicTime now_ = MonotonicTime{} + second;
 };

@@ -1,4 +1,4 @@
-// A fresh place for a simulated disk, in memory where there is a memory file system.
+// Provides a unique directory path for a simulated disk. It uses /dev/shm (in memory) if available.
 #pragma once
 
 #include <filesystem>

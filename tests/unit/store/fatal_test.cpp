@@ -20,7 +20,8 @@ TEST(StopProcess, ANodeThatNeedsALaterReleaseHasAnExitCodeOfItsOwn) {
 }
 
 TEST(StopProcess, OnlyDamageIsNotedForTheNextStart) {
-  ::testing::FLAGS_gtest_death_test_style = "fast";  // the child has the same directory
+  // With this style, the forked child process uses the same temporary directory.
+  ::testing::FLAGS_gtest_death_test_style = "fast";
   const TemporaryDirectory directory;
   const auto note = directory.path() / damage_note_name;
   EXPECT_EXIT(stop_process(directory.path())(Error{Errc::io_error, "no answer"}),

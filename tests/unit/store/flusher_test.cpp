@@ -32,7 +32,7 @@ class FlusherTest : public StoreTest {
     append_to_log(entry);
     return records().apply({&entry, 1}, Flush::later);
   }
-  // Named in .ci/tsan.suppressions.
+  // This is a separate function so that .ci/tsan.suppressions can refer to it by name.
   void append_to_log(const consensus::Entry& entry) { EXPECT_TRUE(write(appends({entry}))); }
   lmdb::Txn begin(lmdb::Txn::Kind kind = lmdb::Txn::Kind::read) {
     return lmdb::Txn::begin(records().impl().env.env(), kind).value();
@@ -68,7 +68,7 @@ TEST_F(FlusherTest, AReaderThatAFlushOvertakesStillSeesItsRows) {
   EXPECT_TRUE(view.state().find_record(orders, "1"));
 }
 
-// LMDB has one writer at a time, so an open write transaction stalls the flush like a dead disk.
+// LMDB allows one writer at a time, so an open write transaction stalls the flush like a hung disk.
 TEST_F(FlusherTest, AStalledFlushStopsTheApplierOnlyAtItsLimitAndNeverAReader) {
   options_.view_wait_ms = 200;
   start(true);
@@ -181,7 +181,7 @@ TEST_F(FlusherTest, AFailedFlushReachesTheApplierAndNoCheckpoint) {
   EXPECT_TRUE(records().scrub());
 }
 
-// The log is cut behind durable_applied(), so that index must be the one that a crash leaves.
+// The log is compacted up to durable_applied(), so the records must have that index after a crash.
 TEST_F(FlusherTest, ACheckpointDoesNotCountRowsThatAreStillInMemory) {
   start(true);
   lmdb::Txn stall = begin(lmdb::Txn::Kind::write);
@@ -194,7 +194,8 @@ TEST_F(FlusherTest, ACheckpointDoesNotCountRowsThatAreStillInMemory) {
   EXPECT_EQ(records().applied(), 1U);
 }
 
-// The map is full after a few pieces, so no later checkpoint can replace one of half a table.
+// LMDB's map fills up partway through the flush. If a checkpoint of the half-flushed table were
+// taken, no later checkpoint could replace it, and the test would see it after reopening.
 TEST_F(FlusherTest, ACheckpointThatIsDueDoesNotBeginInsideAFlush) {
   options_.record_map_bytes = 768 * limits::kib;
   options_.view_wait_ms = 20;
@@ -214,7 +215,8 @@ TEST_F(FlusherTest, ACheckpointThatIsDueDoesNotBeginInsideAFlush) {
   EXPECT_TRUE(records().scrub());
 }
 
-// The stored key "1" turns into "2", which is the key of a row in memory, or into a later one.
+// The test corrupts the stored key "1" into "2", which is also the key of a row in memory, and then
+// into "3", which sorts after that row.
 TEST_F(FlusherTest, ARowInMemoryDoesNotHideADamagedKey) {
   start(false);
   ASSERT_TRUE(add(1) && records().flush() && add(1));

@@ -1,5 +1,6 @@
-// Superseded versions, kept in order or by key as the cluster's version goes up and down, against a
-// state in memory that knows of neither.
+// Tests the storage of superseded record versions. Their order on disk (by age or by key) changes
+// as the cluster version is raised and lowered. The results are compared with an in-memory state
+// that is independent of this order.
 #include <gtest/gtest.h>
 
 #include "runtime/record/memory_state.hpp"
@@ -19,7 +20,8 @@ class HistoryOrderTest : public StoreTest {
 
   HistoryOrderTest() {
     options_.apply.window_ms = window_ms;
-    options_.apply.expire_rows_min = 3;  // so that some have to wait for later entries
+    // The budget is small, so that some expired rows must wait for later entries.
+    options_.apply.expire_rows_min = 3;
     formed();
   }
 

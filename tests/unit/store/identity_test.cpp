@@ -62,8 +62,8 @@ TEST(IdentityFile, AnyChangedValueIsSeen) {
     std::string damaged = text;
     damaged[at] = static_cast<char>(damaged[at] ^ 0x01);
     const auto found = parse_identity(damaged);
-    // A space that becomes '!' or a newline that becomes another control character breaks the JSON;
-    // nothing may pass with another value.
+    // Every flipped bit must be rejected, even in whitespace. A flipped space becomes '!' and a
+    // flipped newline becomes another control character, and both make the JSON invalid.
     if (!found) ++refused;
   }
   EXPECT_EQ(refused, text.size());

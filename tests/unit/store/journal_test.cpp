@@ -27,7 +27,7 @@ Read read_all(const Journal& journal, Journal::Position from) {
   return result;
 }
 
-// Of one that is not there yet, an empty one.
+// Opens the journal in the directory, or creates an empty one if there is none.
 Result<Journal> open_journal(const std::filesystem::path& directory) {
   if (std::filesystem::exists(directory / "journal.1")) return Journal::open(directory, owner);
   return Journal::create(directory, owner, file_bytes);
@@ -140,7 +140,7 @@ TEST_F(JournalTest, EachFrameCostsOneFlushAndAFullFileSaysSo) {
   EXPECT_EQ(read_all(open(), {1, 1}).bodies.size(), frames);
 }
 
-// The journal's bytes on the disk, to be changed by hand.
+// Gives direct access to the bytes of a journal file, so that a test can corrupt them.
 class JournalBytes {
  public:
   explicit JournalBytes(const std::filesystem::path& path)
@@ -172,7 +172,8 @@ void expect_refused(const std::filesystem::path& directory, Journal::Position fr
   EXPECT_EQ(all.next.error().code, Errc::corrupt) << why;
 }
 
-// One bit changed, each in turn, of the frames, of the mark and of what nobody wrote yet.
+// Flips each bit in turn: in the frames, in the end mark that follows them, and in the unused
+// space.
 TEST_F(JournalTest, EverySingleFlippedBitIsRefused) {
   const std::vector<std::string> bodies{"the first frame", "the second one", "", "the last"};
   {
@@ -189,9 +190,9 @@ TEST_F(JournalTest, EverySingleFlippedBitIsRefused) {
   EXPECT_EQ(read_all(open(), {7, 1}).bodies, bodies);
 }
 
-// The power goes after the last frame became durable, and takes the mark behind it along or not;
-// then the disk changes a bit of that frame. It was acknowledged: it must not count as one that was
-// never whole.
+// The power fails after the last frame became durable. The end mark after that frame may or may not
+// survive. The disk then corrupts a bit of the frame. Because the frame was acknowledged, recovery
+// must report corruption and must not treat it as an incomplete write.
 TEST_F(JournalTest, ADamagedLastFrameIsRefusedAfterAPowerCut) {
   bool mark_was_lost = false;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {

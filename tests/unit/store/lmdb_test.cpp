@@ -14,7 +14,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-// To LMDB a commit that was cut short is an input or output error.
+// LMDB reports a short write during a commit as EIO, even if the cause is a full disk.
 TEST(LmdbErrors, TellAFullDiskFromABrokenOne) {
   const TemporaryDirectory with_room;
   const std::filesystem::path without_a_byte{"/proc"};
@@ -27,7 +27,7 @@ TEST(LmdbErrors, TellAFullDiskFromABrokenOne) {
   EXPECT_THAT(error_of(MDB_CORRUPTED, "commit", without_a_byte).message, Not(HasSubstr("full")));
 }
 
-// After a failed write LMDB refuses the environment: the disk is to blame, not what it holds.
+// After a failed write, LMDB returns MDB_PANIC. This indicates a disk error, not corrupted data.
 TEST(LmdbErrors, AnEarlierFailedWriteIsNoDamage) {
   EXPECT_EQ(error_of(MDB_PANIC, "commit", "/proc").code, Errc::io_error);
   EXPECT_EQ(error_of(MDB_CORRUPTED, "commit", "/proc").code, Errc::corrupt);

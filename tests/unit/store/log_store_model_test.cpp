@@ -1,5 +1,5 @@
-// The log store against a std::map: the same random appends, truncations, compactions, snapshots
-// and restarts must show the same log.
+// Compares the log store with a model based on std::map. After the same random appends,
+// truncations, compactions, snapshots and restarts, both must contain the same log.
 #include <map>
 
 #include <gtest/gtest.h>
@@ -50,7 +50,7 @@ class Life {
   explicit Life(const std::filesystem::path& directory)
       : options_{test_options(directory / "life0")} {
     options_.locked = options_.background = false;
-    options_.journal_bytes = 16 << 10;  // small: checkpoints come often
+    options_.journal_bytes = 16 << 10;  // A small journal causes frequent checkpoints.
     options_.log_map_bytes = 64ULL << 20;
     open();
     RC_ASSERT(node_->form(test_cluster, members({1, 2})).has_value());
@@ -81,8 +81,8 @@ class Life {
   }
 
  private:
-  // The files as kill -9 leaves them, without a clean close: the journal is replayed. A compaction
-  // may be undone, which nobody is promised; it is repeated.
+  // Simulates kill -9 by opening a copy of the open files, which forces a replay of the journal. A
+  // compaction is not guaranteed to survive this, so it is repeated.
   void kill() {
     const auto before = options_.directory;
     options_.directory = before.parent_path() / ("life" + std::to_string(++lives_));
@@ -140,7 +140,8 @@ class Life {
   void compact() {
     if (model_.entries.empty()) return;
     const Index to = *rc::gen::inRange<Index>(model_.start, model_.last() + 1);
-    // What the log forgets the records must hold, and what they hold is never truncated.
+    // The record store must have applied the entries before the log discards them. Applied entries
+    // are never truncated.
     std::vector<Entry> entries;
     for (const auto& [index, entry] : model_.entries)
       if (index <= to) entries.push_back(noop(index, entry.term));
@@ -168,7 +169,8 @@ class Life {
     }
     RC_ASSERT(log.membership_entries().size() == memberships);
     if (model_.entries.empty()) return;
-    // In one piece, or in two: what the tables show, and what gathers.
+    // The entries come in at most two pieces: first those committed to LMDB, then those still
+    // buffered.
     Index next = *rc::gen::inRange<Index>(model_.start + 1, model_.last() + 1);
     for (int pieces = 0; next <= model_.last(); ++pieces) {
       RC_ASSERT(pieces < 2);

@@ -14,8 +14,8 @@
 #include "runtime/sys/file.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 
-// Called once, before the next transaction begins: what another thread may do there. Defined in the
-// program and therefore preferred by the linker over that of LMDB.
+// A hook that runs once, just before the next LMDB transaction begins, to simulate another thread.
+// The linker prefers the following mdb_txn_begin to LMDB's own.
 static std::function<void()> at_next_transaction;
 
 extern "C" int mdb_txn_begin(MDB_env* env, MDB_txn* parent, unsigned flags, MDB_txn** txn) {
@@ -42,7 +42,7 @@ class LogStoreTest : public StoreTest {
 
   std::string data_file() const { return options_.directory / "log" / "data.mdb"; }
 
-  // Opens a log whose data file was changed in one byte; every such change must be refused.
+  // Flips one bit of the data file at offset `at`, and expects that opening the store fails.
   void expect_refused_with_flip_at(const std::string& whole, std::size_t at) {
     std::string damaged = whole;
     damaged[at] = static_cast<char>(damaged[at] ^ 0x40);
@@ -134,7 +134,8 @@ TEST_F(LogStoreTest, ReadsStopAtTheByteLimitButGiveOneEntry) {
   }
 }
 
-// Those in memory, those that gather, those on the disk, and those that go while they are read.
+// The reader meets entries that are cached in memory, buffered for a commit or on the disk, and
+// entries that are compacted away while it reads them.
 TEST_F(LogStoreTest, AnyThreadReadsWhileTheLogIsWrittenAndCompacted) {
   constexpr Index on_disk = 1500, all = 3000;
   const auto payload_of = [](Index index) { return std::to_string(index) + std::string(500, 'x'); };
@@ -171,7 +172,7 @@ TEST_F(LogStoreTest, AnyThreadReadsWhileTheLogIsWrittenAndCompacted) {
   for (Index index = on_disk + 1; index <= all; index += 3) {
     append(index, index + 2);
     committed = index + 2;
-    // Close to where it is read.
+    // Compact slightly past the reader's position, so that some of its reads fail.
     EXPECT_TRUE(log().compact(std::min<Index>(next + 20, index)));
   }
   reader.join();
@@ -196,7 +197,7 @@ TEST_F(LogStoreTest, CompactionKeepsTermChainAndMembership) {
     EXPECT_TRUE(log().membership_entries().empty());
     EXPECT_TRUE(log().verify());
     if (life == 1) break;
-    // The records must hold what the log forgets.
+    // The record store must have applied the entries that the log discards.
     ASSERT_TRUE(records().apply(std::vector<Entry>{noop(1, 1), noop(2, 1), noop(3, 2)}));
     reopen();
   }
@@ -211,7 +212,7 @@ TEST_F(LogStoreTest, NoKillBringsAForgottenChangeOfTheVersionBack) {
   Entry change = noop(2, 1);
   change.kind = consensus::EntryKind::version;
   ASSERT_TRUE(write(appends({noop(1, 1), change, noop(3, 1)})));
-  // The records must hold what the log forgets.
+  // The record store must have applied the entries that the log discards.
   ASSERT_TRUE(records().apply(std::vector<Entry>{noop(1, 1), noop(2, 1)}));
   ASSERT_TRUE(records().sync());
   ASSERT_TRUE(log().compact(2));
@@ -228,7 +229,7 @@ TEST_F(LogStoreTest, NoKillBringsAForgottenChangeOfTheVersionBack) {
 TEST_F(LogStoreTest, WhatIsForgottenJustBeforeItIsReadIsNotMissed) {
   ASSERT_TRUE(write(
       appends({noop(1, 1), membership_entry(2, 1, members({1, 2})), noop(3, 1), noop(4, 1)})));
-  reopen();  // or they would be read from memory
+  reopen();  // Otherwise the entries would be read from memory.
   at_next_transaction = [this] { EXPECT_TRUE(log().compact(1)); };
   const auto found = log().read(1, 5, no_limit);
   ASSERT_FALSE(found);
@@ -308,8 +309,8 @@ TEST_F(LogStoreTest, AFailedCommitLeavesTheOldState) {
   EXPECT_EQ(log().last_index(), 1U);
 }
 
-// Whichever write is the first that the map has no room for, it is not in the journal, or no later
-// life could commit it either.
+// The first write that does not fit in LMDB's map must fail before it reaches the journal.
+// Otherwise the replay after every restart would fail to commit it too.
 TEST_F(LogStoreTest, AFullMapIsMetBeforeAWriteIsPromised) {
   for (const std::size_t bytes : {900u, 5'000u, 40'000u}) {
     options_.directory = directory_.path() / std::to_string(bytes);
@@ -335,8 +336,8 @@ TEST_F(LogStoreTest, EveryDamagedByteOfARecordIsRefused) {
   const std::string whole = read_whole(data_file());
   const auto places = find_all(whole, payload);
   ASSERT_EQ(places.size(), 1U);
-  // The record in front of the payload: 40 bytes of header, then what Cap'n Proto puts before it;
-  // and the first bytes of the payload.
+  // Corrupt each byte of the stored record before the payload (a 40-byte header and Cap'n Proto's
+  // own data), and the first bytes of the payload.
   const std::size_t begin = whole.rfind(std::string{"\x01\x01\0\0", 4}, places[0]) - 4;
   ASSERT_LT(places[0] - begin, 200U);
   for (std::size_t at = begin; at < places[0] + 4; ++at) expect_refused_with_flip_at(whole, at);
@@ -352,7 +353,7 @@ TEST_F(LogStoreTest, DamageMetWhileRunningStopsTheProcess) {
   entries.push_back(opaque(1, 1, payload));
   entries.push_back(noop(2, 1));
   ASSERT_TRUE(write(appends(entries)));
-  reopen();  // nothing is in memory now
+  reopen();  // Reopening empties the cache of entries.
   std::string whole = read_whole(data_file());
   const auto places = find_all(whole, payload);
   ASSERT_EQ(places.size(), 1U);
@@ -362,7 +363,8 @@ TEST_F(LogStoreTest, DamageMetWhileRunningStopsTheProcess) {
   EXPECT_EQ(log().verify().error().code, Errc::corrupt);
 }
 
-// Between the pieces of a verification the log is compacted, truncated and written again.
+// The verification runs in pieces. Between them, the test compacts, truncates and appends to the
+// log.
 TEST_F(LogStoreTest, VerifyFollowsWhatIsWrittenMeanwhile) {
   options_.scrub_piece_bytes = 1;
   reopen();
@@ -387,7 +389,7 @@ TEST_F(LogStoreTest, VerifyFollowsWhatIsWrittenMeanwhile) {
   EXPECT_GT(pieces, 20U);
 }
 
-// A commit for each of these would take twenty times the map.
+// Replaying each write in its own LMDB commit would need twenty times the size of the map.
 TEST_F(LogStoreTest, AReplayNeedsNoMoreRoomThanTheWritesDid) {
   options_.log_map_bytes = 4 << 20;
   options_.journal_bytes = 4 << 20;
@@ -402,10 +404,11 @@ TEST_F(LogStoreTest, AReplayNeedsNoMoreRoomThanTheWritesDid) {
   EXPECT_EQ(log().last_index(), 2000U);
 }
 
-// A day of entries of which the last 200 are kept: from the third hour on nothing grows, neither
-// what is used nor the file. What is freed is used again once two checkpoints have followed.
+// Simulates a day of appends while only the last 200 entries are kept. From the third hour on,
+// neither the used space nor the file may grow. Freed pages are reused after two more checkpoints.
 TEST_F(LogStoreTest, ADayOfEntriesDoesNotGrow) {
-  options_.background = false;  // else it depends on the machine when a checkpoint ends
+  // With a background thread, the end of a checkpoint would depend on the machine's speed.
+  options_.background = false;
   reopen();
   constexpr Index kept = 200;
   Index last = 0;
@@ -461,7 +464,8 @@ TEST_F(LogStoreTest, TheTailAndTheDiskTellTheSame) {
   for (Index index = 1; index <= 200; index += 20)
     ASSERT_TRUE(write(appends({entries.begin() + static_cast<long>(index) - 1,
                                entries.begin() + static_cast<long>(index) + 19})));
-  // Far more than the tail holds: old ones come from the disk, new ones from memory.
+  // The entries far exceed the in-memory cache, so old ones come from disk and recent ones from
+  // memory.
   for (const Index low : {Index{1}, Index{100}, Index{165}, Index{195}}) {
     const auto found = log().entries(low, 201, 3 << 20);
     ASSERT_GE(found.size(), 2U);

@@ -20,7 +20,8 @@ class LostWritesTest : public StoreTest {
     return batch_entry(index, 1, {put(key, key, "1")});
   }
 
-  // Stages the snapshot of another node that has applied these entries.
+  // Receives the snapshot of another node that has applied `entries`. Returns whether the snapshot
+  // lacks writes that this node has applied.
   bool snapshot_lacks_writes(const std::vector<consensus::Entry>& entries) {
     const TemporaryDirectory home;
     StoreOptions options = test_options(home.path() / "other");

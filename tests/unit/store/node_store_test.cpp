@@ -40,7 +40,8 @@ TEST_F(NodeStoreTest, FormsOnceAndKeepsItsCluster) {
 TEST_F(NodeStoreTest, AFormationInterruptedAfterTheLogIsFinished) {
   open();
   const Identity unformed = node_->identity();
-  ASSERT_TRUE(log().form(test_cluster, members({1, 2, 3})));  // what form() does first
+  // This is the first step of NodeStore::form().
+  ASSERT_TRUE(log().form(test_cluster, members({1, 2, 3})));
   reopen();
   EXPECT_EQ(node_->identity().cluster, test_cluster);
   EXPECT_EQ(node_->identity().incarnation, unformed.incarnation);
@@ -209,7 +210,7 @@ TEST_F(NodeStoreTest, RefusesALogThatForgotWhatWasApplied) {
   EXPECT_NE(error.message.find("the log has lost"), std::string::npos) << error.message;
 }
 
-// Without it the tables would be taken as they are, whatever of them a power cut left.
+// Without its checkpoint, a store would accept its tables in whatever state a power cut left them.
 TEST_F(NodeStoreTest, RefusesAPartWithoutItsCheckpoint) {
   formed();
   run({noop(1, 1)});
@@ -275,7 +276,7 @@ TEST_F(NodeStoreTest, StartingOverInterruptedAnywhereGoesOn) {
     ASSERT_TRUE(node_->mark_for_start_over("test"));
     const Incarnation before = node_->identity().incarnation;
     close();
-    // As far as it had come when the power went: nothing moved, or one part of it.
+    // Simulate a power cut during the move to the evidence directory, with no or one part moved.
     char name[17];
     std::snprintf(name, sizeof name, "%016lx", before.value);
     fs::create_directories(options_.directory / "evidence" / name);
@@ -301,7 +302,8 @@ TEST_F(NodeStoreTest, AnUntrustedDamagedStateCanStillStartOver) {
 }
 
 TEST_F(NodeStoreTest, RefusesInsertsWhenTheDiskRunsFullAndRecovers) {
-  constexpr std::uint64_t mib = 1 << 20;  // fresh files can reuse some pages, far less than this
+  // Fresh files have some reusable pages, but far less than this.
+  constexpr std::uint64_t mib = 1 << 20;
   std::uint64_t free = 1000 * mib;
   options_.free_bytes_min = 500 * mib;
   options_.free_bytes_resume = 700 * mib;

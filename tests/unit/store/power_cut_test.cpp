@@ -1,6 +1,6 @@
-// The node's whole directory on a disk that forgets what was not synced: the power goes at every
-// single operation of every change, and what is found afterwards must be the state before the
-// change or the one behind it, and everything acknowledged.
+// Tests a node's data directory on a simulated disk that loses unsynced data. The power is cut at
+// each disk operation of each change. Afterwards the node must be in the state before or after the
+// change, and must have all acknowledged data.
 #include <cerrno>
 
 #include <gtest/gtest.h>
@@ -41,9 +41,9 @@ class PowerCutTest : public ::testing::Test {
     return node ? *std::move(node) : nullptr;
   }
 
-  // Runs `act` on what `prepare` left, with the power going at its first, second, third … write or
-  // sync, until it gets through; `check` sees what a new life finds, and whether the act was
-  // through.
+  // Runs `prepare` and then `act` repeatedly. The power is cut at the first write or sync of `act`,
+  // then at the second, and so on until `act` completes. Each time, `check` receives the restarted
+  // node and whether `act` had completed.
   void at_every_operation(const Step& prepare, const Step& act,
                           const std::function<void(Node& node, bool through)>& check) {
     for (std::uint64_t operations = 0; !HasFatalFailure() && !HasNonfatalFailure(); ++operations) {
@@ -56,7 +56,8 @@ class PowerCutTest : public ::testing::Test {
       try {
         act(node);
       } catch (const Stopped&) {
-        // Reading what was never written: the process would have been dead before.
+        // The store read data whose write had failed. A real process would have stopped before
+        // that.
       }
       const bool through = !disk.failure_happened();
       disk.detach();
@@ -173,7 +174,7 @@ TEST_F(PowerCutTest, DuringApplyAndCompaction) {
         EXPECT_LE(node->log().first_index(), node->records().applied() + 1)
             << "the log forgot what the records do not hold";
         EXPECT_LE(node->records().applied(), node->log().last_index());
-        // A compaction may come undone: it forgets nothing that a later one cannot forget again.
+        // A power cut may undo a compaction. This is harmless, because it can be repeated.
         if (through) {
           EXPECT_EQ(node->records().applied(), 4U);
         }
@@ -185,7 +186,7 @@ TEST_F(PowerCutTest, DuringApplyAndCompaction) {
       });
 }
 
-// A declared collection with an index, a ledger, and what fills every table.
+// Returns entries that put rows into every table, by using an indexed collection and a ledger.
 std::vector<Entry> entries_for_every_table() {
   using record::Action;
   using record::ActionKind;
@@ -304,7 +305,8 @@ TEST_F(PowerCutTest, DuringStartingOver) {
       });
 }
 
-// Many commits, random cuts: what was acknowledged is there, and nothing that was not asked for.
+// Cuts the power at random among many commits. All acknowledged writes must survive, and no data
+// may appear that was never written.
 TEST_F(PowerCutTest, NothingAcknowledgedIsEverLost) {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     SCOPED_TRACE(seed);

@@ -1,4 +1,4 @@
-// What a random log of the record store's tests is made of.
+// Generates random commands, from which the record store's tests build their logs.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace mainstay::store {
 
-// Every kind of command, on a few keys, so that they meet.
+// Generates every kind of command. It uses few keys, so that commands often affect the same record.
 class RandomCommands {
  public:
   explicit RandomCommands(std::uint64_t seed) : random_{seed} {}
@@ -55,7 +55,7 @@ class RandomCommands {
   SeededRandom& random() { return random_; }
 
  private:
-  // The same collection, with one index or another.
+  // Redeclares the collection "docs" with one of two indexes.
   record::Action declaration(std::uint64_t number) {
     const std::string name = number % 2 == 0 ? "by-a" : "by-b";
     const std::string pointer = number % 2 == 0 ? "/a" : "/b";

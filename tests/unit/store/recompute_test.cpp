@@ -9,7 +9,7 @@ namespace {
 using consensus::Entry;
 using consensus::Index;
 
-// Each a minute after the one before.
+// Returns the entries `first` to `last`, with timestamps one minute apart.
 std::vector<Entry> minutes(Index first, Index last) {
   std::vector<Entry> entries;
   for (Index i = first; i <= last; ++i)
@@ -21,7 +21,7 @@ std::vector<Entry> minutes(Index first, Index last) {
 class RecomputeTest : public StoreTest {
  protected:
   std::vector<std::string> state() { return rows_of((*records().read())->state()); }
-  // Another release forgets after a second what others keep.
+  // Applies the entries as a faulty release would, with a retention window of only one second.
   void run_wrongly(const std::vector<Entry>& entries) {
     close();
     const record::ApplyOptions right = options_.apply;
@@ -76,7 +76,7 @@ TEST_F(RecomputeTest, TheLogReplaysWhatFollowsTheLastSnapshot) {
   EXPECT_EQ(state(), right);
 }
 
-// A crash at any moment leaves what a second call finishes.
+// After a crash at any point of recompute_records(), a second call must complete the work.
 TEST_F(RecomputeTest, ASecondCallFinishesWhatACrashInterrupted) {
   const auto right = right_state();
   formed();

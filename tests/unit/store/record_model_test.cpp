@@ -1,5 +1,5 @@
-// One seeded log goes into the record store and into the state machine's in-memory state. Every
-// view, every kind of copy and every recovery must equal that state at its own log entry.
+// Applies the same seeded log to the record store and to an in-memory state machine. Every view,
+// every kind of copy and every crash recovery must equal the in-memory state at the same log index.
 #include <atomic>
 #include <deque>
 #include <future>
@@ -19,7 +19,7 @@ namespace {
 using consensus::Entry;
 using consensus::Index;
 
-// All rows, and the answers of the searches that start in the middle of a table.
+// Returns all rows as text, plus the results of searches that start in the middle of a table.
 std::vector<std::string> answers_of(const record::StateReader& state) {
   std::vector<std::string> lines = rows_of(state);
   std::sort(lines.begin(), lines.end());  // The model keeps history in another order.
@@ -47,7 +47,7 @@ class RecordModelTest : public StoreTest {
  protected:
   using StoredRows = std::map<std::pair<std::uint8_t, std::string>, std::string>;
 
-  // Odd seeds stay at cluster version 1, which keeps all history by key.
+  // Odd seeds stay at cluster version 1, which stores all old record versions in key order.
   void start(std::uint64_t seed, Index entries) {
     close();
     random_ = SeededRandom{seed};
@@ -92,7 +92,7 @@ class RecordModelTest : public StoreTest {
     ASSERT_GT(model.counters().history, 0U);
   }
 
-  // Returns false at the end of the log.
+  // Applies the next one to three entries. Returns false at the end of the log.
   bool apply_some() {
     const auto rest = std::span{entries_}.subspan(records().applied());
     if (rest.empty()) return false;
@@ -132,7 +132,7 @@ class RecordModelTest : public StoreTest {
     expect_model(TableReader{*copy.txn, copy.tables, options_.fatal}, applied);
   }
 
-  // Restores a full backup. `meanwhile` is called for each row.
+  // Takes a full backup and restores it. `meanwhile` is called for each row of the backup.
   StoredRows check_backup(const GoOn& meanwhile) {
     const Index applied = records().applied();
     const auto live = LiveRows::open(*node_, meanwhile).value();
@@ -164,7 +164,7 @@ class RecordModelTest : public StoreTest {
     EXPECT_TRUE(rows == check_backup(always));
   }
 
-  // A copy of the files is what a killed process leaves behind.
+  // Simulates a crash by opening a copy of the open files, which is what a killed process leaves.
   void check_crash() {
     StoreOptions options = options_;
     options.directory = new_directory();
@@ -178,7 +178,8 @@ class RecordModelTest : public StoreTest {
     expect_model(recovered.read().value()->state(), records().applied());
   }
 
-  // An export applies the log's tail with the default retention, so there must be no tail.
+  // An export applies any unapplied log entries with the default retention window instead of the
+  // test's. All entries must therefore be applied before this call.
   void check_export() {
     close();
     expect_model(RowExport::open(options_.directory).value()->stopped_state(), entries_.size());
@@ -204,11 +205,11 @@ class RecordModelTest : public StoreTest {
   }
 
   std::vector<Entry> entries_;
-  std::vector<std::vector<std::string>> expected_;  // by applied index
+  std::vector<std::vector<std::string>> expected_;  // Indexed by the applied log index.
   std::atomic<int> directories_{0};
 };
 
-// Without a thread, a frozen table stays partly flushed between two calls.
+// Without a background thread, a memory table can stay partly flushed between two calls.
 TEST_F(RecordModelTest, ViewsCopiesAndRecoveriesEqualTheStateInMemory) {
   options_.background = false;
   for (std::uint64_t seed = 1; seed <= 6 && !HasFailure(); ++seed) {

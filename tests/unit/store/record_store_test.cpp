@@ -105,8 +105,8 @@ TEST_F(RecordStoreTest, AGlanceLeavesALargeRecordToALookUp) {
   }
 }
 
-// Whoever changes B changes A, too: who has seen B so sees A at least as new, whether a commit ends
-// in between or not.
+// Each write changes both A and B. A reader that reads B and then A must never see an older A, even
+// if a commit finishes between the two reads.
 TEST_F(RecordStoreTest, LookupsNeverGoBack) {
   std::atomic<bool> is_over{false};
   std::uint64_t late = 0;
@@ -206,8 +206,8 @@ TEST_F(RecordStoreTest, ListsByPrefixInKeyOrder) {
   EXPECT_EQ(keys("c", ""), (std::vector<std::string>{}));
 }
 
-// The same log on LMDB and on the state machine's own model must give the same state: every row of
-// every table, the counters and the hash.
+// Applying the same log to LMDB and to an in-memory state must give the same rows in every table,
+// the same counters and the same hash.
 TEST_F(RecordStoreTest, EqualsTheModelOnARandomLog) {
   record::MemoryState model;
   record::Declarations declarations;
@@ -215,7 +215,8 @@ TEST_F(RecordStoreTest, EqualsTheModelOnARandomLog) {
   std::uint64_t wall = 1'700'000'000'000;
   const record::ApplyOptions apply_options{limits::retention_window_ms};
   for (Index index = 1; index <= 400; ++index) {
-    wall += commands.random().between(0, 3ULL * 3600 * 1000);  // much expires on the way
+    // Large time steps make many rows expire.
+    wall += commands.random().between(0, 3ULL * 3600 * 1000);
     std::vector<record::Command> batch;
     if (index == 1)
       batch = {command_of("d1", {RandomCommands::declare("docs", "{}")}),
@@ -312,9 +313,9 @@ TEST_F(RecordStoreTest, TellsTheLongestView) {
   EXPECT_EQ(records().take_longest_view(), Micros{0}) << "a copy takes as long as it takes";
 }
 
-// A day of overwriting the same records, with what is superseded kept for an hour: from the third
-// hour on nothing grows, neither what is used nor the file. Space is given back while the store
-// runs; a reader that stays keeps it.
+// Simulates a day of overwriting the same records, while old versions are kept for an hour. From
+// the third hour on, neither the used space nor the file may grow. The running store reuses freed
+// space, unless a long-lived reader still holds it.
 class Churn : public RecordStoreTest {
  protected:
   static constexpr std::uint64_t hour_ms = 3'600'000;
@@ -323,7 +324,8 @@ class Churn : public RecordStoreTest {
     options_.apply.window_ms = hour_ms;
     reopen();
   }
-  // 60 entries of 20 writes to 200 records, a checkpoint after every tenth.
+  // Simulates one hour: 60 entries of 20 writes to 200 records, with a checkpoint every tenth
+  // entry.
   StoreUsage hour() {
     for (int minute = 0; minute < 60; ++minute) {
       std::vector<record::Command> commands;
@@ -365,7 +367,7 @@ TEST_F(RecordStoreTest, OneWriterAndReadersTogether) {
       const auto view = records().read().value();
       const auto applied = view->state().counters().applied_index;
       const auto record = view->state().find_record(orders, "A");
-      // Each entry writes its own index: value and applied index of one view belong together.
+      // Each entry writes its own index as the value, so both must match within one view.
       EXPECT_EQ(record ? std::string{record->value.view()} : "0", std::to_string(applied));
     }
   };

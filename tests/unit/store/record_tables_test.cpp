@@ -1,5 +1,5 @@
-// The tables against the state machine's tables in memory: the same writes, the same rows and the
-// same answers of every scan.
+// Compares the LMDB tables with the state machine's in-memory tables. The same writes must produce
+// the same rows, and the same results for every scan.
 #include "runtime/store/record_tables.hpp"
 
 #include <cstring>
@@ -25,7 +25,7 @@ using record::Revision;
 using record::StateReader;
 using record::StateWriter;
 
-// Names of which one is the beginning of another, and those of the largest size.
+// The test data includes names that are prefixes of each other, and names of the maximum length.
 const std::string longest_name(limits::collection_name_bytes_max, 'a');
 const std::string longest_key(limits::record_key_bytes_max, 'k');
 const std::string longest_value(record::index_value_bytes_max, '\x05');
@@ -34,7 +34,8 @@ const std::vector<std::string> keys{"a", "a/", "a/b", "ab", "b", "\x01", "\xff",
 const std::vector<std::string> values{std::string{'\x05'} + "ab", std::string{'\x05'} + "abc",
                                       std::string{'\x05'} + "ab\x01", "\x03", longest_value};
 
-// Of something that a transaction shows: each page begins with its number.
+// Returns the file offset of data that an LMDB transaction returned. This works because each LMDB
+// page begins with its page number.
 std::size_t place_in_file(std::string_view shown) {
   constexpr std::size_t page_bytes = 4096;
   const std::size_t within = reinterpret_cast<std::uintptr_t>(shown.data()) % page_bytes;
@@ -63,7 +64,7 @@ class TablesTest : public ::testing::Test {
     return choices[random_.between(0, choices.size() - 1)];
   }
 
-  // The same in both; what is read on the way must be the same too.
+  // Makes the same random write to both states. Any value read in the process must be equal too.
   void write_once(StateWriter& a, StateWriter& b);
   void write_timeline(StateWriter& a, StateWriter& b);
   void expect_same_scans(const StateReader& a, const StateReader& b);
@@ -168,7 +169,7 @@ void TablesTest::write_once(StateWriter& a, StateWriter& b) {
   }
 }
 
-// At most `most` rows of a scan, as lines.
+// Returns up to `most` rows of a scan, each formatted as a line of text.
 template <class Scan>
 std::vector<std::string> first_rows(std::size_t most, Scan scan) {
   std::vector<std::string> rows;
@@ -233,7 +234,7 @@ TEST_F(TablesTest, HoldWhatTheTablesInMemoryHold) {
   }
 }
 
-// Each round writes to LMDB, and then to the two memory tables over it.
+// Each round writes to LMDB, and then to the two memory tables that are layered over it.
 TEST_F(TablesTest, HoldTheSameThroughMemoryTables) {
   const auto write_some = [this](TableWriter&& writer) {
     for (std::uint64_t i = random_.between(0, 120); i > 0; --i) {
@@ -315,7 +316,7 @@ TEST_F(TablesTest, NamesThatNoRowCanHaveAreJustNotThere) {
   }
 }
 
-// One bit of the row's bytes changed in the table itself.
+// The test flips one bit of a row directly in the LMDB table.
 TEST_F(TablesTest, ADamagedRowStopsWhoeverMeetsIt) {
   const auto damage = [this](MDB_dbi table, std::string_view key) {
     Txn txn = begin();
@@ -355,8 +356,8 @@ TEST_F(TablesTest, ADamagedRowStopsWhoeverMeetsIt) {
   tables.finish();
 }
 
-// Keys have no checksum in LMDB, and a search that meets a damaged one takes the wrong way. Each
-// byte of some keys changes in the file, as the disk would do it, below a table of many pages.
+// LMDB has no checksums for keys, so a corrupted key can send a search down the wrong branch. The
+// test corrupts each byte of some keys directly in the file, in a table that spans many pages.
 TEST_F(TablesTest, AKeyThatChangedIsNeverARowThatIsMissing) {
   constexpr std::size_t rows = 400;
   const auto name_of = [](std::size_t i) { return "order-" + std::to_string(10'000 + 7 * i); };
@@ -370,7 +371,7 @@ TEST_F(TablesTest, AKeyThatChangedIsNeverARowThatIsMissing) {
   writer.finish();
   ASSERT_TRUE(txn.commit());
 
-  // What every question answers, or that it stops.
+  // Every query must either return the correct result or stop the store with a fatal error.
   const auto ask = [&](std::size_t i) {
     const Txn read = begin(Txn::Kind::read);
     const TableReader reader{read, tables_, fatal_};

@@ -1,4 +1,5 @@
-// The version of the cluster on the disk: up, down again, and who can open what.
+// Tests raising and lowering the cluster version of the stored data, and which releases can open
+// it.
 #include "runtime/store/record_version.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +17,8 @@ namespace {
 using consensus::Entry;
 using consensus::Index;
 
-constexpr std::size_t many = 2 * limits::index_build_records + 10;  // three pieces
+// Converting this many records takes three steps.
+constexpr std::size_t many = 2 * limits::index_build_records + 10;
 
 class RecordVersionTest : public StoreTest {
  protected:
@@ -48,7 +50,8 @@ class RecordVersionTest : public StoreTest {
     }
     run({batch(version, std::move(commands))});
   }
-  // Entries with nothing in them, until everything is converted.
+  // Applies empty entries until all rows are converted. Returns their number, or 0 if 99 were too
+  // few.
   int convert() {
     for (int entries = 1; entries < 100; ++entries)
       if (!run({check_entry(next_index(), 2)}).work_left) return entries;
@@ -113,7 +116,7 @@ TEST_F(RecordVersionTest, AnUnknownVersionEndsTheNodeAndHarmsNothing) {
 
 TEST_F(RecordVersionTest, RowsAreConvertedPieceByPieceThroughARestart) {
   write_many(1);
-  write_many(1);  // the first ones become history
+  write_many(1);  // This turns the first values into old versions.
   EXPECT_TRUE(run({change(1, 2)}).work_left);
   run({check_entry(next_index(), 2)});
   EXPECT_EQ(origin_of("k0"), 1U);
@@ -132,7 +135,7 @@ TEST_F(RecordVersionTest, RowsAreConvertedPieceByPieceThroughARestart) {
 }
 
 TEST_F(RecordVersionTest, UpAndDownAgainIsAsIfNothingHadBeen) {
-  // The same entries, with and without the changes of the version.
+  // Apply the same entries once with and once without the version changes.
   const auto lived = [this](bool changes) {
     options_.directory = directory_.path() / (changes ? "changed" : "left");
     close();

@@ -13,7 +13,7 @@ class RehearsalTest : public StoreTest {
     formed();
   }
 
-  // Each a minute after the one before.
+  // Appends and applies entries up to index `last`, with timestamps one minute apart.
   void work(consensus::Index last) {
     for (consensus::Index i = records().applied() + 1; i <= last; ++i)
       run({batch_entry(i, 1, {put("op-" + std::to_string(i), std::to_string(i % 7), "1")},

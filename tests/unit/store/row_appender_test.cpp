@@ -7,10 +7,10 @@
 namespace mainstay::store {
 namespace {
 
-// The parameter says whether the appender uses threads.
+// The test parameter selects whether the appender uses threads.
 class RowAppenderTest : public testing::TestWithParam<bool> {
  protected:
-  static constexpr int rows = 3000;  // several batches
+  static constexpr int rows = 3000;  // Enough rows for several batches.
 
   void open(std::uint64_t map_bytes) {
     env_ = lmdb::Env::open(

@@ -27,7 +27,7 @@ Result<void> pass(const StoredRow&) {
   return {};
 }
 
-// All are read and compared with the state hash.
+// Reads and counts all rows. Reading also verifies them against the state hash.
 std::uint64_t count_rows(const RowExport& rows) {
   std::uint64_t count = 0;
   const auto read = rows.read([&count](const StoredRow&) -> Result<void> {

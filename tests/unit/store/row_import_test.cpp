@@ -25,7 +25,7 @@ std::vector<record::Action> one_more(const record::StateReader&) {
   return {{record::ActionKind::put, orders, "last", Bytes{"\"action\""}}};
 }
 
-// Everything that commands do, with what comes in between.
+// Returns `count` log entries with random commands of all kinds, mixed with other kinds of entries.
 std::vector<consensus::Entry> random_entries(consensus::Index first, std::size_t count) {
   RandomCommands commands{3};
   std::vector<consensus::Entry> entries{
@@ -41,7 +41,7 @@ std::vector<consensus::Entry> random_entries(consensus::Index first, std::size_t
   return entries;
 }
 
-// Rows of a node that has ended, and an empty directory beside it.
+// Provides the exported rows of a stopped node, and an empty directory to import them into.
 class RowImportTest : public StoreTest {
  protected:
   RowImportTest() {
@@ -59,7 +59,7 @@ class RowImportTest : public StoreTest {
     options_.directory = directory_.path() / "restored";
   }
 
-  // All rows but `left_out`.
+  // Imports all rows except the one at index `left_out`.
   Result<std::unique_ptr<RowImport>> import_rows(std::size_t left_out = SIZE_MAX) {
     TRY_ASSIGN(auto import, RowImport::begin(options_, random_));
     for (std::size_t i = 0; i < rows_.size(); ++i)
@@ -106,7 +106,8 @@ TEST_F(RowImportTest, ManyDeclarationsStayInOneEntry) {
   EXPECT_EQ(last->applied_index, before + 1);
 }
 
-// The log pairs the cluster, and then asks for a version without regions, which has no effect.
+// In these tests, the log pairs the cluster with another region. It then requests a cluster version
+// that does not support regions, and this request has no effect.
 class PairedImportTest : public RowImportTest {
  protected:
   static consensus::Entry version_entry(consensus::Index index, record::VersionChange change) {
@@ -175,7 +176,7 @@ TEST_F(RowImportTest, ANodeStartsWithTheRowsInAClusterOfItsOwn) {
   EXPECT_EQ(log().term(3), 3U);
   EXPECT_TRUE(records().scrub());
   std::vector<std::string> after = rows_of(records().read().value()->state());
-  after.pop_back();  // the counters
+  after.pop_back();  // The last line holds the counters, which may differ.
   before_.pop_back();
   EXPECT_EQ(after, before_);
   run({batch_entry(4, 4, {put("op5", "C", "3"), put("op1", "A", "1")})});
@@ -202,7 +203,7 @@ TEST_F(RowImportTest, LastActionsAreTheSameInEveryRestore) {
   EXPECT_NE(formed_.cluster, cluster);
 }
 
-// The node stands for the old cluster.
+// The fixture's node represents the original cluster, and provides the expected results.
 TEST_F(RowImportTest, ReplayedEntriesLeadToTheRecordsOfTheNodeThatAppliedThem) {
   const fs::path restored = std::exchange(options_.directory, directory_.path() / "node");
   const std::vector<consensus::Entry> entries = random_entries(4, 400);
@@ -219,7 +220,8 @@ TEST_F(RowImportTest, ReplayedEntriesLeadToTheRecordsOfTheNodeThatAppliedThem) {
   options_.directory = restored;
   auto import = import_rows().value();
   for (std::size_t i = 0; i < expected.size(); ++i) {
-    const std::size_t from = i == 0 ? 0 : i * piece - 3;  // the records have the first ones
+    // Each later piece overlaps with three entries that are already applied.
+    const std::size_t from = i == 0 ? 0 : i * piece - 3;
     const auto counters = import->apply(std::span{entries}.subspan(from, (i + 1) * piece - from));
     ASSERT_TRUE(counters) << to_string(counters.error());
     EXPECT_EQ(*counters, expected[i]) << i;
@@ -232,7 +234,7 @@ TEST_F(RowImportTest, ReplayedEntriesLeadToTheRecordsOfTheNodeThatAppliedThem) {
   EXPECT_TRUE(records().scrub());
   EXPECT_EQ(log().first_index(), 404U);
   std::vector<std::string> after = rows_of(records().read().value()->state());
-  after.pop_back();  // the counters: revisions have jumped
+  after.pop_back();  // Drop the counters, because a restore makes the revision jump.
   before.pop_back();
   EXPECT_EQ(after, before);
 }
@@ -250,7 +252,7 @@ TEST_F(RowImportTest, ReplaysNoEntryThatDoesNotFollow) {
 
 TEST_F(RowImportTest, WhatIsNotWholeLeavesNothingBehind) {
   for (std::size_t left_out = 0; left_out < rows_.size(); ++left_out) {
-    // Rows of these tables follow from the others, and have no part in the state hash.
+    // Rows of these tables are derived from the others, and are not part of the state hash.
     if (rows_[left_out].table == 4 || rows_[left_out].table > 5) continue;
     const auto counters = restore(no_actions, left_out);
     ASSERT_FALSE(counters) << left_out;

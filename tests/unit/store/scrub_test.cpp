@@ -17,12 +17,12 @@
 
 namespace {
 
-// The file that cannot be read, as where a disk has lost a sector.
+// The inode of a file whose reads fail, as if the disk had lost a sector.
 std::atomic<ino_t> unreadable{0};
 
 }  // namespace
 
-// In the place of the C library's.
+// Replaces the C library's pread().
 extern "C" ssize_t pread(int descriptor, void* to, std::size_t bytes, off_t at) {
   struct stat status {};
   if (unreadable != 0 && ::fstat(descriptor, &status) == 0 && status.st_ino == unreadable) {
@@ -59,8 +59,8 @@ TEST_F(ScrubTest, ScrubFindsAChangedRow) {
   EXPECT_THROW(value_of("A"), Stopped) << "a damaged value is never handed out";
 }
 
-// At every row that is read something is written: what was read already, what will be, both. The
-// sum is right nevertheless, however the pieces are cut.
+// After each row that the scrub reads, the test writes to rows before and after the scrub's
+// position. The scrub must still compute the correct hash, for any piece size.
 TEST_F(ScrubTest, AScrubFollowsWhatIsWrittenMeanwhile) {
   std::uint64_t wall = 1'700'000'000'000;
   for (const std::size_t piece_bytes : {1UL, 300UL, 2000UL}) {
@@ -112,7 +112,8 @@ TEST_F(ScrubTest, ScrubsBesideAWritingThreadFindNothing) {
   EXPECT_TRUE(records().scrub());
 }
 
-// LMDB reads through a mapping: there it would end the process, at every scrub again.
+// LMDB reads through a memory mapping, where a read error would kill the process at every scrub.
+// The scrub therefore checks the file with ordinary reads first.
 TEST_F(ScrubTest, AFileThatCannotBeReadIsDamage) {
   run({batch_entry(1, 1, {put("op1", "A", "1")})});
   for (const char* environment : {"records", "log"}) {
@@ -138,14 +139,14 @@ TEST_F(ScrubTest, OneScrubAtATime) {
   run({batch_entry(1, 1, {put("op1", "A", "1")})});
   int asked = 0;
   EXPECT_TRUE(records().scrub([&] {
-    // First the file is read, then the rows.
+    // The first call comes while the file is read. Later calls come while the rows are checked.
     EXPECT_TRUE(++asked == 1 || records().scrub().error().code == Errc::busy);
     return true;
   }));
   EXPECT_GT(asked, 1);
 }
 
-// A row of a table taken away behind the store's back, as a lost write would.
+// The test deletes a row directly from each LMDB table, to simulate a lost write.
 TEST_F(ScrubTest, ScrubFindsALostRowOfEveryTable) {
   RandomCommands commands{5};
   run({batch_entry(1, 1,

@@ -24,7 +24,8 @@ TEST_F(SealedFileTest, IsZerosWhenMade) {
   EXPECT_EQ(std::filesystem::file_size(path_), file_bytes);
 }
 
-// Pieces of every size, each behind the one before, and what stands behind them for a moment.
+// Appends pieces of random size. After each piece, put() writes a temporary mark, which the next
+// piece overwrites.
 TEST_F(SealedFileTest, HoldsWhatWasAppended) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     SeededRandom random{seed};
@@ -57,7 +58,7 @@ TEST_F(SealedFileTest, RefusesWhatIsNotItsOwn) {
   EXPECT_EQ(SealedFile::open(path_, {2, 2})->read().error().code, Errc::corrupt);
   EXPECT_EQ(SealedFile::open(path_, {1, 1})->read().error().code, Errc::corrupt);
   const std::string whole = read_whole(path_);
-  // Two sectors exchanged, one zeroed, one too few, one too many.
+  // The cases are two swapped sectors, a zeroed sector, a file that is too short and one too long.
   const std::string other = whole.substr(512, 512) + whole.substr(0, 512) + whole.substr(1024);
   for (const std::string& bytes :
        {other, std::string(512, '\0') + whole.substr(512), whole.substr(512), whole + other}) {

@@ -1,4 +1,5 @@
-// A store that applies seeded writes, deletes and rejections, with an index and with expiry.
+// A test fixture whose store applies seeded random writes, deletes and rejected commands. Its
+// collection has an index, and its old rows expire.
 #pragma once
 
 #include <string>
@@ -33,7 +34,7 @@ class SeededStoreTest : public StoreTest {
     entry.payload = Bytes{wire::encode(record::VersionChange{records().version(), to})};
     run({entry});
   }
-  // One second passes with each entry.
+  // Appends and applies the commands as one entry. Each entry advances the time by one second.
   ApplyResult submit(std::vector<record::Command> commands, Flush when = Flush::at_once) {
     record::Batch batch;
     batch.origin = NodeId{1};
@@ -45,7 +46,7 @@ class SeededStoreTest : public StoreTest {
     EXPECT_TRUE(write(appends({entry})));
     return records().apply({&entry, 1}, when).value();
   }
-  // The removal of a missing record is rejected.
+  // Returns random puts and deletes. Some deletes target a missing record and will be rejected.
   std::vector<record::Command> random_commands(std::size_t count) {
     std::vector<record::Command> commands;
     while (commands.size() < count) {

@@ -5,10 +5,11 @@ namespace {
 
 using SmallLogTest = StoreTest;
 
-// The log is filled as far as a follower allows, and is then cut at a random entry.
+// Each round fills the log up to the limit that a follower allows, and then compacts it up to a
+// random entry.
 TEST_F(SmallLogTest, BurstsOfAllSizesLeaveHalfOfTheMapUnused) {
   constexpr std::uint64_t smallest_setting = 64 * limits::mib;
-  options_.log_map_bytes = 8 * smallest_setting;  // as the daemon sets it
+  options_.log_map_bytes = 8 * smallest_setting;  // The daemon uses the same ratio.
   options_.journal_bytes = limits::journal_bytes;
   formed();
   const auto append = [this](std::size_t bytes) {

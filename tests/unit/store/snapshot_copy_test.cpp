@@ -1,4 +1,5 @@
-// Snapshots that are copied while the records go on, and copies that give way.
+// Tests snapshots that are copied while entries are being applied, and the cancellation of such
+// copies.
 #include <atomic>
 #include <functional>
 #include <thread>
@@ -10,10 +11,10 @@
 
 #include "tests/unit/store/store_fixture.hpp"
 
-// LMDB's copy is the only thing here that calls write() on a file. Defined in the program and
-// therefore preferred by the dynamic linker over that of the C library.
-static std::function<void()> at_first_write;  // once
-static std::atomic<int> written_after{0};     // writes that succeeded behind it
+// The write() below replaces the C library's, because the dynamic linker prefers the program's own
+// definition. In these tests, only LMDB's copy calls write() on a regular file.
+static std::function<void()> at_first_write;  // Runs once, at the copy's first write.
+static std::atomic<int> written_after{0};     // Counts the successful writes.
 
 extern "C" ssize_t write(int descriptor, const void* data, size_t bytes) {
   struct stat status {};
@@ -34,7 +35,7 @@ class SnapshotCopyTest : public StoreTest {
  protected:
   SnapshotCopyTest() {
     options_.free_bytes = [this](const std::filesystem::path&) {
-      // The first thing that a copy does.
+      // A copy checks the free space first, so this hook runs at its start.
       if (at_begin) at_begin();
       return Result<std::uint64_t>{1ULL << 40};
     };
@@ -49,7 +50,8 @@ class SnapshotCopyTest : public StoreTest {
                             "\"" + std::string(20'000, 'v') + "\"")})});
   }
 
-  // A snapshot is one moment: what it holds is what was applied up to its index.
+  // Installs the snapshot on another node, and checks that it is a consistent state at its log
+  // index.
   void expect_whole(const SnapshotMeta& made) {
     StoreOptions options = test_options(directory_.path() / ("other" + std::to_string(made.index)));
     auto other = NodeStore::open(options, random_).value();
@@ -112,7 +114,7 @@ TEST_F(SnapshotCopyTest, NotOneMoreByteIsWrittenByACopyThatMustEnd) {
   EXPECT_FALSE(copying());
 }
 
-// Wherever it is caught.
+// The copy must end whichever stage it has reached.
 TEST_F(SnapshotCopyTest, ACopyUnderWayEndsWhenTheStoreIsToClose) {
   apply(51, 1000);
   Result<SnapshotMeta> made = fail(Errc::internal, "no copy yet");

@@ -1,5 +1,5 @@
-// A snapshot's way: made on one node, pulled in chunks by another, verified, switched to, whatever
-// is interrupted.
+// Tests the path of a snapshot: one node creates it, and another fetches it in chunks, verifies it
+// and installs it. Each step is also tested with interruptions.
 #include <atomic>
 #include <cerrno>
 #include <thread>
@@ -13,10 +13,11 @@
 #include "tests/unit/store/store_fixture.hpp"
 
 namespace {
-std::atomic<int> syncs_that_work{-1};  // -1: all
-}
+// The number of syncs that succeed before all later ones fail, or -1 for no failures.
+std::atomic<int> syncs_that_work{-1};
+}  // namespace
 
-// In the place of the C library's.
+// Replaces the C library's fdatasync().
 extern "C" int fdatasync(int descriptor) {
   if (syncs_that_work != 0) {
     if (syncs_that_work > 0) --syncs_that_work;
@@ -38,7 +39,7 @@ constexpr std::size_t chunk = 10'000;
 
 class SnapshotTest : public StoreTest {
  protected:
-  // node_ receives; maker_ has applied 20 entries.
+  // `node_` receives the snapshot. `maker_` creates it after applying 20 entries.
   SnapshotTest() {
     formed();
     maker_ = make_node("maker", test_cluster);
@@ -63,7 +64,7 @@ class SnapshotTest : public StoreTest {
     ASSERT_TRUE(node.records().apply({&entry, 1}));
   }
 
-  // Pulls up to `limit` bytes, going on where an earlier pull ended.
+  // Fetches chunks until `limit` bytes are staged. It resumes where the previous call stopped.
   void pull(std::uint64_t limit = 1 << 30) {
     for (std::uint64_t at = records().staged_bytes(made_.id); at < std::min(made_.bytes, limit);) {
       const std::string data = maker_->records().read_snapshot_chunk(made_.id, at, chunk).value();
@@ -148,8 +149,9 @@ TEST_F(SnapshotTest, IsPulledOnWhereItWasInterrupted) {
   expect_new_state();
 }
 
-// Whole when this life begins: the sync of an earlier one may have failed, and the bytes may be in
-// the page cache only, where the next sync finds nothing to write.
+// A download that was already complete at startup cannot be trusted. Its sync may have failed
+// before the restart. The bytes may then exist only in the page cache, and another sync would not
+// write them.
 TEST_F(SnapshotTest, AWholePartOfAnEarlierLifeIsFetchedAgain) {
   pull();
   reopen();
@@ -162,7 +164,7 @@ TEST_F(SnapshotTest, AWholePartOfAnEarlierLifeIsFetchedAgain) {
   expect_new_state();
 }
 
-// The same disk that fails the sync may refuse to remove the file.
+// A disk that fails a sync may also fail to delete the file, so the test puts the file back.
 TEST_F(SnapshotTest, APartThatCouldNotBeSyncedIsNotTrustedAgain) {
   pull();
   const fs::path file = part("snapshots") / (made_.id + ".part");
@@ -237,7 +239,7 @@ TEST_F(SnapshotTest, FinishingTwiceIsFine) {
   EXPECT_TRUE(records().finish_staging(made_));
 }
 
-// --- a crash at every step of the switch ---
+// --- A crash at each step of the installation ---
 
 TEST_F(SnapshotTest, CrashAfterStagingKeepsTheOldState) {
   stage();
@@ -285,7 +287,7 @@ TEST_F(SnapshotTest, ARestartedLogWithoutItsStagedSnapshotIsRefused) {
       << error.message;
 }
 
-// --- views, space, housekeeping ---
+// --- Open views, disk space and cleanup ---
 
 TEST_F(SnapshotTest, InstallationWaitsForOpenViews) {
   stage();
@@ -326,7 +328,9 @@ TEST_F(SnapshotTest, InstallationGivesUpOnAViewThatStays) {
 TEST_F(SnapshotTest, AFailedSwitchLeavesNobodyWaiting) {
   stage();
   switch_log();
-  syncs_that_work = 2;  // those of looking at what is staged: its checkpoint and its header pages
+  // Allow the two syncs that opening the staged snapshot needs, for its checkpoint and header
+  // pages.
+  syncs_that_work = 2;
   const auto installed = records().install(made_);
   syncs_that_work = -1;
   ASSERT_FALSE(installed);
@@ -340,8 +344,8 @@ TEST_F(SnapshotTest, NothingIsInstalledThatWasNotStaged) {
   expect_old_state();
 }
 
-// After a failed sync the page cache may hold what the disk does not: what is read back proves
-// nothing, and a second sync that succeeds neither.
+// After a failed sync, the page cache may hold data that the disk lacks. Neither reading the data
+// back nor a second, successful sync proves that it is durable.
 TEST_F(SnapshotTest, WhatCouldNotBeSyncedIsNotThereAnyMore) {
   pull();
   syncs_that_work = 0;
@@ -379,8 +383,9 @@ TEST_F(SnapshotTest, OnlyTheFilesThatAreWantedAreKept) {
   EXPECT_FALSE(maker_->records().holds_snapshot(all[3].id));
 }
 
-// The log tells of a snapshot with its next checkpoint only. After a kill it may offer the one
-// before, and would lose that file to the first who makes room.
+// The log records a snapshot durably only at its next checkpoint. After a kill, it may therefore
+// offer the previous snapshot. The newer file must be deleted at startup, or the next cleanup would
+// keep it and delete the offered one.
 TEST_F(SnapshotTest, AfterAStartThereIsNoFileThatIsNotOffered) {
   advance(*node_, noop(1, 1));
   const SnapshotMeta offered = records().make_snapshot(members({1})).value();

@@ -96,7 +96,7 @@ consensus::Persist appends(std::vector<Entry> entries) {
 
 namespace {
 
-// The rows of one state, as lines.
+// Collects the rows of one state as lines of text.
 class Rows {
  public:
   template <class Row>
@@ -164,8 +164,8 @@ void write_whole(const std::filesystem::path& path, const std::string& content) 
   std::ofstream{path, std::ios::binary | std::ios::trunc} << content;
 }
 
-// In memory where there is such a place: these tests are about content and order, and would wait
-// for the disk most of the time.
+// Uses /dev/shm (in memory) if possible. These tests check content and ordering, and would
+// otherwise spend most of their time waiting for the disk.
 TemporaryDirectory::TemporaryDirectory() {
   const std::filesystem::path memory = "/dev/shm";
   const bool writable = ::access(memory.c_str(), W_OK) == 0;
@@ -184,7 +184,8 @@ StoreOptions test_options(const std::filesystem::path& directory) {
   options.node = NodeId{1};
   options.log_map_bytes = 256ULL << 20;
   options.record_map_bytes = 256ULL << 20;
-  options.journal_bytes = 256 << 10;  // written whole at every initialisation
+  // The journal is small, because each initialization writes the whole file.
+  options.journal_bytes = 256 << 10;
   options.free_bytes_min = 0;
   options.free_bytes_resume = 0;
   options.fatal = [](const Error& error) { throw Stopped{error}; };

@@ -1,5 +1,5 @@
-// What the store's tests share: a data directory of their own, entries to put into it, and a fatal
-// handler that throws.
+// The shared fixture of the store's tests. It provides a temporary data directory, builders for log
+// entries, and a handler for fatal errors that throws an exception.
 #pragma once
 
 #include <filesystem>
@@ -11,7 +11,7 @@
 
 namespace mainstay::store {
 
-// Thrown where the daemon would end.
+// Thrown by the fatal error handler, where the daemon would exit.
 struct Stopped {
   Error error;
 };
@@ -24,29 +24,31 @@ consensus::Entry opaque(consensus::Index index, consensus::Term term, std::strin
 consensus::Entry membership_entry(consensus::Index index, consensus::Term term,
                                   consensus::Membership membership);
 consensus::Entry check_entry(consensus::Index index, consensus::Term term);
-// The collection of these commands; it is there without being declared.
+// The collection that put() and remove() use. It is a system collection, so it needs no
+// declaration.
 inline constexpr const char* orders = record::system_collection::audit;
-// One record command; `operation` is its identity.
+// Builds a command that writes one record. `operation` is its operation ID (idempotency key).
 record::Command put(const std::string& operation, const std::string& key, const std::string& value);
 record::Command remove(const std::string& operation, const std::string& key);
 record::Command command_of(const std::string& operation, std::vector<record::Action> actions);
 consensus::Entry batch_entry(consensus::Index index, consensus::Term term,
                              const std::vector<record::Command>& commands,
                              std::uint64_t wall_millis = 1'700'000'000'000);
-// Equal in every field, payload and membership compared by value.
+// Returns whether all fields are equal. The payload and the membership are compared by value.
 bool same(const consensus::Entry& a, const consensus::Entry& b);
 
 consensus::Persist appends(std::vector<consensus::Entry> entries);
 
-// Every row of every table, the counters at the end: equal for equal states.
+// Returns one line for each row of each table, and a last line with the counters. Equal states give
+// equal results.
 std::vector<std::string> rows_of(const record::StateReader& state);
 
-// Every byte pattern's places in a file.
+// Returns the offset of every occurrence of `pattern` in `content`.
 std::vector<std::size_t> find_all(const std::string& content, const std::string& pattern);
 std::string read_whole(const std::filesystem::path& path);
 void write_whole(const std::filesystem::path& path, const std::string& content);
 
-// A directory that goes with its owner.
+// A temporary directory that the destructor deletes.
 class TemporaryDirectory {
  public:
   TemporaryDirectory();
@@ -63,18 +65,19 @@ StoreOptions test_options(const std::filesystem::path& directory);
 
 class StoreTest : public ::testing::Test {
  protected:
-  // Opens the node's directory, which must succeed; formed() also binds it to test_cluster.
+  // open() opens the node's directory, and expects success. formed() also joins it to
+  // `test_cluster`.
   void open();
   void formed();
   void close() { node_.reset(); }
   void reopen();
-  // The error that open() meets.
+  // Reopens the directory, expects that to fail, and returns the error.
   Error refused();
 
   LogStore& log() { return node_->log(); }
   RecordStore& records() { return node_->records(); }
   Result<void> write(const consensus::Persist& persist) { return log().write({&persist}); }
-  // Appends and applies.
+  // Appends the entries to the log and applies them.
   ApplyResult run(const std::vector<consensus::Entry>& entries);
   std::optional<std::string> value_of(const std::string& key);
 

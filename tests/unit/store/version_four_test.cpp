@@ -1,4 +1,5 @@
-// Seeded runs of the rules that cluster version 4 adds to the store, up and down.
+// Seeded tests of the storage rules that cluster version 4 adds, while the version is raised and
+// lowered.
 #include "runtime/record/refusal_note.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
@@ -9,7 +10,8 @@ namespace {
 
 class VersionFourTest : public SeededStoreTest {
  protected:
-  // The text is hashed only if the refusal was recorded before version 4.
+  // Checks that a retry returns the first outcome, and whether the error text is part of the state
+  // hash. The text is hashed only if the rejection was recorded before version 4.
   void expect_replay(const record::Command& command, record::Outcome first, bool is_text_hashed) {
     first.replayed = true;
     EXPECT_EQ(submit({command}).outcomes.at(0).outcomes.at(0), first);
@@ -17,7 +19,7 @@ class VersionFourTest : public SeededStoreTest {
     record::Operation other = row;
     other.outcome.detail = "other words";
     EXPECT_EQ(record::hash_of("", other) != record::hash_of("", row), is_text_hashed);
-    other.outcome.detail.clear();  // Release 0.6.0 does not see a note.
+    other.outcome.detail.clear();  // Release 0.6.0 reads the row without the unhashed text.
     other.outcome.replayed = false;
     EXPECT_EQ(record::hash_of("", other) != record::hash_of("", row), is_text_hashed);
     other.outcome.refused = Errc::too_large;

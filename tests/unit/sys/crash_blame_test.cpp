@@ -23,11 +23,12 @@ class CrashBlameTest : public testing::Test {
  protected:
   void TearDown() override { std::filesystem::remove_all(folder_); }
 
-  // Runs `code` on a suspect's thread in a child process that must die. Returns the note.
+  // Runs `code` in a child process that must crash. The thread is attributed to a Suspect, the
+  // service to blame for a crash. Returns the crash note that was written.
   std::string note_after(void (*code)(), CodeRange library = {}) {
     std::filesystem::remove_all(folder_);
     const auto die = [&] {
-      // A sanitizer's own handlers would report what happens on purpose.
+      // Remove the sanitizer's signal handlers, which would report the intentional crash.
       for (int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) std::signal(signal, SIG_DFL);
       const auto suspect = std::make_shared<const Suspect>("service 'a'", note_, "head ", library);
       std::thread{[&] {

@@ -29,7 +29,8 @@ class CrashDumpTest : public testing::Test {
   void SetUp() override { std::filesystem::remove(path_); }
   void TearDown() override { std::filesystem::remove(path_); }
 
-  // In a child process. A sanitizer's own handlers would report what happens on purpose.
+  // Runs in a child process. It removes the sanitizer's signal handlers, which would report the
+  // intentional crash.
   [[noreturn]] void die(CrashDump::Write write, void (*how)()) {
     for (int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) std::signal(signal, SIG_DFL);
     const CrashDump dump{path_, write, &text_};

@@ -10,8 +10,8 @@
 namespace mainstay::sys {
 namespace {
 
-// A suspect installs the signal handlers. The death tests of this program expect to do that
-// themselves, so suspects are made only in child processes.
+// Creating a Suspect (code to blame for a crash) installs the signal handlers. The death tests in
+// this program expect to install them first, so a Suspect is created only in child processes.
 class CrashNotesTest : public testing::Test {
  protected:
   void TearDown() override { std::filesystem::remove_all(data_); }

@@ -20,7 +20,7 @@ class DirectoryWatchTest : public ::testing::Test {
   ~DirectoryWatchTest() override { std::filesystem::remove_all(root_); }
 
   void write(const char* name) const { std::ofstream{root_ / "in" / name} << "x"; }
-  // What lies ready.
+  // Returns whether the watch has a pending event for the file "wanted", without waiting.
   bool told(const DirectoryWatch& watch) const {
     return watch.wait([](std::string_view name) { return name == "wanted"; }, Millis{0});
   }

@@ -9,7 +9,7 @@
 namespace mainstay::sys {
 namespace {
 
-// ioprio_get(2) of the calling thread.
+// Returns the I/O priority class of the calling thread. See ioprio_get(2).
 long priority_class() {
   return ::syscall(SYS_ioprio_get, 1, 0) >> 13;
 }

@@ -31,7 +31,7 @@ TEST_F(FileTest, ReadsBackWhatWasWrittenDurably) {
 TEST_F(FileTest, AHalfWrittenReplacementLeavesTheOldContent) {
   const Path path = directory_ / "a";
   ASSERT_TRUE(write_file_durably(path, "whole"));
-  std::ofstream{directory_ / "a.tmp"} << "ha";  // a crash before the rename
+  std::ofstream{directory_ / "a.tmp"} << "ha";  // Simulates a crash before the rename.
   EXPECT_EQ(read_file(path, 100).value(), "whole");
   ASSERT_TRUE(write_file_durably(path, "next"));
   EXPECT_EQ(read_file(path, 100).value(), "next");

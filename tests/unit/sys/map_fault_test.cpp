@@ -21,10 +21,10 @@ class MapFaultTest : public testing::Test {
   }
   ~MapFaultTest() override { std::filesystem::remove_all(directory_); }
 
-  // In a child process, as LMDB would on any thread: maps the file from its second page on, and
-  // reads a page that the file has lost meanwhile.
+  // Runs in a child process. Maps the file from its second page, truncates the file, and then reads
+  // a lost page on another thread, as LMDB could.
   [[noreturn]] void read_what_is_lost(int kind = MAP_SHARED) const {
-    std::signal(SIGBUS, SIG_DFL);  // a sanitizer's
+    std::signal(SIGBUS, SIG_DFL);  // Removes the sanitizer's handler.
     note_map_faults(note_);
     const auto file = File::open(file_, File::Mode::write);
     const void* map =

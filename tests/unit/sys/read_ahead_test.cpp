@@ -12,7 +12,7 @@
 namespace mainstay::sys {
 namespace {
 
-// Pages of the file that are in the memory.
+// Returns the number of the file's pages that are in the page cache.
 std::size_t resident(const File& file, std::size_t bytes) {
   void* const map = ::mmap(nullptr, bytes, PROT_READ, MAP_SHARED, file.descriptor(), 0);
   std::vector<unsigned char> pages(bytes / static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)));
@@ -31,7 +31,8 @@ TEST(ReadAheadTest, TheWholeFileIsInTheMemoryAfterwards) {
   ASSERT_TRUE(file.write_at(0, std::string(bytes, 'x')));
   ASSERT_TRUE(file.sync());
   const std::size_t all = resident(file, bytes);
-  ::posix_fadvise(file.descriptor(), 0, 0, POSIX_FADV_DONTNEED);  // a tmpfs keeps them
+  // This evicts the pages, except on a tmpfs.
+  ::posix_fadvise(file.descriptor(), 0, 0, POSIX_FADV_DONTNEED);
   const std::size_t left = resident(file, bytes);
   read_ahead(name, [] { return false; });
   EXPECT_EQ(resident(file, bytes), left);

@@ -1,4 +1,4 @@
-// The protocol of sd_notify(3), with a socket of the test in the place of systemd.
+// Tests the sd_notify(3) protocol. A socket that the test creates stands in for systemd.
 #include <cstddef>
 #include <cstdlib>
 #include <string>

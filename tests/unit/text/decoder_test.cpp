@@ -83,7 +83,7 @@ TEST(Decoder, WhatTheBytesCannotBeDoesNotCount) {
                  "e",
                  {.declared = "utf-8", .set = "windows-1252"}),
             "Größe");
-  // These bytes are well-formed as UTF-8, too, but say nothing there.
+  // These bytes are also valid UTF-8, but would decode to implausible text.
   EXPECT_EQ(read("NESCAF\xC9\xAE", set("windows-1252")), "NESCAFÉ®");
   EXPECT_EQ(read(in("gbk", "目录"), set("gbk")), "目录");
 }

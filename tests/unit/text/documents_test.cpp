@@ -10,7 +10,8 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// Each value behind its line, or its fault; at the end why the reading ended, if it did.
+// Returns each document's line number, followed by its value or its fault. If reading ends with an
+// error, that is the last element.
 std::vector<std::string> read_documents(const std::string& text, std::size_t bytes_max = 100) {
   Documents documents = Documents::open(Source::of(text), bytes_max).value();
   std::vector<std::string> all;
@@ -30,7 +31,7 @@ TEST(Documents, AValueALine) {
               ElementsAre("1 " + a, "4 " + a, "5 7"));
   EXPECT_THAT(read_documents(a + "\r" + a + "\r"), ElementsAre("1 " + a, "2 " + a));
   EXPECT_THAT(read_documents("\xEF\xBB\xBF" + a + "\x1A"), ElementsAre("1 " + a));
-  // A line that is cut takes no other with it.
+  // A truncated line does not affect the lines after it.
   EXPECT_THAT(read_documents(a + "\n{\"b\":\n" + a), ElementsAre("1 " + a, "2 {\"b\":", "3 " + a));
   EXPECT_THAT(read_documents(""), ElementsAre());
 }

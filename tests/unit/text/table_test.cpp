@@ -13,7 +13,8 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// Each row as JSON, a fault as its text; or why the table cannot be opened.
+// Returns each row as JSON, or its error message. If the table cannot be opened, returns only that
+// error.
 std::vector<std::string> read_table(std::string bytes, TableForm form = {}, const Said& said = {}) {
   auto table = Table::open(Source::of(std::move(bytes), said), std::move(form));
   if (!table) return {"refused: " + table.error().message};
@@ -97,7 +98,7 @@ TEST(Table, WhatIsNotCertainIsRefused) {
   EXPECT_THAT(
       read_table("Orders of today\nno;sku\n1;A\n2;B\n"),
       ElementsAre(HasSubstr("line 1 looks like a title. The column names may be in line 2")));
-  // One column, or a title above two?
+  // This is ambiguous: it could be one column, or a title above two columns.
   EXPECT_THAT(read_table("name\nSmith, John\n"),
               ElementsAre("line 2 has 2 fields, but the header in line 1 has 1"));
 }

@@ -12,7 +12,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// Two channels over a socket pair; bounded work, no waiting.
+// A TLS client and server connected by a non-blocking socket pair, so that nothing waits.
 struct Pair {
   Pair(const ServerContext& server, const ClientContext& client, const std::string& host,
        SSL_SESSION* session = nullptr) {
@@ -59,7 +59,8 @@ class ApiContextTest : public TlsTest {
   ServerFiles files(NodeId node) const {
     return {node_certificate_file(directory_, node), node_key_file(directory_, node)};
   }
-  // Puts the files of `node` in the place of those of node 1, with a new number.
+  // Replaces the files of node 1 with those of `node`. The rename gives each file a different
+  // inode.
   void replace(NodeId node, bool key_too = true) {
     namespace fs = std::filesystem;
     const auto put = [](const fs::path& from, const fs::path& to) {
@@ -146,7 +147,8 @@ TEST_F(ApiContextTest, ANewTicketKeyOpensNoEarlierSession) {
   ASSERT_TRUE(client);
   const Pair first{*(*source)->current(), **client, "127.0.0.1"};
   ASSERT_TRUE(first.done());
-  std::array<char, 16> buffer{};  // the ticket comes behind the handshake
+  // The session ticket arrives after the handshake, so the client must read once.
+  std::array<char, 16> buffer{};
   EXPECT_EQ(first.dialler->read(buffer.data(), buffer.size()).progress, Progress::want_read);
   const std::unique_ptr<SSL_SESSION, void (*)(SSL_SESSION*)> session{
       SSL_get1_session(first.dialler->ssl()), SSL_SESSION_free};

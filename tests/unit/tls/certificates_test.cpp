@@ -37,7 +37,7 @@ TEST_F(CertificatesTest, nothing_that_exists_is_overwritten) {
                       content_of(directory / "node-1.pem");
   EXPECT_EQ(make_authority(directory, "plant", now).error().code, Errc::already_exists);
   EXPECT_EQ(make_node_certificate(directory, one, {}, now).error().code, Errc::already_exists);
-  // A certificate without its key: the new key must not stay behind either.
+  // If only the certificate exists, the failed call must not leave a newly generated key behind.
   std::filesystem::remove(directory / "node-1.key");
   EXPECT_EQ(make_node_certificate(directory, one, {}, now).error().code, Errc::already_exists);
   EXPECT_FALSE(std::filesystem::exists(directory / "node-1.key"));
@@ -91,7 +91,7 @@ TEST_F(CertificatesTest, a_replacement_is_a_new_pair_in_the_place_of_the_old) {
   const auto directory = authority("ca", "plant");
   node(directory, one);
   const auto old_key = content_of(directory / "node-1.key");
-  // An interrupted replacement does not stand in the way.
+  // A file left by an interrupted replacement must not block the next one.
   ASSERT_TRUE(sys::write_file_durably(directory / "node-1.key.new", "half"));
   EXPECT_TRUE(make_node_certificate(directory, one, {"a"}, now, 30, Existing::replace));
   EXPECT_NE(content_of(directory / "node-1.key"), old_key);

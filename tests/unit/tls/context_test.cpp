@@ -1,4 +1,4 @@
-// class Context and class ContextSource (runtime/tls/stream.hpp)
+// Tests the classes Context and ContextSource in runtime/tls/stream.hpp.
 #include "runtime/sys/file.hpp"
 #include "tests/unit/tls/tls_fixture.hpp"
 

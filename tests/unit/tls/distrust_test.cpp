@@ -1,5 +1,6 @@
-// A wrong name, a missing authority and a missing certificate between read differently, for other
-// things mend them. The chains are made with OpenSSL itself: ours have nothing between.
+// Tests that a wrong host name, an untrusted CA and a missing intermediate certificate give
+// different error messages, because each needs a different fix. The chains are built directly with
+// OpenSSL, because Mainstay does not create intermediate certificates.
 #include "runtime/tls/distrust.hpp"
 
 #include <fstream>
@@ -25,7 +26,7 @@ void extend(X509& certificate, int kind, const char* value) {
   ASSERT_EQ(X509_add_ext(&certificate, extension.get(), -1), 1);
 }
 
-// `by` null: signed by itself.
+// Creates a certificate that is signed by `by`, or self-signed if `by` is null.
 Signed sign(const char* name, const Signed* by, const char* host = nullptr) {
   Signed made{KeyPtr{EVP_EC_gen("P-256")}, CertificatePtr{X509_new()}};
   X509& certificate = *made.certificate;
@@ -54,8 +55,8 @@ class DistrustTest : public TlsTest {
     return file(name);
   }
 
-  // What a client that trusts `authority` says of a server with these certificates, the first its
-  // own; "" it is content.
+  // Connects a client that trusts `authority` to a server that presents `chain`, with its own
+  // certificate first. Returns the client's error message, or "" on success.
   std::string verdict(const std::string& authority, const std::vector<const Signed*>& chain,
                       const std::string& host) const {
     {

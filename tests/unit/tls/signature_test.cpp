@@ -10,7 +10,7 @@ namespace {
 
 class SignatureTest : public TlsTest {
  protected:
-  // What OpenSSL's own tool thinks of it.
+  // Returns whether the openssl command-line tool accepts the signature.
   bool verifies(const std::string& text, const std::string& signature) const {
     const std::filesystem::path at = temporary_.path();
     EXPECT_TRUE(sys::write_file_durably(at / "text", text));

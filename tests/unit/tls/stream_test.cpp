@@ -96,7 +96,8 @@ TEST_F(StreamTest, a_stranger_of_another_authority_is_refused_by_both) {
   EXPECT_EQ(dialled.dialler->failure(), HandshakeFailure::stranger);
   EXPECT_EQ(dialled.listener_progress, Progress::failed);
 
-  // The same seen by the listener: this dialler trusts both authorities, the listener its own.
+  // Test the listener's side too. This dialler trusts both CAs, but the listener trusts only its
+  // own.
   const Files mine = files_of(plant_, NodeId{2});
   const auto both = temporary_.path() / "both.pem";
   ASSERT_TRUE(sys::write_file_durably(both, *sys::read_file(authority_file(plant_), 65536) +
@@ -177,14 +178,15 @@ TEST_F(StreamTest, garbage_fails_its_own_connection_and_no_other) {
   ASSERT_EQ(::write(attacked.sockets[0], "GET / HTTP/1.1\r\n\r\n", 18), 18);
   EXPECT_EQ(attacked.listener->handshake(), Progress::failed);
   EXPECT_EQ(attacked.listener->failure(), HandshakeFailure::protocol);
-  ERR_raise(ERR_LIB_SSL, SSL_R_BAD_LENGTH);  // what another library on this thread may leave behind
+  // Simulate a stale OpenSSL error that another library has left on this thread.
+  ERR_raise(ERR_LIB_SSL, SSL_R_BAD_LENGTH);
   std::array<char, 16> buffer{};
   EXPECT_EQ(healthy.listener->read(buffer.data(), buffer.size()).progress, Progress::want_read);
   EXPECT_EQ(healthy.dialler->write("fine", 4).count, 4u);
   EXPECT_EQ(healthy.listener->read(buffer.data(), buffer.size()).count, 4u);
 }
 
-// Signs node 1's key again with a certificate that is for servers only.
+// The test reissues node 1's certificate so that it is valid only for server authentication.
 TEST_F(StreamTest, a_certificate_for_one_end_only_is_refused) {
   node(plant_, one);
   node(plant_, two);

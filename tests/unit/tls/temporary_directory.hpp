@@ -1,4 +1,4 @@
-// A directory of its own for each test, removed afterwards.
+// A temporary directory for one test. The destructor deletes it with its contents.
 #pragma once
 
 #include <cstdlib>  // and mkdtemp

@@ -1,4 +1,4 @@
-// Certificates for tests, and two streams over a socket pair.
+// Fixtures for the TLS tests. They create certificates, and connect two streams by a socket pair.
 #pragma once
 
 #include <array>
@@ -23,7 +23,7 @@ inline const Identity one{"plant", NodeId{1}};
 
 class TlsTest : public ::testing::Test {
  protected:
-  // A fresh authority in a subdirectory.
+  // Creates a certificate authority in the subdirectory `name`, and returns its path.
   std::filesystem::path authority(const std::string& name, const std::string& cluster,
                                   WallTime now = sys::system_clock().wall()) {
     auto directory = temporary_.path() / name;
@@ -42,7 +42,7 @@ class TlsTest : public ::testing::Test {
     return context ? *context : nullptr;
   }
 
-  // A node's certificate and its context.
+  // Issues a certificate for the node, and loads a TLS context from it.
   static std::shared_ptr<const Context> node(const std::filesystem::path& directory,
                                              const Identity& identity,
                                              WallTime now = sys::system_clock().wall()) {
@@ -54,7 +54,7 @@ class TlsTest : public ::testing::Test {
   mainstay::testing::TemporaryDirectory temporary_;
 };
 
-// Two streams that talk to each other; bounded work, no waiting.
+// Two TLS streams connected by a non-blocking socket pair, so that nothing waits.
 struct StreamPair {
   StreamPair(const std::shared_ptr<const Context>& dialler_context,
              const std::shared_ptr<const Context>& listener_context) {

@@ -1,4 +1,5 @@
-// --context together with variables that may belong to another cluster.
+// Tests the use of --context together with environment variables that may belong to another
+// cluster.
 #include <string>
 
 #include "runtime/tool/context.hpp"

@@ -1,5 +1,6 @@
-// The tool's collections, patches, history, feed, transactions, ledgers, operations and tokens,
-// against the API over the real state machine.
+// Tests the command-line tool's commands for collections, patches, history, the change feed,
+// transactions, ledgers, operations and tokens. They run against the API and the real state
+// machine.
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

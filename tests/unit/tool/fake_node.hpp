@@ -1,4 +1,5 @@
-// Real HTTP servers over the API's fake backend, and the tool run against them.
+// Fixtures that run the command-line tool against fake nodes. A fake node is a real HTTP server
+// that serves the API from a fake backend.
 #pragma once
 
 #include <filesystem>
@@ -17,8 +18,8 @@
 
 namespace mainstay::tool {
 
-// A node: the API over a fake backend, on a free port. Its handler runs on one thread. Collections
-// c and orders are declared.
+// Serves the API from a fake backend, on a free port and with one handler thread. The collections
+// "c" and "orders" are already declared.
 class FakeNode {
  public:
   explicit FakeNode(const api::ApiOptions& options = without_tokens()) {
@@ -67,12 +68,13 @@ inline api::MemberView member_view(std::uint64_t id, std::uint64_t incarnation, 
   return member;
 }
 
+// The exit code and the output of one run of the tool.
 struct Ran {
   int code;
   std::string out, err;
 };
 
-// Pauses take no time, but what `pause` does.
+// Runs the tool in this process. Whenever the tool would sleep, it calls `pause` instead.
 inline Ran run_tool(
     const std::vector<std::string>& arguments, const config::Settings& environment = {},
     const std::string& input = "", bool err_terminal = false,
@@ -80,14 +82,14 @@ inline Ran run_tool(
     const sys::Clock& clock = sys::system_clock()) {
   std::istringstream in{input};
   std::ostringstream out, err;
-  static std::uint64_t seed = 0;  // every run draws other operation ids
+  static std::uint64_t seed = 0;  // Each run gets a different seed, and so different operation IDs.
   SeededRandom random{++seed};
   const World world{in, out, err, environment, clock, random, false, err_terminal, pause};
   const int code = run(arguments, world, "1.2.3");
   return {code, out.str(), err.str()};
 }
 
-// One node, and a directory that is gone at the end.
+// Provides one fake node, and a temporary directory that is deleted after the test.
 class ToolTest : public testing::Test {
  protected:
   ToolTest()
@@ -100,7 +102,7 @@ class ToolTest : public testing::Test {
   Ran tool(const std::vector<std::string>& arguments, const std::string& input = "") {
     return run_tool(arguments, {{"MAINSTAY_ENDPOINTS", node_.address()}}, input);
   }
-  // The same, that it went well.
+  // Runs the tool, expects exit code 0, and returns its standard output.
   std::string ok(const std::vector<std::string>& arguments, const std::string& input = "") {
     const Ran ran = tool(arguments, input);
     EXPECT_EQ(ran.code, 0) << testing::PrintToString(arguments) << ": " << ran.err;

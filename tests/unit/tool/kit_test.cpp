@@ -1,4 +1,5 @@
-// backup kit: the page has all that a restore needs, and no secret.
+// Tests `backup kit`. The page that it prints must contain everything needed for a restore, but no
+// secret.
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/document.hpp"
@@ -11,7 +12,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
-// Without the ends of lines that a shell passes over.
+// Removes the backslash line continuations from the page, as a shell would.
 std::string unfolded(std::string page) {
   for (std::size_t at = 0; (at = page.find(" \\\n        ", at)) != std::string::npos;)
     page.erase(at, 11);
@@ -87,7 +88,7 @@ TEST(KitPageTest, TheFirstNodeAndTheOthersAreEnabledAtBoot) {
   EXPECT_THAT(page, Not(HasSubstr("systemctl start")));
 }
 
-// Whatever the folder is called: the lines are those of one command.
+// For any directory name, the wrapped lines must still form one shell command.
 TEST(KitPageTest, LongCommandsAreFolded) {
   Kit kit;
   kit.data_directory = "/a/b 'c  " + std::string(80, 'd') + " e";

@@ -17,7 +17,8 @@ class LocalNodeTest : public ToolTest {
         "node.toml", "[node]\nid = 1\n[data]\ndirectory = \"" + path("data") + "\"\n[api]\n" + api);
   }
 
-  // The endpoints for a node that listens everywhere and has a certificate for `host`.
+  // Returns the local API endpoints of a node that listens on all interfaces and has a certificate
+  // for `host`.
   LocalApi api_with_certificate_for(const std::string& host) {
     const std::string certs = path("for-" + host);
     ok({"certs", "init-ca", "--directory", certs});

@@ -1,4 +1,4 @@
-// What the tool prints, and what becomes of it: it must arrive.
+// Tests the tool's output: its formatting, and that a failure to write it is reported.
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -12,7 +12,8 @@ class OutputTest : public ToolTest {
                 bool terminal = false) {
     std::istringstream in;
     std::ostringstream err;
-    SeededRandom random{UINT64_MAX};  // no run of run_tool() draws the same operation ids
+    // This seed differs from those of run_tool(), so the operation IDs do not collide.
+    SeededRandom random{UINT64_MAX};
     const config::Settings environment{{"MAINSTAY_ENDPOINTS", node_.address()}};
     const World world{in,     out,      err,   environment,  sys::system_clock(),
                       random, terminal, false, [](Millis) {}};

@@ -32,7 +32,8 @@ TEST(Print, ProgressOnATerminalRedrawsItsLine) {
   Progress progress{out, true, "records", 200};
   const MonotonicTime start{std::chrono::hours{1}};
   progress.show(50, 10, start);
-  progress.show(60, 11, start + Millis{10});  // too soon
+  // Not shown, because it comes too soon after the previous update.
+  progress.show(60, 11, start + Millis{10});
   progress.show(100, 20, start + Millis{300});
   progress.finish(40);
   EXPECT_EQ(out.str(),

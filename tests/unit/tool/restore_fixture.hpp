@@ -1,4 +1,4 @@
-// The fixture of the tests of the restore commands.
+// The shared fixture for the tests of the restore commands.
 #pragma once
 
 #include "runtime/backup/format/catalogue.hpp"
@@ -19,7 +19,7 @@ using testing::HasSubstr;
 
 inline constexpr std::uint64_t began = 1'700'000'000'000;  // 2023-11-14T22:13:20Z
 
-// A node that wrote an entry each second, whose backups are in `backups`.
+// A node that has written one log entry per second, with a full backup in the directory "backups".
 class RestoreTest : public store::StoreTest {
  protected:
   RestoreTest() {
@@ -36,7 +36,7 @@ class RestoreTest : public store::StoreTest {
   static record::Action put(const std::string& key, const std::string& value) {
     return {record::ActionKind::put, "orders", key, Bytes{value}};
   }
-  // The next entry, under the operation "op-<index>" or that one.
+  // Appends and applies the next entry. The operation ID defaults to "op-<index>".
   void add(std::vector<record::Action> actions, std::string operation = {}) {
     const Index index = log_.size() + 1;
     if (operation.empty()) operation = "op-" + std::to_string(index);
@@ -44,6 +44,7 @@ class RestoreTest : public store::StoreTest {
                                       began + 1000 * index));
     run({log_.back()});
   }
+  // Writes a full backup of the node into the directory "backups".
   void save() {
     close();
     const auto key = backup::read_key_file(path("key")).value().front();
@@ -51,7 +52,7 @@ class RestoreTest : public store::StoreTest {
         key.recipient().text()});
     open();
   }
-  // The file.
+  // Writes the entries `first` to `last` to the archived log, and returns the path of the file.
   std::string archive(Index first, Index last) {
     const auto at = [&](Index index) { return log_.begin() + static_cast<std::ptrdiff_t>(index); };
     const auto segment = backup::segment_behind(store::test_cluster, {first - 1, 1, {}},
@@ -78,7 +79,8 @@ class RestoreTest : public store::StoreTest {
     EXPECT_THAT(ran.err, AllOf(HasSubstr(to_string(code)), HasSubstr(why)));
   }
 
-  // Into a new directory.
+  // Returns the arguments of a `restore cluster` into a fresh directory. `moment` holds the options
+  // that select the point in time.
   std::vector<std::string> cluster(std::vector<std::string> moment) {
     const std::string name = "new" + std::to_string(++restored_);
     store::write_whole(path(name + ".toml"),
@@ -94,17 +96,18 @@ class RestoreTest : public store::StoreTest {
     arguments.insert(arguments.end(), moment.begin(), moment.end());
     return arguments;
   }
-  // The directory into which a backup is read; "": there is none.
+  // Returns the temporary directory into which the tool unpacks a backup, or "" if there is none.
   std::string scratch() const {
     for (const auto& one : std::filesystem::directory_iterator{directory_.path()})
       if (one.path().filename().string().starts_with("mainstay-restore-")) return one.path();
     return {};
   }
+  // Restores the cluster to `moment`, and returns the log index that the restore reached.
   std::uint64_t entry_of(std::vector<std::string> moment) {
     return number_at(json::parse(ok(cluster(std::move(moment)))).value_or(json::Value{}), "entry");
   }
 
-  FakeNode node_now_;  // of the cluster as it is by now
+  FakeNode node_now_;  // Represents the live cluster, as opposed to the backup.
   std::vector<Entry> log_;
   int restored_ = 0;
 };

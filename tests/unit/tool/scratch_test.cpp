@@ -11,7 +11,7 @@ namespace fs = std::filesystem;
 
 class ScratchTest : public ToolTest {
  protected:
-  // As a process that was killed leaves it.
+  // Creates a scratch directory as a process would leave it if it was killed `ago` minutes ago.
   fs::path left_behind(const char* name, std::chrono::minutes ago) const {
     fs::path path = fs::path{directory_} / name;
     fs::create_directories(path / "data");

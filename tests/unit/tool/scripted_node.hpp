@@ -34,13 +34,13 @@ class ScriptedNodeTest : public ToolTest {
     return http::json_response(200, std::move(body));
   }
   static http::Response refusal(Errc code) { return http::problem({code, "planted"}); }
-  // Requests that start with `prefix` get these responses in turn, and then the last one again. The
-  // longest prefix wins. All other requests reach the fake node.
+  // Requests that start with `prefix` get these responses in order, and the last response repeats.
+  // The longest matching prefix is used. All other requests go to the fake node.
   void script(const std::string& prefix, std::deque<http::Response> responses) {
     const std::lock_guard lock{mutex_};
     scripts_[prefix] = std::move(responses);
   }
-  // Returns the requests since the last call, without those that use GET.
+  // Returns the requests received since the last call, except for GET requests.
   std::vector<std::string> take_writes() {
     const std::lock_guard lock{mutex_};
     return std::exchange(writes_, {});
@@ -51,7 +51,8 @@ class ScriptedNodeTest : public ToolTest {
   }
 
   std::string address() const { return to_string(server_->endpoint()); }
-  // Runs the tool and expects the exit code. Columns of the output are separated by one space.
+  // Runs the tool and expects the exit code. Runs of spaces in the output are collapsed to one
+  // space.
   Ran exits(int code, const std::vector<std::string>& arguments) {
     Ran ran = run_tool(arguments, {{"MAINSTAY_ENDPOINTS", address()}});
     EXPECT_EQ(ran.code, code) << testing::PrintToString(arguments) << ": " << ran.out << ran.err;

@@ -1,4 +1,4 @@
-// Three fake nodes that are ready. Node 1 leads.
+// A test fixture with a healthy cluster of three fake voting nodes. Node 1 is the leader.
 #pragma once
 
 #include "tests/unit/tool/fake_node.hpp"
@@ -35,7 +35,7 @@ class ThreeVotersTest : public ToolTest {
     for (std::uint64_t other = 1; other <= 3; ++other)
       view(other).voters_taking_part = takes_part ? 3 : 2;
   }
-  // What nodes of release 0.5.x report.
+  // Makes the nodes report their status as nodes of release 0.5.x do.
   void make_old() {
     for (std::uint64_t id = 1; id <= 3; ++id) {
       view(id).voters = view(id).voters_taking_part = 0;

@@ -1,4 +1,5 @@
-// The tool's records, members and status, against real HTTP servers over the API's fake backend.
+// Tests the tool's commands for records, members and status, against HTTP servers that serve the
+// API from a fake backend.
 #include <thread>
 
 #include "runtime/tls/certificates.hpp"
@@ -76,8 +77,8 @@ TEST_F(ToolTest, OptionsMayStandAnywhere) {
   EXPECT_EQ(tool({"put", "c", "k", "--", "-3"}).code, 0) << "a negative number";
 }
 
-// Runs a command whose deadline passes in the pause after its second attempt. If it passed during
-// an attempt, the outcome could be unknown whatever the node responds.
+// Runs a command whose deadline expires in the pause after its second attempt. If it expired during
+// an attempt, the tool could report an unknown outcome regardless of the node's response.
 Ran run_two_attempts(const std::string& address, std::vector<std::string> arguments) {
   arguments.insert(arguments.end(), {"--endpoint", address, "--deadline", "30s"});
   client::SkippingClock clock;

@@ -1,4 +1,5 @@
-// How the tool asks nodes whose certificates are no good, and what stands in front of them.
+// Tests how the tool handles nodes with untrusted certificates, and endpoints that specify plain
+// HTTP.
 #include "runtime/tls/certificates.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -9,7 +10,7 @@ using testing::HasSubstr;
 
 class TrustTest : public ToolTest {
  protected:
-  // An API over TLS with a certificate for `host`.
+  // Starts a TLS server for the API, with a certificate for `host`.
   std::unique_ptr<http::Server> serve(const std::string& host) {
     const WallTime now = sys::system_clock().wall();
     const std::string name = "api-" + std::to_string(++made_);

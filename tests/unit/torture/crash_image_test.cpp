@@ -1,4 +1,5 @@
-// Recordings made by hand, the disks that may be left of them, and what the store makes of a disk.
+// Tests crash images, the disk states that a power cut can leave. The tests build images from
+// synthetic recordings of file operations, and check that corruption in an image is detected.
 #include "runtime/torture/crash_image.hpp"
 
 #include <fstream>
@@ -35,7 +36,7 @@ class CrashImageTest : public ::testing::Test {
     return *std::move(opened);
   }
 
-  // The content of a file of an image; "-" when it is not there.
+  // Builds an image and returns the content of one of its files, or "-" if the file does not exist.
   std::string built(const CrashImages& images, const std::string& name, Kept kept) {
     fs::remove_all(home_ / "image");
     const auto done = images.build(home_ / "image", kept, random_);

@@ -1,5 +1,5 @@
-// The hook in a real process (scribe.cpp): what it records, and what it does to syncs and to the
-// clock.
+// Tests the torture hook, a library that intercepts system calls, in a real process (scribe.cpp).
+// The tests cover its recording of file operations, and how it changes syncs and the clock.
 #include <cerrno>
 #include <csignal>
 #include <fstream>
@@ -51,7 +51,8 @@ class HookTest : public ::testing::Test {
     return *std::move(process);
   }
 
-  // Its exit code; what it printed is in seconds_, error_, day_seconds_ and allocator_seconds_.
+  // Runs the scribe program and returns its exit code. Its output is parsed into seconds_, error_,
+  // day_seconds_ and allocator_seconds_.
   int run() {
     const int code = start({SCRIBE, (home_ / "data").string()}).wait(patience).value_or(-1);
     std::ifstream{home_ / "output"} >> seconds_ >> error_ >> day_seconds_ >> allocator_seconds_;
@@ -65,7 +66,8 @@ class HookTest : public ::testing::Test {
     return file ? std::string{std::istreambuf_iterator<char>{file}, {}} : "-";
   }
 
-  // What became of a script whose next sync of $0, a file, failed, after so many that did not.
+  // Runs a shell script that receives a file as $0. After `syncs` successful syncs, makes the next
+  // sync fail, and returns how the script reacted.
   SyncFailure fail_next_sync_of(const std::string& script, std::uint64_t syncs, Millis within) {
     const std::string file = (home_ / "data" / "file").string();
     std::ofstream{file} << "content";
@@ -74,7 +76,7 @@ class HookTest : public ::testing::Test {
     while (control_->syncs < syncs && std::chrono::steady_clock::now() < until)
       std::this_thread::yield();
     const SyncFailure failure = fail_next_sync(process, *control_, within);
-    ::kill(-process.id(), SIGKILL);  // with what the script has started
+    ::kill(-process.id(), SIGKILL);  // Kills the script's child processes too.
     return failure;
   }
 

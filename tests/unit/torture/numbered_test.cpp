@@ -1,4 +1,5 @@
-// Rows that were made, compared with rows that are there.
+// Tests Numbered, which compares the rows that a torture worker has written with those it finds
+// later.
 #include <gtest/gtest.h>
 
 #include "runtime/torture/worker.hpp"

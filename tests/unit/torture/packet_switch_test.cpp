@@ -1,4 +1,5 @@
-// The switch between two ends that are sockets here, which keep packets apart as TUN devices do.
+// Tests the packet switch between two hosts. Sockets stand in for the TUN devices, and preserve
+// packet boundaries in the same way.
 #include "runtime/torture/packet_switch.hpp"
 
 #include <array>
@@ -54,7 +55,7 @@ class PacketSwitchTest : public ::testing::Test {
               static_cast<ssize_t>(bytes.size()));
   }
 
-  // "" when nothing comes within `wait_ms`.
+  // Returns the next packet, or "" if none arrives within `wait_ms`.
   std::string receive(std::size_t at, int wait_ms = 2000) const {
     pollfd polled{ours_[at], POLLIN, 0};
     std::array<char, 200> bytes{};

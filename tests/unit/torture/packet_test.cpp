@@ -11,7 +11,8 @@ std::string bytes_of(std::initializer_list<int> values) {
   return bytes;
 }
 
-// 10.77.0.1:1000 to 10.77.0.2:7401, sequence 0x01020304, acknowledged 0x0a0b0c0d, "hello".
+// Returns a TCP packet from 10.77.0.1:1000 to 10.77.0.2:7401, with the sequence number 0x01020304,
+// the acknowledgement number 0x0a0b0c0d and the payload "hello".
 std::string segment(int flags) {
   return bytes_of({0x45, 0, 0, 45, 0, 1, 0x40, 0, 64, 6, 0, 0, 10, 77, 0, 1, 10, 77, 0, 2}) +
          bytes_of({0x03, 0xE8, 0x1C, 0xE9,  1, 2,   3, 4, 10, 11,
@@ -21,7 +22,7 @@ std::string segment(int flags) {
 
 constexpr int ack = 0x10, syn = 0x02, rst = 0x04;
 
-// The checksum over the pseudo header and the segment of a correct packet is 0 when complemented.
+// Returns the checksum over the TCP pseudo header and the segment. It is 0 for a correct packet.
 std::uint16_t tcp_sum(const std::string& packet) {
   const std::string pseudo = packet.substr(12, 8) + bytes_of({0, 6, 0, 20});
   return internet_checksum(pseudo + packet.substr(20));

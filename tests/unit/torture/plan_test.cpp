@@ -58,8 +58,8 @@ TEST(PlanTest, OneWayIsDrawnInBothDirections) {
   EXPECT_EQ(deaf.size(), 2U);
 }
 
-// Each node comes back as either program, alone and beside either; and the faults are those of a
-// run with one program.
+// With two daemon programs, the plan must restart the nodes with every combination of them. Apart
+// from that, its faults must be the same as in a run with one program.
 TEST(PlanTest, TwoProgramsMixInEveryWay) {
   const Millis length{3'600'000};
   const auto plan = make_plan({11, 3, length, true});

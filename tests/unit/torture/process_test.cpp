@@ -34,7 +34,7 @@ TEST_F(ProcessTest, TellsItsExitCodeAndKeepsItsOutput) {
   EXPECT_EQ((std::string{std::istreambuf_iterator<char>{file}, {}}), "hello\n");
 }
 
-// They would lead a node to the data of another one.
+// Inherited MAINSTAY_* variables could point a test node at the data directory of a real node.
 TEST_F(ProcessTest, OptionsOfANodeDoNotComeFromOutside) {
   ::setenv("MAINSTAY_DATA_DIRECTORY", "/var/lib/mainstay", 1);
   Process process = start("echo \"<$MAINSTAY_DATA_DIRECTORY>\"");

@@ -1,4 +1,4 @@
-// Each test plants one violation in a correct history, and expects the check that must find it.
+// Each test adds one violation to a correct history, and expects the responsible check to find it.
 #include "runtime/torture/region_history.hpp"
 
 #include <gmock/gmock.h>
@@ -15,7 +15,8 @@ using ::testing::IsEmpty;
 
 class RegionHistoryTest : public ::testing::Test {
  protected:
-  // Both regions replaced n1, and south won. North deleted d1. The counter was raised twice.
+  // In the correct history, both regions overwrote the value n1, and south's write won. North
+  // deleted the value d1. The counter was incremented twice.
   RegionHistoryTest() {
     for (const char* name :
          {check::equal, check::traced, check::replaced, check::concurrent, check::merged,

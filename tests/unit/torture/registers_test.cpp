@@ -1,4 +1,5 @@
-// What clients saw, and that an answer which no order explains fails the check.
+// Tests the linearizability check on the responses that clients received. A response that no order
+// of the operations can explain must fail the check.
 #include "runtime/torture/registers.hpp"
 
 #include <gtest/gtest.h>
@@ -44,7 +45,8 @@ class RegistersTest : public ::testing::Test {
 TEST_F(RegistersTest, AnHonestHistoryPasses) {
   happen(Millis{1}, 0, put(7), answer(201, 10, 20, 1));
   happen(Millis{2}, 0, {}, answer(200, 30, 40, 1, "7"));
-  happen(Millis{3}, 0, put(8), answer(0, 50, 90, 0));  // unknown, and it did happen
+  // The outcome is unknown, but the write took effect.
+  happen(Millis{3}, 0, put(8), answer(0, 50, 90, 0));
   happen(Millis{4}, 0, {}, answer(200, 100, 110, 2, "8"));
   history_.judge_rest();
   EXPECT_TRUE(result().passed());

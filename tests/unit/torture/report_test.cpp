@@ -129,7 +129,8 @@ TEST(ReportTest, AnExerciseShowsItsStepsAndBothReleases) {
   EXPECT_NE(verdict_text(exercise).find(
                 "0.5.1 beside 0.5.0: writes are slower, reads are not surely different\n"),
             std::string::npos);
-  exercise.speeds.push_back(exercise.speeds[1]);  // a turn of the earlier release that is as slow
+  // Add a measurement of the earlier release that is just as slow.
+  exercise.speeds.push_back(exercise.speeds[1]);
   EXPECT_NE(verdict_text(exercise).find("writes are not surely different"), std::string::npos);
 }
 

@@ -1,6 +1,7 @@
-// What hook_test.cpp records: a program that writes, syncs and renames in the directory it is
-// given, as a node does. Prints the wall clock, what its last sync returned, and the time of day
-// as an ordinary thread sees it, then as one of the allocator.
+// A helper program that hook_test.cpp runs under the torture hook. It writes, syncs and renames
+// files in the given directory, as a node does. It prints the wall clock and the errno of a failed
+// call (or 0). It then prints the time of day twice: as an ordinary thread, and under the name of
+// jemalloc's background thread.
 #include <cerrno>
 #include <cstdio>
 #include <ctime>

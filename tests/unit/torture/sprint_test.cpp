@@ -9,7 +9,7 @@
 namespace mainstay::torture {
 namespace {
 
-// A node that acknowledges writes and has no record.
+// Starts a fake node that acknowledges every write but stores nothing.
 std::unique_ptr<http::Server> forgetful_node() {
   http::ServerOptions options;
   options.listen = {"127.0.0.1", 0};

@@ -12,7 +12,7 @@
 namespace mainstay::torture {
 namespace {
 
-// Its node dates every write with this machine's time, and reports `revision_`.
+// The fixture's fake node stamps every write with this machine's time, and reports `revision_`.
 class TimeProbeTest : public ::testing::Test {
  protected:
   TimeProbeTest() {

@@ -28,7 +28,8 @@ TEST_F(TimelineTest, ARequestWithoutAnAnswerInTimeIsLate) {
 
 TEST_F(TimelineTest, AGapLiesBetweenAcknowledgedWritesOfAnybody) {
   for (std::int64_t ms = 0; ms <= 2000; ms += 10) write(ms, ms + 1);
-  timeline_.ended(at(2100), at(2200), RequestEnd::read);  // ends no gap of writes
+  // A read does not end a gap in the writes.
+  timeline_.ended(at(2100), at(2200), RequestEnd::read);
   write(2400, 2751);
   write(2751, 2760);
   ASSERT_EQ(timeline_.gaps().size(), 1U);
@@ -38,7 +39,8 @@ TEST_F(TimelineTest, AGapLiesBetweenAcknowledgedWritesOfAnybody) {
   EXPECT_EQ(timeline_.longest_request(Millis{2000}, Millis{2999}), Millis{351});
 }
 
-// An outage counts by its length, not once for each client that waits for its end.
+// The requests that a waiting client could not send count as late too. An outage is therefore
+// weighted by its length, instead of counting once per waiting client.
 TEST_F(TimelineTest, WhatAClientDidNotSendWhileItWaitedIsLateAsWell) {
   write(0, 3000);
   const auto waited = static_cast<std::uint64_t>((Millis{3000} - in_time) / pace);
@@ -61,7 +63,7 @@ TEST_F(TimelineTest, AGapThatNoWriteEndedEndsWithTheLoad) {
 TEST_F(TimelineTest, ReadsHaveGapsOfTheirOwnAndErrorsTheirTimes) {
   write(0, 10);
   timeline_.ended(at(0), at(20), RequestEnd::read);
-  timeline_.ended(at(20), at(300), RequestEnd::error);  // ends no gap
+  timeline_.ended(at(20), at(300), RequestEnd::error);  // An error does not end a gap.
   write(300, 310);
   timeline_.ended(at(300), at(420), RequestEnd::read);
   timeline_.ended(at(20), at(900), RequestEnd::nothing);

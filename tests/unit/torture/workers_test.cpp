@@ -1,4 +1,4 @@
-// What the workers demand at the end, of nodes that are HTTP servers here.
+// Tests the final checks of the torture workers, against HTTP servers that stand in for nodes.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -17,7 +17,7 @@ class WorkersTest : public ::testing::Test {
       evidence_.expect(name, "rows");
   }
 
-  // A node that says this to everything.
+  // Adds a fake node that responds to every request with `body`.
   void add_node(const std::string& body) {
     http::ServerOptions options;
     options.listen = {"127.0.0.1", 0};
@@ -66,7 +66,7 @@ TEST_F(WorkersTest, AFeedThatDoesNotGoOnIsAFinding) {
 }
 
 TEST_F(WorkersTest, AChangeThatNoFeedShowsIsAFinding) {
-  // A node that answers everything alike: with a page of the feed and one of records.
+  // The node has only one response, so it serves as both a page of the feed and a page of records.
   add_node(R"({"changes":[
       {"revision":1,"position":0,"of":1,"collection":"torture-registers","key":"r","version":1},
       {"revision":3,"position":0,"of":1,"collection":"torture-registers","key":"r","version":3}],

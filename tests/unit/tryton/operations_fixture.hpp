@@ -1,4 +1,5 @@
-// A fake Tryton with the workflows of its documents. The parameter says whether it loses responses.
+// A test fixture with a fake Tryton ERP that implements the workflows of its documents. The test
+// parameter selects whether the ERP loses responses.
 #pragma once
 
 #include <fmt/format.h>
@@ -57,7 +58,8 @@ class TrytonOperations : public testing::TestWithParam<bool> {
   Value row_of(const std::string& model, const Value& id) {
     return erp_.found_unlocked(model, {clause("id", "=", id), {}, {}, {}}).items().at(0);
   }
-  // A list of moves is changed by the actions of Tryton's One2Many fields.
+  // Implements Tryton's `write` method. An array value is a list of One2Many actions (add, delete,
+  // write, copy or create) on the linked stock moves.
   void write(const std::string& model, Value row, const Value& values) {
     for (const auto& [name, value] : values.members()) {
       if (!value.is(json::Type::array))
@@ -125,7 +127,8 @@ class TrytonOperations : public testing::TestWithParam<bool> {
     add_move(R"({"id":2,"purchase":1})");
     add_move(R"({"id":3})");
   }
-  // Two order lines, whose inventory moves copy what was received.
+  // Sets up a purchase with two lines, one of them in grams. Receiving the shipment creates an
+  // inventory move as a copy of each incoming move.
   void plan_mixed_purchase(Id in_grams) {
     plan_purchase();
     add_move(R"({"id":4,"purchase":1})");
@@ -157,7 +160,8 @@ class TrytonOperations : public testing::TestWithParam<bool> {
              {{"complete_lines", "draft", "draft"}, {"confirm", "draft", "done"}});
   }
 
-  // Repeats the operation while its outcome is unknown, and then once more. Returns the detail.
+  // Applies the outbound operation, and retries it while its outcome is unknown. Then applies it
+  // once more to check that it is idempotent. Returns the result's detail text.
   std::string run(const std::string& type, std::string_view document,
                   Verdict expected = Verdict::done) {
     const integration::Effect effect{
@@ -177,7 +181,7 @@ class TrytonOperations : public testing::TestWithParam<bool> {
     EXPECT_EQ(erp_.rows(model), 1U);
     return json::canonical_text(rpc_.read(model, {1}, {}).value().at(0));
   }
-  // Each move as "quantity from>to", followed by one more field.
+  // Returns each linked move as "quantity from>to", followed by the value of `field`.
   Texts moves(const std::string& model, const std::string& link, const std::string& field) {
     Texts all;
     for (const Id id : ids_at(json_of(stored(model)), link)) {

@@ -1,4 +1,5 @@
-// What each outbound operation leaves in the ERP. Every test also runs with lost responses.
+// Tests the data that each outbound operation leaves in the ERP. Every test also runs with lost
+// responses.
 #include "tests/actor/adapters/notice_board.hpp"
 #include "tests/unit/tryton/operations_fixture.hpp"
 

@@ -22,7 +22,7 @@ std::string difference_of(const Answers& earlier, const Answers& later) {
   return first_difference(earlier, later, earlier);
 }
 
-// A timeline with commits of these revisions.
+// Returns a state that contains one commit for each of these revisions.
 record::MemoryState timeline_of(const std::vector<record::Revision>& revisions) {
   record::MemoryState state;
   for (const record::Revision revision : revisions)
@@ -82,7 +82,8 @@ TEST(Answers, ShowNoNamesOfUsersAndDependOnTheSalt) {
   EXPECT_NE(record_of("", "7", "one"), record_of("", "7", "another"));
 }
 
-// Another release has its own copy of this code: what differs here takes every upgrade back.
+// During an upgrade, different releases compare these digests. A change to them would make every
+// upgrade roll back.
 TEST(Answers, AreComputedTheSameByEveryRelease) {
   EXPECT_EQ(json::to_text(to_value(page_of(two_records))),
             R"({"list":{"/records/key":"cf4572b7898a650c","/records/value":"0bdddf554886c607"}})");

@@ -30,7 +30,8 @@ TEST_F(InstallationTest, ATrialIsKeptUntilItIsSettled) {
   EXPECT_EQ(installation->choice().trial, "0.5.2");
   EXPECT_EQ(installation->choice().settled, "0.5.1");
   ASSERT_TRUE(installation->tell_ready());
-  EXPECT_FALSE(installation->choice().ready);  // it was the other one
+  // The report came from 0.5.1, not from the trial release.
+  EXPECT_FALSE(installation->choice().ready);
   ASSERT_TRUE(installation->choose("0.5.2"));
   EXPECT_EQ(installation->choice(), Choice{.settled = "0.5.2"});
 }

@@ -1,4 +1,4 @@
-// A node's directory with releases beside it whose daemons are shell scripts.
+// A test fixture with a node's directory and installed releases, whose daemons are shell scripts.
 #pragma once
 
 #include <cstdlib>
@@ -30,7 +30,8 @@ class InstalledReleases {
   }
 
   mainstay::testing::TemporaryDirectory scratch;
-  std::unique_ptr<Installation> installation;  // of release 0.5.1
+  // The installation as seen by a process of release 0.5.1.
+  std::unique_ptr<Installation> installation;
 };
 
 }  // namespace mainstay::upgrade

@@ -9,12 +9,14 @@
 namespace mainstay::upgrade {
 namespace {
 
-// Three hosts of different speed that share what makes them all slower at times.
+// Simulates the latencies of three hosts of different speed. Random noise that is common to all
+// hosts slows them down together at times.
 class Plant {
  public:
   explicit Plant(std::uint64_t seed) : random_{seed} {}
 
-  // `times`: how long the new release takes, of what the old one did.
+  // Simulates an upgrade of the first node, and returns the verdict. `times` is the latency of the
+  // new release relative to the old one. `alone` is the spread of each node's own noise.
   Judgement upgrade(double times, std::size_t windows = 2 * windows_needed, double alone = 0.08) {
     std::vector<std::vector<Window>> nodes(3);
     for (std::size_t number = 0; number < windows; ++number) {
@@ -32,7 +34,7 @@ class Plant {
   }
 
  private:
-  // Around 1; `spread` is the standard deviation of its logarithm.
+  // Returns a log-normal factor around 1. `spread` is the standard deviation of its logarithm.
   double noise(double spread) {
     double sum = 0;
     for (int i = 0; i < 12; ++i) sum += static_cast<double>(random_.between(0, 1'000'000)) / 1e6;
@@ -110,8 +112,9 @@ TEST(Judge, HasNoVerdictOnTooLittle) {
   EXPECT_EQ(judge({}, {}, "0.5.2").verdict, Verdict::incomparable);
 }
 
-// A process takes 45 MiB at first, and 110 when it has run for a while. This one has run for `age`
-// windows at the first of them, and is started anew at `restart`.
+// Returns the measurement windows of a node without a leak. Its process uses 45 MiB at first, and
+// 110 MiB after a while. The process is `age` windows old at the start, and restarts at window
+// `restart`.
 std::vector<Window> healthy(std::uint64_t age, std::uint64_t restart,
                             const std::string& release = "0.5.1") {
   std::vector<Window> windows;
@@ -124,7 +127,8 @@ std::vector<Window> healthy(std::uint64_t age, std::uint64_t restart,
   return windows;
 }
 
-// Whichever of the processes are young, before the upgrade or during it.
+// No combination of process ages and restart times, before or during the upgrade, may look like a
+// leak.
 TEST(Judge, TakesNoNodeThatWasStartedAnewForOneThatLeaks) {
   for (const std::uint64_t age : {0U, 100U})
     for (const std::uint64_t age_of_others : {0U, 100U})

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Millis watch{1'000};
 
-// Three nodes that do what the plan says, at once unless a test holds them up.
+// Simulates three nodes that follow the upgrade plan immediately, unless a test delays them.
 class PlanTest : public ::testing::Test {
  protected:
   PlanTest() {
@@ -36,7 +36,7 @@ class PlanTest : public ::testing::Test {
       one.ready_since = now;
     }
   }
-  // Goes on for so long, a step a second.
+  // Advances the simulation by `time`, in steps of one second.
   void pass(Millis time) {
     for (Millis gone{}; gone < time; gone += Millis{1'000}) {
       obey();
@@ -45,7 +45,7 @@ class PlanTest : public ::testing::Test {
       most_between = std::max(most_between, between());
     }
   }
-  // Nodes that do not run what the others do, beside those that the plan has finished with.
+  // Counts the nodes that do not yet run the release that the plan assigns to them.
   std::uint64_t between() const {
     return static_cast<std::uint64_t>(std::count_if(
         facts.hosts.begin(), facts.hosts.end(),
@@ -96,7 +96,7 @@ TEST_F(PlanTest, TheClusterGoesToTheVersionThatAllKnowBeforeItEnds) {
   EXPECT_EQ(plan.why, "");
 }
 
-// This release knows version 2.
+// The target release supports cluster versions only up to 2.
 TEST_F(PlanTest, NoNodeGoesToAReleaseThatCannotReadWhatIsStored) {
   facts.version = 3;
   for (Host& one : facts.hosts) one.stored = 3;

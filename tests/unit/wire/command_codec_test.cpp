@@ -77,7 +77,7 @@ TEST(CommandCodec, EveryTruncationIsCorrupt) {
     ASSERT_EQ(decode_batch(Bytes{good.substr(0, size)}).error().code, Errc::corrupt) << size;
 }
 
-// A batch that `change` made too large somewhere.
+// Applies `change`, which makes one part of a command too large. Returns the decoder's error code.
 template <class Change>
 Errc refusal_of(Change change) {
   record::Batch batch{NodeId{1}, BootId{1}, 1, {transaction()}};

@@ -84,7 +84,8 @@ TEST(LogCodec, SmallValuesKeepEveryField) {
 }
 
 TEST(LogCodec, FieldsThatALaterReleaseAddedAreIgnored) {
-  // A hard state with more fields than this release knows: the first two stand where ours do.
+  // Simulates a later release's hard state with a SnapshotMeta, whose first two fields have the
+  // same layout as a hard state's, and which has additional fields.
   struct Later {
     static std::string hard_state() {
       return encode_sealed<schema::SnapshotMeta>(SealKind::hard_state, 64,

@@ -1,4 +1,4 @@
-// Values that several codec tests use.
+// Sample commands, batches and memberships that several codec tests share.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ inline record::Command put(std::string operation, std::string value) {
   return command;
 }
 
-// Every part of a command, each field away from its default.
+// Returns a command that uses every part of the format, with non-default values in the fields.
 inline record::Command transaction() {
   record::Command command = put("op-2", R"({"a":2})");
   record::RecordCheck check{"stock", "x", {}};
@@ -67,7 +67,7 @@ inline bool lies_in(std::string_view part, std::string_view whole) {
   return part.data() >= whole.data() && part.data() + part.size() <= whole.data() + whole.size();
 }
 
-// Every way to flip one bit of `good`.
+// Calls `check` once for each bit of `good`, with a copy in which that bit is flipped.
 template <class Check>
 void for_each_flipped_bit(const std::string& good, Check check) {
   for (std::size_t bit = 0; bit < good.size() * 8; ++bit) {

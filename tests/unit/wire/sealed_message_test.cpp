@@ -34,7 +34,7 @@ TEST(SealedMessage, BytesDoNotDependOnTheGuessedRoom) {
   EXPECT_TRUE(decode_batch(Bytes{expected}));
 }
 
-// Reads value and its size only, as a decoder would.
+// Decodes a record as a real decoder would, but returns only the size of its value.
 Result<std::size_t> value_bytes(const std::string& bytes) {
   return decode_sealed<schema::Record, std::size_t>(
       SealKind::record, bytes, any_size,
@@ -69,11 +69,11 @@ TEST(SealedMessage, TableThatDoesNotFitTheSizeIsCorrupt) {
 
 TEST(SealedMessage, PointerOutOfTheMessageIsCorrupt) {
   std::string bytes = record_bytes();
-  put_word(bytes, message_offset, 0x0001000400ffff00);  // root struct far behind the end
+  put_word(bytes, message_offset, 0x0001000400ffff00);  // A root pointer far past the end.
   EXPECT_EQ(value_bytes(bytes).error().code, Errc::corrupt);
 }
 
-// A small message that says the same megabytes again and again.
+// With aliased pointers, a small message can make a decoder read the same data many times.
 TEST(SealedMessage, PointersThatAliasEachOtherEndAtTheTraversalLimit) {
   const std::string good =
       encode_sealed<schema::LogBatch>(SealKind::log_batch, 64, [](schema::LogBatch::Builder out) {
@@ -81,8 +81,8 @@ TEST(SealedMessage, PointersThatAliasEachOtherEndAtTheTraversalLimit) {
         batches.set(199, data_of(std::string(4000, 'x')));
       });
   std::string bytes = good;
-  // Each list element is a pointer word; point all of them at the data of the last, counted from
-  // the word behind the pointer.
+  // Each list element is a pointer word. Point all of them at the data of the last element. A
+  // pointer's offset is relative to the word that follows it.
   const std::size_t list = bytes.size() - 4000 - 200 * 8;
   for (std::size_t i = 0; i < 199; ++i) {
     std::uint64_t last = 0;

@@ -1,6 +1,6 @@
-// What the edge takes, every node must be able to read back: a committed entry that cannot be
-// decoded stops them all. So the limits of record::validate() and those of the codec are compared
-// here, with commands that go to the edges of the former and a little beyond.
+// Every node must be able to decode each command that passes validation, because a committed entry
+// that cannot be decoded stops all nodes. These tests therefore compare the limits of
+// record::validate() with those of the codec, using commands at and slightly beyond the limits.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ std::size_t draw(std::size_t low, std::size_t high) {
 bool one_in(std::size_t n) {
   return draw(1, n) == 1;
 }
-// Small, or at the limit, or, now and then, beyond it.
+// Draws a size that is usually small, often exactly `most`, and occasionally one more than that.
 std::size_t size_to(std::size_t most) {
   if (one_in(3)) return most;
   return one_in(60) ? most + 1 : draw(0, std::min<std::size_t>(most, 3));

@@ -1,4 +1,5 @@
-// Builds workbooks for tests from the XML of their rows, including ones that no program would save.
+// Builds Excel (.xlsx) workbooks for tests from the XML of their rows. It can also build unusual
+// workbooks that no spreadsheet program would save.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace mainstay::workbook {
 
-// A ZIP archive without compression.
+// Returns an uncompressed ZIP archive of the given files.
 inline std::string zip_of(const std::map<std::string, std::string>& parts) {
   const auto bytes = [](std::uint64_t value, int count) {
     std::string out;
@@ -31,8 +32,8 @@ inline std::string zip_of(const std::map<std::string, std::string>& parts) {
          bytes(parts.size(), 2) + bytes(directory.size(), 4) + bytes(files.size(), 4) + bytes(0, 2);
 }
 
-// A row of cells without references. Each is XML if it starts with '<', a number if it starts with
-// a digit, and otherwise text.
+// Returns the XML of a row whose cells have no cell references (such as "A1"). A cell is raw XML if
+// it starts with '<', a number if it starts with a digit, and otherwise text.
 inline std::string row_xml(const std::vector<std::string>& cells) {
   std::string xml = "<row>";
   for (const std::string& cell : cells) {
@@ -55,10 +56,11 @@ struct TestSheet {
 
 struct TestBook {
   std::vector<TestSheet> sheets;
-  std::string strings = {};     // The <si> elements.
-  std::string properties = {};  // Elements of xl/workbook.xml.
+  std::string strings = {};     // The <si> elements of the shared string table.
+  std::string properties = {};  // Additional elements for xl/workbook.xml.
 
-  // Style 1 is a date, and style 2 has five digits.
+  // Returns the workbook's files by path. Cell style 1 is a date, and style 2 pads a number to five
+  // digits.
   std::map<std::string, std::string> parts() const {
     const auto link = [](const std::string& id, const std::string& type, const std::string& to) {
       return "<Relationship Id='" + id + "' Type='x/" + type + "' Target='" + to + "'/>";

@@ -11,7 +11,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using Lines = std::vector<std::string>;
 
-// The header and the rows as CSV. A fault or an error takes the place of a row.
+// Returns the header and the rows as CSV lines. An invalid row is replaced by its error message.
 Lines lines_of(std::string bytes, WorkbookForm form = {}, text::TableForm wanted = {}) {
   wanted.keep_text = true;
   const auto book = Workbook::open(Bytes::of(std::move(bytes)), std::move(form), wanted);

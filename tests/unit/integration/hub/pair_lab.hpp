@@ -1,4 +1,5 @@
-// Two paired regions in memory that run the hub's workers against one counterpart.
+// A test fixture with two paired regions in memory, north and south. Both can run the integration
+// hub's workers against the same simulated external system (`counterpart`).
 #pragma once
 
 #include "runtime/integration/hub/doubt.hpp"
@@ -17,6 +18,7 @@ struct PairTest : testing::Test {
     definition.effects.lanes = 1;
   }
 
+  // Runs the command, and fails the test if the region rejects it.
   static void must(LabHub& region, record::Command command) {
     const record::Outcome outcome = region.run(std::move(command));
     EXPECT_FALSE(outcome.refused) << outcome.detail;
@@ -33,7 +35,7 @@ struct PairTest : testing::Test {
             .newest_version = region.version,
             .now_millis = static_cast<std::uint64_t>(now.count())};
   }
-  // Merges the next `commits` commits of `from`.
+  // Replicates the next `commits` commits of region `from` to region `to`.
   static void send(LabHub& from, LabHub& to, std::size_t commits = record::page_commits_max) {
     record::PageRequest request;
     request.after = record::read_pairing(to.state).position;
@@ -44,6 +46,7 @@ struct PairTest : testing::Test {
     region.put("orders", id, R"({"id":")" + id + R"(","state":")" + state + R"("})");
   }
 
+  // Pairs the regions. South starts from a copy of north's data, as if it had restored a backup.
   void pair() {
     must(north, record::pair_regions("north", "south"));
     south.state = north.state;
@@ -53,6 +56,8 @@ struct PairTest : testing::Test {
     must(south, record::join_region("south", copied));
     exchange();
   }
+  // Replicates in both directions for three rounds, with a heartbeat from each region in each
+  // round.
   void exchange() {
     for (int round = 0; round < 3; ++round) {
       for (LabHub* region : {&north, &south}) must(*region, record::region_heartbeat());
@@ -60,6 +65,7 @@ struct PairTest : testing::Test {
       send(south, north);
     }
   }
+  // Advances both clocks. Each paired region that is not lost then commits a heartbeat.
   void pass(Millis time) {
     for (LabHub* region : {&north, &south}) {
       region->advance(time);
@@ -71,7 +77,7 @@ struct PairTest : testing::Test {
     must(from, record::hand_over(false));
     exchange();
   }
-  // North stops without sending anything more, and south takes over.
+  // Simulates the loss of north. After 31 seconds without replication, south takes over as primary.
   void lose_north() {
     lost = &north;
     for (int second = 0; second < 31; ++second) pass(Millis{1'000});
@@ -82,12 +88,13 @@ struct PairTest : testing::Test {
     exchange();
   }
 
-  // As a host does before it starts workers.
+  // Begins an epoch for the adapter and prepares its rows, as a node does before it starts workers.
   Tenure start(LabHub& region) {
     Tenure tenure = region.begin("erp");
     write(region, prepare_adapter(region.state, definition, region.wall()));
     return tenure;
   }
+  // Runs the worker until it has no more work.
   template <class Worker>
   static void drain(Worker& worker) {
     for (int i = 0; i < 1'000; ++i) {
@@ -101,7 +108,8 @@ struct PairTest : testing::Test {
     Exporter exporter{definition, start(region), region};
     drain(exporter);
   }
-  // Runs new workers for some seconds.
+  // Creates an exporter and a delivery worker (Lane), and runs them for `seconds` of simulated
+  // time.
   void work(LabHub& region, int seconds = 0) {
     const Tenure tenure = start(region);
     Exporter exporter{definition, tenure, region};

@@ -1,4 +1,5 @@
-// The canonical collections in memory, with the example mappings and the answers.
+// A test fixture that holds the canonical collections (orders, stock moves and so on) in memory. It
+// imports messages with the example mappings, and runs business queries on the result.
 #pragma once
 
 #include <fstream>
@@ -39,7 +40,8 @@ struct PlantLab : SourceTest {
     cluster.advance(Millis{2'000});
     cluster.put(collection, key, value);
   }
-  // The adapter "erp" receives the example's sample, with these fields changed.
+  // Imports the sample message of the named example through the adapter "erp". `fields` lists JSON
+  // fields that override those of the sample.
   void receive(const std::string& example, const std::string& fields) {
     definition.source->types[example] =
         lab_mapping(file_text("config/examples/adapters/" + example + ".json"));
@@ -51,7 +53,7 @@ struct PlantLab : SourceTest {
     give(message);
     run();
   }
-  // A negative quantity leaves the bin.
+  // Posts a stock move into bin A, or out of it if the quantity is negative.
   void move(int quantity, const std::string& unit, const std::string& data = "") {
     cluster.advance(Millis{2'000});
     const std::string ends = quantity < 0
@@ -66,6 +68,7 @@ struct PlantLab : SourceTest {
                          record::post_action("stock_moves", key, json::parse(entry).value())))
                      .refused);
   }
+  // Returns the reason of each open dead letter, one per line.
   std::string open_letters() const {
     std::string reasons;
     scan_open(cluster.state, hub::letters, "erp", [&](auto, const json::Value& row, const auto&) {
@@ -75,7 +78,8 @@ struct PlantLab : SourceTest {
     return reasons;
   }
 
-  // Returns these cells of each row, and then the gaps. Each slice is as short as possible.
+  // Runs a query to its end, in the smallest possible steps. Returns the given cells of each result
+  // row, followed by the gaps (missing data) that the response reports.
   std::string answer_of(const answers::QuestionPtr& question,
                         const std::vector<std::string>& cells) {
     while (!question->advance(cluster.state, 1).value()) continue;
@@ -88,7 +92,8 @@ struct PlantLab : SourceTest {
       all += " " + text_of(gap, "code") + ":" + json::items_at(gap, "names").at(0).text();
     return all.erase(0, 1);
   }
-  // No node hosts the lab's adapter, so a source would count as stopped.
+  // Returns the context for a query. Its adapter has no source, because no node hosts the adapter,
+  // and the query would therefore report the source as stopped.
   answers::Asker asker() const {
     const auto adapter = std::make_shared<AdapterDefinition>();
     adapter->name = definition.name;
@@ -106,7 +111,7 @@ struct PlantLab : SourceTest {
                      {"/key", "/progress", "/lines/0/shipped", "/lines/1/shipped"});
   }
 
-  std::string hidden;  // The collection that the token may not read.
+  std::string hidden;  // The collection that the caller of a query may not read.
   json::Value answer;
 };
 

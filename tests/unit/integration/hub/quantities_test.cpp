@@ -1,4 +1,5 @@
-// Units, lines and copies, as derived fields, answers, reconciliations and purges see them.
+// Tests how derived fields, business queries, reconciliations and purges handle units, order lines
+// and copies of documents.
 #include "runtime/integration/hub/purge/purge.hpp"
 #include "tests/unit/integration/hub/plant_lab.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
@@ -13,7 +14,8 @@ struct Quantities : PlantLab {
     put("items", key,
         R"({"item":"BOLT","unit":"C62","conversions":[{"unit":"BX","quantity":")" + size + "\"}]}");
   }
-  // Takes lines such as "BOLT 2 BX NUT 1 EA", and numbers them.
+  // Builds numbered order lines from triples of item, quantity and unit, such as "BOLT 2 BX NUT 1
+  // EA". `field` names the JSON field that holds the quantity.
   static std::string lines(const std::string& words, const std::string& field) {
     using json::Value;
     std::istringstream in{words};

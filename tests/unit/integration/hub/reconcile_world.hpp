@@ -1,4 +1,5 @@
-// A cluster of one in memory and a counterpart that a test owns, for the tests of reconciliation.
+// The fixture for reconciliation tests: a single-node cluster in memory, and a fake external system
+// whose contents the test controls.
 #pragma once
 
 #include <map>
@@ -18,6 +19,7 @@ inline json::Value parsed(std::string_view text) {
   return json::parse(text).value();
 }
 
+// A cluster that applies each command immediately. Waiting only advances a simulated clock.
 class MemoryPort final : public cluster::Port {
  public:
   Result<record::Outcome> commit(record::Command command) override {
@@ -55,7 +57,8 @@ class MemoryPort final : public cluster::Port {
   OneView view_;
 };
 
-// {"key":…,"value":…,"as":"put|merge|remove"} as it stands; {"bad":…} is refused.
+// Maps a document {"key":…,"value":…} directly to a record. The optional field "as" is "merge" or
+// "remove", and the default is a put. A document with the field "bad" is rejected.
 class PlainMapping final : public Mapping {
  public:
   explicit PlainMapping(std::string collection) : collection_{std::move(collection)} {}
@@ -77,7 +80,7 @@ class PlainMapping final : public Mapping {
   std::string collection_;
 };
 
-// What the counterpart holds: documents by its own ids.
+// The fake external system. It holds documents under its own IDs, and returns three per page.
 class Counterpart final : public Adapter {
  public:
   AdapterTraits traits() const override { return {true, true, idempotent}; }
@@ -135,7 +138,7 @@ struct ReconcileWorld {
     record::Action action{kind, collection, key, value.empty() ? Bytes{} : Bytes{value}};
     const auto outcome = port.commit(record::single(std::move(action))).value();
     ASSERT_MSG(!outcome.refused, outcome.detail.c_str());
-    // Indexes are built with the entries that follow.
+    // Indexes are built while later log entries are applied, so apply an empty entry.
     record::apply_nothing(*port.state, port.declarations, port.state->counters().applied_index + 1,
                           1, {1'000'000'000});
   }
@@ -154,11 +157,12 @@ struct ReconcileWorld {
            R"({"quantity":")" + quantity + R"(","item":")" + item + R"(","lot":")" + lot +
                R"(","from":{"location":")" + from + R"("},"to":{"location":")" + to + R"("}})");
   }
-  // The same order on both sides.
+  // Stores the same order in the cluster and in the external system.
   void both(const std::string& key, const std::string& value) {
     put("orders", key, value);
     there.put("id-" + key, key, value);
   }
+  // Stores the row of an outbound operation that was created from the given source record.
   void effect(const std::string& key, const std::string& source_collection,
               const std::string& source_key, EffectState state, std::uint64_t revision = 1) {
     EffectRow row;
@@ -175,7 +179,7 @@ struct ReconcileWorld {
   std::optional<json::Value> row(const std::string& collection, const std::string& key) {
     return find_value(*port.state, collection, key);
   }
-  // kind and key of the discrepancies in this state.
+  // Returns a map from record key to discrepancy kind, for the discrepancies in the given state.
   std::map<std::string, std::string> found(const std::string& state = "open") {
     std::map<std::string, std::string> found;
     port.state->scan_records(

@@ -24,7 +24,8 @@ struct HubRegionsTest : PairTest {
   static std::uint64_t number(LabHub& region, const std::string& name) {
     return HubNumbers{region.begin("erp"), region}.number_of("s", name).value().value_or(0);
   }
-  // Leaves the doubt with nothing else to wait for.
+  // Advances the adapter's verification after a take-over. The definition has no source and no
+  // exports, so the verification does not wait for these.
   void tend(LabHub& region) {
     AdapterDefinition plain;
     plain.name = "erp";

@@ -1,4 +1,5 @@
-// A source whose mapping has no sequence, and the events that make it read messages again.
+// A test fixture for a source that reads messages a second time, such as after a restore or a reset
+// of its position. Its mapping has no sequence number that would reveal a message as old.
 #pragma once
 
 #include "runtime/integration/hub/doubt.hpp"
@@ -19,9 +20,11 @@ struct RereadTest : SourceTest {
     for (record::Action& action : actions)
       ASSERT_FALSE(cluster.run(record::single(std::move(action))).refused);
   }
+  // Changes the order as a client would, without a message.
   void correct(const std::string& id) {
     write({patch_action("orders", id, json::parse(R"({"state":"corrected"})").value())});
   }
+  // Advances time past the inbox's retention period. The writes confirm that the time has passed.
   void pass_inbox_kept() {
     cluster.advance(definition.source->inbox_kept + Millis{1'000});
     for (int i = 0; i < 5; ++i) cluster.put("orders", "other", "{}");
@@ -31,7 +34,7 @@ struct RereadTest : SourceTest {
     run();
     ASSERT_EQ(cluster.count(hub::inbox), 0u);
   }
-  // Release 0.6 deletes the adapter's rows that have a time.
+  // Expires rows as release 0.6 does. It deletes each of the adapter's rows that has a timestamp.
   void expire_in_old_release() {
     pass_inbox_kept();
     std::vector<record::Action> actions;
@@ -52,8 +55,10 @@ struct RereadTest : SourceTest {
     run();
     ASSERT_EQ(cluster.text(hub::commands, "erp/1", "/state"), "done");
   }
+  // Resets the read position to the beginning, as an operator would.
   void reset() { write({put_position("erp", {"", time_text(cluster.wall()), "kim"})}); }
-  // Only a sweep finds the messages that have been given so far.
+  // Simulates a restore from a backup. The read position moves past all messages so far, so that
+  // only a full resync can find them.
   void restore() {
     const std::string at = saved_position(cluster.state, "erp").at;
     write({put_position("erp", {std::to_string(counterpart.messages.size()), at, {}})});
@@ -62,7 +67,7 @@ struct RereadTest : SourceTest {
     cluster.state.set_counters(counters);
     write(begin_doubt(cluster.state, {"erp"}));
   }
-  // A is corrected, B is deleted, and C has had two messages.
+  // Imports three orders. A client then corrects A and deletes B. C receives two messages.
   void live() {
     for (const char* id : {"A", "B", "C"}) give(order_message(id, "1"));
     give(order_message("C", "2", "changed"));

@@ -1,4 +1,5 @@
-// A source with its cluster and its counterpart in memory.
+// A test fixture for the source worker, which imports messages. The cluster and the external system
+// (`counterpart`) are simulated in memory.
 #pragma once
 
 #include <string>
@@ -14,7 +15,8 @@ namespace mainstay::integration {
 struct SourceTest : HubLabTest {
   SourceTest() { cluster.declare("orders"); }
 
-  // A worker until it has nothing to do; a new one each time, as after a restart.
+  // Runs a source worker until it has no more work. Each call creates a fresh worker, as after a
+  // restart.
   Step run(std::uint64_t steps_max = 1'000) {
     LabAdapter adapter{counterpart, executioner};
     Source source{definition, tenure, adapter, cluster, random};
@@ -28,8 +30,10 @@ struct SourceTest : HubLabTest {
     }
     return Step::worked;
   }
+  // Adds a message to the external system, for the worker to fetch.
   void give(RawMessage message) { counterpart.messages.push_back(std::move(message)); }
   std::string state_of(const std::string& order) { return cluster.text("orders", order, "/state"); }
+  // Counts the open dead letters of the class "conflict".
   std::size_t conflicts() const {
     std::size_t count = 0;
     scan_rows(cluster.state, hub::letters, "", [&](std::string_view, const json::Value& letter) {

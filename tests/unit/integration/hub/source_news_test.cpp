@@ -1,4 +1,5 @@
-// How a source hears of news, and reads its whole past again.
+// Tests how a source reacts to notifications of new messages, and how it does a full resync
+// (sweep).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,7 +21,8 @@ struct NewsTest : SourceTest {
       return std::exchange(told, false);
     };
   }
-  // One worker until then, resting as it wants to. How long that took, an hour at most.
+  // Runs the worker until `then` returns true, and advances the clock by each pause that the worker
+  // requests. Gives up after one poll interval (an hour). Returns the elapsed time.
   Millis run_until(const std::function<bool()>& then) {
     const MonotonicTime began = cluster.monotonic();
     while (!then() && cluster.monotonic() - began < definition.source->poll)
@@ -44,7 +46,7 @@ TEST_F(NewsTest, NewsEndThePauseBetweenTwoFetches) {
   EXPECT_LT(run_until([this] { return cluster.count("orders") == 1; }), Millis{100});
 }
 
-// A webhook brings messages while what is polled beside it does not answer.
+// A webhook can deliver messages while a polled endpoint of the same adapter does not respond.
 TEST_F(NewsTest, NewsAreHeardWhileTheCounterpartCannotBeRead) {
   counterpart.down = true;
   run_until([this] { return !source.trouble().empty(); });
@@ -121,7 +123,7 @@ struct SweepTest : SourceTest {
 
 TEST_F(SweepTest, ReadsEveryTypeAgainFromItsBeginningAndChangesNothingThatIsThere) {
   run();
-  // Lost, as by a bug of long ago: the inbox does not know it any more either.
+  // Simulate data loss by removing both the order and the inbox row of its message.
   record::Action lost;
   lost.kind = record::ActionKind::remove;
   for (const auto& [collection, key] :

@@ -7,7 +7,7 @@ namespace {
 
 struct Wanted {
   std::string pattern = {};
-  std::string zone = {};  // of texts that have no offset
+  std::string zone = {};  // The time zone for input that has no offset.
   std::string as = {};
   std::string as_zone = {};
 };
@@ -26,7 +26,7 @@ std::string date(std::string_view text, const Wanted& wanted = {}) {
   return made ? *made : "refused: " + made.error().message;
 }
 
-// As a date alone.
+// Parses the text and returns only the date, without the time.
 std::string day(std::string_view text, const std::string& pattern = "") {
   return date(text, {pattern, "", "%Y-%m-%d"});
 }

@@ -1,4 +1,5 @@
-// Numbers and units. What they come to is compared with exact arithmetic of another make.
+// Tests exact decimal numbers and unit conversions. The results are compared with an independent
+// implementation, Boost.Multiprecision.
 #include "runtime/integration/mapping/exact.hpp"
 
 #include <boost/multiprecision/cpp_dec_float.hpp>
@@ -52,14 +53,14 @@ TEST(Exact, RoundingHasANameOrDoesNotHappen) {
     EXPECT_EQ(decimal(c.text, 0, Rounding::down), c.down) << c.text;
     EXPECT_EQ(decimal(c.text, 0, Rounding::up), c.up) << c.text;
   }
-  // What binary floating point makes of 0.3 and of 12.1, as JSON writers print it.
+  // These are the binary floating-point approximations of 0.3 and 12.1, as JSON writers print them.
   EXPECT_EQ(decimal("0.30000000000000004", 6, Rounding::half_even), "0.300000");
   EXPECT_EQ(decimal("12.0999999999999996447286321199499070644378662109375", 3, Rounding::half_even),
             "12.100");
   EXPECT_EQ(decimal("-0.0004", 2, Rounding::half_even), "0.00") << "no minus before a zero";
 }
 
-// Or why it is refused, as it goes on behind the text.
+// Returns the number in plain form, or the error message if the text is rejected.
 std::string read(std::string_view text, const NumberStyle& style = {}) {
   const auto number = plain_number(text, style);
   return number ? *number : number.error().message;
@@ -155,7 +156,7 @@ std::string any_number() {
   return text;
 }
 
-// Of one kind.
+// Generates two random units that measure the same quantity, such as two units of mass.
 std::pair<Unit, Unit> two_units() {
   const Unit from = *rc::gen::elementOf(units());
   std::vector<Unit> others;
@@ -189,7 +190,7 @@ TEST(ExactProperties, ConversionsRoundTrip) {
     const auto [from, to] = two_units();
     const std::string number = any_number();
     const auto there = convert(number, from, to, {});
-    if (!there) return;  // the result has no end
+    if (!there) return;  // The result has no exact decimal form.
     const auto back = convert(*there, to, from, {});
     RC_ASSERT(json::number_of(back.value()) == json::number_of(number));
   }));
@@ -201,7 +202,7 @@ TEST(ExactProperties, RoundedConversionsAreTheNearest) {
     const auto [from, to] = two_units();
     const std::string number = any_number();
     const auto made = convert(number, from, to, {6, Rounding::half_even});
-    if (!made) return;  // more than 38 digits
+    if (!made) return;  // The result would have more than 38 digits.
     const auto wide = [](std::string_view text) { return Wide{std::string{text}}; };
     const Wide real = (wide(number) + wide(from.offset)) * wide(from.above) / wide(from.below) *
                           wide(to.below) / wide(to.above) -

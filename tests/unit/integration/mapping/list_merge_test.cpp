@@ -43,7 +43,7 @@ TEST(ListMerge, MappingsNameTheListsOfAMerge) {
 }
 
 struct ChangeTest : SourceTest {
-  // A message "change" merges one line; "replacement" brings a whole order.
+  // A "change" message merges one line into an order. A "replacement" message holds a whole order.
   ChangeTest() {
     const auto mapping = [](const std::string& more) {
       return mapping_lab::mapping(

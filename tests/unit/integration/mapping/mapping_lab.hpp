@@ -1,4 +1,4 @@
-// A mapping made of a text, or a single rule, and what it makes of a document.
+// Test helpers that parse a mapping or a single rule from text, and apply it to a document.
 #pragma once
 
 #include <memory>
@@ -21,6 +21,7 @@ inline std::shared_ptr<const Mapping> mapping(std::string_view text) {
   return *parsed;
 }
 
+// Returns the error message for an invalid mapping, or "accepted".
 inline std::string refusal(std::string_view text) {
   const auto value = json::parse(text);
   EXPECT_TRUE(value) << value.error().message;
@@ -32,7 +33,8 @@ inline Result<Mapped> run(const Mapping& mapping, std::string_view document) {
   return mapping.apply(json::parse(document).value(), context);
 }
 
-// What one rule makes of a document, as JSON; "nothing"; or the refusal.
+// Applies one rule to a document. Returns the result as JSON, "nothing" if the rule produces no
+// value, or the error message.
 inline std::string made(const std::string& rule, std::string_view document,
                         const std::string& more = "") {
   const auto made = run(*mapping(R"({"mapping":"m","version":1,"records":[{"collection":"c",
@@ -44,7 +46,7 @@ inline std::string made(const std::string& rule, std::string_view document,
   return value == nullptr ? "nothing" : json::to_text(*value);
 }
 
-// Whether the mapping that has this rule is accepted, and if not, why.
+// Returns "accepted" if a mapping with this rule is valid, and otherwise the error message.
 inline std::string bad_rule(const std::string& rule) {
   return refusal(R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"k","value":)" +
                  rule + "}]}");

@@ -242,7 +242,7 @@ TEST(Mapping, IsBounded) {
   for (std::size_t i = 0; i < limits::mapping_rules_max; ++i) wide += "1,";
   EXPECT_THAT(bad_rule(wide + "1]"), HasSubstr("at most 4096 rules"));
 
-  // A document that would make too much: of records, of work, of bytes.
+  // This document can exceed the limits on the number of records, evaluation steps and output size.
   std::string list = R"({"long":")" + std::string(50'000, 'x') + R"(","l":[0)";
   for (int i = 1; i < 1500; ++i) list += "," + std::to_string(i);
   list += "]}";
@@ -261,7 +261,7 @@ TEST(Mapping, IsBounded) {
   EXPECT_THAT(refused(R"({"collection":"c","key":{"$const":"k"},
                 "value":{"$each":"/l","value":"/long"}})"),
               HasSubstr("exceeds the size limit"));
-  // Each look into a large object counts by its members.
+  // A field lookup in a large object costs steps in proportion to the object's number of fields.
   std::string members = R"({"o":{"a":1)";
   for (int i = 0; i < 20'000; ++i) members += ",\"m" + std::to_string(i) + "\":1";
   members += R"(},"l":[0)";
@@ -270,7 +270,7 @@ TEST(Mapping, IsBounded) {
     "key":{"$const":"k"},"value":{"$each":"/l","value":"/o/none"}}]})");
   EXPECT_THAT(run(*large, members + "]}").error().message,
               HasSubstr("exceeds the limit of 1000000 evaluation steps"));
-  // Nor does a value come out that could not be stored.
+  // A mapping also rejects a value that the cluster could not store.
   const auto copy = mapping(R"({"mapping":"m","version":1,"records":[{"collection":"c",
     "key":{"$const":"k"},"value":{"v":"."}}]})");
   EXPECT_THAT(run(*copy, nested(json::depth_max)).error().message,
@@ -278,7 +278,8 @@ TEST(Mapping, IsBounded) {
   EXPECT_THAT(
       run(*copy, '"' + std::string(limits::record_value_bytes_max, 'x') + '"').error().message,
       HasSubstr("a value that is larger than the limit of"));
-  // The same work in rules that are not carried out, but looked at for what they read.
+  // The step limit also applies to a branch that is not taken, because the mapping still walks it
+  // to find out which fields it reads.
   EXPECT_THAT(refused(R"({"collection":"c","key":{"$const":"k"},"value":{"$if":
                 {"value":"/none","exists":true},"then":
                 {"$each":"/l","value":{"$each":"/l","value":1}},"else":1}})"),
@@ -305,7 +306,7 @@ TEST(MappingCoverage, CountsWhatAnyRuleCouldRead) {
   EXPECT_THAT(made->unmapped, ElementsAre("/h/0/j~1k", "/n"));
 }
 
-// --- properties ---
+// --- Property tests ---
 
 json::Value any_document(int depth) {
   const int kind = *rc::gen::inRange(0, depth == 0 ? 4 : 6);
@@ -336,10 +337,10 @@ TEST(MappingProperties, IsPure) {
     RC_ASSERT(once.has_value() == again.has_value());
     RC_ASSERT(json::to_text(document) == before);
     if (!once) return;
-    RC_ASSERT(once->unmapped.empty());  // "." reads all
+    RC_ASSERT(once->unmapped.empty());  // The rule "." reads the whole document.
     RC_ASSERT(once->records[0].key == again->records[0].key);
     RC_ASSERT(json::to_text(once->records[0].value) == json::to_text(again->records[0].value));
-    // Every digit of the document is there.
+    // The copy preserves every digit of the document's numbers.
     const json::Value* all = once->records[0].value.find("all");
     const bool kept = document.is(json::Type::null)
                           ? all == nullptr

@@ -39,7 +39,7 @@ TEST(KeyPart, DifferentTextsHaveDifferentParts) {
     RC_ASSERT((a == b) == (key_part(a) == key_part(b)));
     RC_ASSERT(key_part(a).find('/') == std::string::npos);
   }));
-  // What an escape looks like is itself escaped.
+  // Text that resembles an escape sequence is itself escaped.
   EXPECT_NE(key_part("%2F"), key_part("/"));
 }
 

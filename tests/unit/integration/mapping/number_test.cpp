@@ -1,4 +1,4 @@
-// Rules for numbers.
+// Tests the mapping rules for numbers.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 namespace mainstay::integration {
 namespace {
 
-// Flour is counted in kilograms, and comes in bags of 25.
+// Converts a quantity of flour, an item that is counted in kilograms and comes in bags of 25 kg.
 std::string flour(std::string_view number, std::string_view from, std::string_view to,
                   const DecimalForm& form = {}) {
   static const std::vector<OwnUnit> own = own_units(json::parse(R"({"item":"F","unit":"KGM",

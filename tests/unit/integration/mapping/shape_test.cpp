@@ -1,4 +1,4 @@
-// Rules that give a result its shape.
+// Tests the mapping rules that build the structure of a result.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

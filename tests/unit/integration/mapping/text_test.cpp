@@ -1,4 +1,4 @@
-// Rules for texts and dates.
+// Tests the mapping rules for text and dates.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -29,7 +29,7 @@ TEST(Zones, WhatIsNoneIsRefused) {
             "there is no time zone 'Europe/Berln' on this machine. Use a name such as "
             "\"Europe/Berlin\", and check that the package tzdata is installed. On Debian 13, old "
             "names such as \"PRC\" also need the package tzdata-legacy");
-  // Files of the same folder that depend on the machine, or count leap seconds.
+  // Rejected names include zoneinfo files that depend on the machine or that count leap seconds.
   for (const char* name :
        {"", "localtime", "right/Europe/Berlin", "posixrules", "../../../etc/localtime",
         "/etc/localtime", "Europe", "Europe/../localtime", "W. Europe Standard Time"})

@@ -317,7 +317,7 @@ TEST_F(MergeTest, AnUnsentDeletionOutlastsTheHoldButNotThePairing) {
   north.run(fence("unused"));
   wait(300 * hour);
   north.must(region_heartbeat());
-  north.must(region_heartbeat());  // The backlog takes two steps of expiry.
+  north.must(region_heartbeat());  // Expiring the backlog takes two log entries.
   ASSERT_GE(north.state.counters().floor, deleted);
   EXPECT_TRUE(north.state.find_record("orders", "A"));
   EXPECT_FALSE(north.state.find_operation("unused"));
@@ -334,7 +334,8 @@ struct LateWorkTest : TwoRegions {
     north.must(writing("counters", "A", "0"));
     exchange();
   }
-  // Sets the state to 1, and posts an entry that is named after the call.
+  // Returns a command like that of an actor's turn (one handler run). It sets the actor's state to
+  // 1, and writes a ledger entry and a mail row whose keys are `call`.
   static Command turn(const std::string& call) {
     Command command = writing("counters", "A", "1");
     append(command, moving("moves", call, 4, "STORE", "OUT"));

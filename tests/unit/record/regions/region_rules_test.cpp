@@ -10,7 +10,8 @@ class RegionRulesTest : public TwoRegions {
     EXPECT_TRUE(!refused || refused == Errc::wrong_region);
     return !refused;
   }
-  // North does not know of the take-over, so its hand-over erases it from the default home.
+  // South takes over, and north then hands over without having seen that. The hand-over erases the
+  // take-over from the row of the default home. Returns the erased take-over.
   TakeOver take_over_and_receive_a_hand_over() {
     exchange();
     wait(25 * second);

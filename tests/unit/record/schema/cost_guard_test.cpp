@@ -14,7 +14,7 @@ std::string noted(std::size_t bytes) {
   return R"({"note":")" + std::string(bytes, 'a') + "\"}";
 }
 
-// A node whose records are in a map.
+// Simulates a node whose records are stored in a std::map.
 class CostGuardTest : public ::testing::Test {
  protected:
   void hold(const std::string& collection, const std::string& key, std::string value) {
@@ -41,7 +41,8 @@ class CostGuardTest : public ::testing::Test {
     EXPECT_TRUE(made);
     return made.value_or(Forecast{});
   }
-  // "ok", or why it is not to be proposed.
+  // Returns "ok" if the write may be proposed to the log, and otherwise the reason for its
+  // rejection.
   std::string write(ActionKind kind, const std::string& collection, std::string value) {
     const Forecast made = forecast({{kind, collection, "A-1", Bytes{std::move(value)}}});
     return made.refused ? made.refused->detail : "ok";
@@ -108,7 +109,7 @@ TEST_F(CostGuardTest, ANewPatternThatIsTooMuchWorkIsNotDeclared) {
             "ok");
 }
 
-// A program that declares its collections whenever it starts goes on, and may add an index.
+// A program that declares its collections at every start must keep working, and may add an index.
 TEST_F(CostGuardTest, APatternInForceMayBeDeclaredAgain) {
   declare("notes", costly);
   EXPECT_EQ(declares("notes", costly), "ok");

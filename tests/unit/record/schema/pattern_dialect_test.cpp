@@ -1,5 +1,6 @@
-// The expected results are those of Debian 12's RE2. If a test fails on a newer system, its nodes
-// would diverge from older ones: extend the translation, and do not change the expectation.
+// The expected results come from the RE2 version in Debian 12. If a test fails on a newer system,
+// nodes on that system would diverge from older nodes. In that case, extend
+// translate_for_newer_re2() and do not change the expectation.
 #include "runtime/record/schema/pattern_dialect.hpp"
 
 #include <gtest/gtest.h>
@@ -9,7 +10,8 @@
 namespace mainstay::record {
 namespace {
 
-// Checks the translation, too, so that it is tested on systems that do not need it.
+// Checks both the pattern and its translation, so that the translation is also tested on systems
+// that do not need it.
 void expect_match(const std::string& pattern, const std::string& text, bool expected) {
   const auto translated = translate_for_newer_re2(pattern);
   ASSERT_TRUE(translated) << pattern;
@@ -62,7 +64,7 @@ TEST(PatternDialect, ClassesAreThoseOfUnicode15) {
   expect_match(R"([^\pL\x{2ebf0}])", added_later, false);
   expect_match(R"(\p{Any})", added_later, true);
   expect_match(R"(\p{So})", "\u31ef", false);
-  expect_match(R"(\pL)", "\u1c89", false);  // Unicode 16
+  expect_match(R"(\pL)", "\u1c89", false);  // This letter was added in Unicode 16.
   expect_match(R"([kK\p{Han}])", "\u212a", false);
 }
 

@@ -13,7 +13,8 @@ std::size_t steps(const char* pattern, std::size_t bytes) {
   return compiled ? compiled->steps(bytes) : 0;
 }
 
-// What was measured took as long as the steps say, or less.
+// One step stands for about 10 ns. The estimate must not be lower than the measured run time, which
+// is given next to each case.
 TEST(Pattern, StepsAreABoundOfTheTimeThatRe2Takes) {
   EXPECT_GE(steps("[a-z]{1,500}[0-9]", 1'000'000), 1'000'000'000u);   // 11.7 s
   EXPECT_GE(steps("a.{900}0", 1'000'000), 980'000'000u);              // 9.8 s

@@ -1,5 +1,6 @@
-// The JSON Schema project's own tests (Debian's json-schema-test-suite). Debian has them up to
-// draft 7; the keywords we know mean the same in 2020-12, and what differs is named below.
+// Runs the official JSON Schema test suite (Debian's package json-schema-test-suite). The package
+// only goes up to draft 7, while Mainstay implements draft 2020-12. The supported keywords mean the
+// same in both drafts, except for the cases listed below.
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -14,26 +15,27 @@ namespace {
 
 const std::filesystem::path suite = "/usr/share/json-schema-test-suite/tests/draft7";
 
-// Files about keywords that 2020-12 has under other names, or about other documents.
+// These files test keywords that were renamed in 2020-12, or references to external documents.
 const std::set<std::string> excluded_files = {
-    "additionalItems.json",  // now `items` behind `prefixItems`
-    "definitions.json",      // refers to the standard's own schema on the web
-    "dependencies.json",     // now dependentRequired and dependentSchemas
-    "refRemote.json",        // refers to documents on the web
+    "additionalItems.json",  // In 2020-12, this is `items` after `prefixItems`.
+    "definitions.json",      // Refers to the standard's meta-schema on the web.
+    "dependencies.json",     // In 2020-12, dependentRequired and dependentSchemas.
+    "refRemote.json",        // Refers to documents on the web.
 };
 
-// Groups with such keywords in the files that we run; each of their schemas must be refused.
+// These test groups in the remaining files use unsupported features, so their schemas must be
+// rejected. The comment on each line names the feature.
 const std::set<std::string> refused_groups = {
-    "items.json: an array of schemas for items",       // now prefixItems
-    "items.json: items with boolean schemas",          // the same
-    "ref.json: relative pointer ref to array",         // array form of items
-    "ref.json: escaped pointer ref",                   // a ref into unknown members
-    "ref.json: nested refs",                           // definitions
-    "ref.json: ref overrides any sibling keywords",    // definitions; not so in 2020-12
-    "ref.json: remote ref, containing refs itself",    // the web
-    "ref.json: $ref to boolean schema true",           // definitions
-    "ref.json: $ref to boolean schema false",          // definitions
-    "ref.json: Recursive references between schemas",  // $id below the top
+    "items.json: an array of schemas for items",       // array form of `items`
+    "items.json: items with boolean schemas",          // array form of `items`
+    "ref.json: relative pointer ref to array",         // array form of `items`
+    "ref.json: escaped pointer ref",                   // $ref into unknown keywords
+    "ref.json: nested refs",                           // `definitions`
+    "ref.json: ref overrides any sibling keywords",    // `definitions`; draft 7 rule
+    "ref.json: remote ref, containing refs itself",    // $ref to the web
+    "ref.json: $ref to boolean schema true",           // `definitions`
+    "ref.json: $ref to boolean schema false",          // `definitions`
+    "ref.json: Recursive references between schemas",  // $id in a subschema
 };
 
 json::Value read(const std::filesystem::path& path) {

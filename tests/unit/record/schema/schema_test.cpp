@@ -8,7 +8,8 @@
 namespace mainstay::record {
 namespace {
 
-// "ok", or "at '<pointer>': <message>"
+// Validates the value. Returns "ok", "at '<pointer>': <message>" for a violation, or "refused:
+// <message>" for an invalid schema.
 std::string check(std::string_view schema, std::string_view value) {
   const auto compiled = Schema::compile(*json::parse(schema));
   if (!compiled) return "refused: " + compiled.error().message;
@@ -58,7 +59,7 @@ TEST(Schema, KeywordsOfTheNewerDraft) {
   const char* card = R"({"dependentRequired":{"card":["address"]}})";
   EXPECT_EQ(check(card, R"({"card":1,"address":2})"), "ok");
   EXPECT_EQ(check(card, R"({"card":1})"), "at '': has a member 'card' but no 'address'");
-  // Beside $ref other keywords count too.
+  // Keywords next to $ref apply too.
   const char* beside =
       R"({"$defs":{"text":{"type":"string"}},"$ref":"#/$defs/text","minLength":2})";
   EXPECT_EQ(check(beside, R"("ab")"), "ok");
@@ -119,9 +120,9 @@ TEST(Schema, AnnotationsAreWithoutEffect) {
       "ok");
 }
 
-// Each must end soon: the apply step of every replica waits for it.
+// Every check must finish quickly, because it blocks the applying of the log on every replica.
 TEST(Schema, AttacksOnTimeAndStackAreBounded) {
-  // Evil for engines that go back.
+  // This pattern takes exponential time in a backtracking regex engine.
   EXPECT_THAT(check(R"({"pattern":"^(a+)+$"})", '"' + std::string(100'000, 'a') + "b\""),
               testing::HasSubstr("does not match"));
   // Each level doubles the work.
@@ -133,7 +134,7 @@ TEST(Schema, AttacksOnTimeAndStackAreBounded) {
   }
   EXPECT_EQ(check(doubling + R"(},"$ref":"#/$defs/d28"})", "1"),
             "at '': takes more steps to check than allowed");
-  // So does each pass over a large value.
+  // Each pass over a large value also counts against the step limit.
   const std::string large = "[[" + std::string(200'000, '1') + "]]";
   for (const char* costly : {R"({"uniqueItems":true})", R"({"items":{"uniqueItems":true}})"}) {
     std::string passes = R"({"allOf":[)";

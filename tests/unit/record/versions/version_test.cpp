@@ -12,7 +12,7 @@ class VersionTest : public testing::Test, protected Orders {
  protected:
   VersionTest() { options.forms = next::forms; }
 
-  // What node 7 proposes for a version of the cluster.
+  // Applies a command that node 7 proposed under the given cluster version.
   Outcome propose(std::uint16_t version, Command command) {
     const LogBatch batch{1, {{NodeId{7}, BootId{2}, 3, {std::move(command)}, version}}};
     return apply(state, declarations, state.counters().applied_index + 1, 1, batch, options)

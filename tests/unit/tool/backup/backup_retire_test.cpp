@@ -13,7 +13,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// The repository has the cluster `source_`, and `copy_`, which was restored from it.
+// The repository holds backups of two clusters: `source_`, and `copy_`, which was restored from it.
 class BackupRetireTest : public ToolTest {
  protected:
   BackupRetireTest() {
@@ -21,7 +21,7 @@ class BackupRetireTest : public ToolTest {
     add_backup(copy_, 20'001);
     EXPECT_TRUE(backup::write_ancestors(place_, copy_, {{source_}}));
   }
-  // The command reads only the names of the files.
+  // Creates a dummy backup. This is enough, because the command reads only the file names.
   void add_backup(ClusterId cluster, int day) {
     const backup::SetName name{cluster, 10, 1, WallTime{std::chrono::days{day}}, 0, {}};
     std::filesystem::create_directories(path(name.folder()));

@@ -13,7 +13,8 @@ using testing::HasSubstr;
 
 class BackupRunTest : public ToolTest {
  protected:
-  // The service answers while the tool waits.
+  // Runs `backup run --wait`. While the tool waits, the test responds as the backup service would,
+  // with the given state and detail.
   Ran wait_for(const char* state, const char* detail) {
     return run_tool({"backup", "run", "--increment", "--wait"},
                     {{"MAINSTAY_ENDPOINTS", node_.address()}}, "", false, [&](Millis) {

@@ -1,5 +1,5 @@
-// backup and restore: from the data directory of a node that ended to that of a new cluster's first
-// node, and what is refused on the way.
+// Tests the backup and restore commands, from the data directory of a stopped node to that of a
+// restored cluster's first node. Also tests the cases that they reject.
 #include <filesystem>
 
 #include "runtime/backup/format/set.hpp"
@@ -39,7 +39,8 @@ class BackupTest : public store::StoreTest {
     return {"backup",         "rescue", path("node"),  "--to",
             path(repository), "--json", "--recipient", recipient_};
   }
-  // Of node 1 with its data in `directory`.
+  // Writes a configuration file for node 1 with its data in `directory`, and returns the file's
+  // path.
   std::string configuration(const std::string& directory, const std::string& more = {}) const {
     std::string file = path(directory + ".toml");
     store::write_whole(file, "[node]\nid = 1\n[data]\ndirectory = \"" + path(directory) +

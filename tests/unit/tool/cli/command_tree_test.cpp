@@ -1,4 +1,5 @@
-// Completions are run by the shell they are for; the reference is compared with docs/tool.md.
+// Runs the completion scripts in their shells, and compares the command reference with
+// docs/tool.md.
 #include "runtime/tool/cli/command_tree.hpp"
 
 #include <cstdio>
@@ -14,7 +15,7 @@ using testing::Not;
 
 using CompletionTest = ToolTest;
 
-// What bash offers behind these words; the last one is being typed.
+// Returns the completions that bash offers for these words. The last word is the one being typed.
 std::string offered(const std::string& script, const std::vector<std::string>& words) {
   std::string command = "bash -c 'source " + script + "; COMP_WORDS=(";
   for (const std::string& word : words) command += "\"" + word + "\" ";

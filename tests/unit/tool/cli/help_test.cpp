@@ -1,4 +1,4 @@
-// The help, its examples, the aliases, and the messages for command lines that do not parse.
+// Tests the help text and its examples, the aliases, and the errors for invalid command lines.
 #include "runtime/tool/cli/help.hpp"
 
 #include <set>
@@ -30,7 +30,7 @@ Arguments arguments_in(const std::string& line) {
   return words;
 }
 
-// The command that the line names, or the error.
+// Parses the line, and returns the name of its command or the error message.
 std::string parsed_as(const std::string& line) {
   std::stringstream unused;
   SeededRandom random{1};
@@ -39,7 +39,7 @@ std::string parsed_as(const std::string& line) {
   return command ? *command : "error: " + command.error().message;
 }
 
-// Every command that can be run, from the tables of the completion script.
+// Returns every runnable command, extracted from the bash completion script.
 std::set<std::string> all_commands() {
   std::set<std::string> commands;
   std::istringstream script{run_tool({"completion", "bash"}).out};
@@ -48,7 +48,7 @@ std::set<std::string> all_commands() {
     if (end == std::string::npos) continue;
     std::string path = line.substr(0, end).substr(line.find('/') + 1);
     std::replace(path.begin(), path.end(), '/', ' ');
-    // The usage line has the standard name of an alias.
+    // Skip aliases. Their usage line shows the command's standard name instead.
     if (run_tool(arguments_in("help " + path)).out.starts_with("Usage: mainstay " + path))
       commands.insert(path);
   }
@@ -131,7 +131,7 @@ TEST_F(AliasTest, ADryRunChangesNothing) {
               HasSubstr("a differential backup"));
 }
 
-// The API keeps the path /v1/upgrade/back.
+// `upgrade rollback` is an alias of `upgrade back`, and the API has only the path /v1/upgrade/back.
 TEST_F(AliasTest, RollbackReachesTheApi) {
   const Ran rollback = tool({"upgrade", "rollback"});
   EXPECT_THAT(rollback.err, AllOf(HasSubstr("upgrade"), Not(HasSubstr("/v1/"))));

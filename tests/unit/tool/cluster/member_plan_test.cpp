@@ -5,7 +5,7 @@
 namespace mainstay::tool {
 namespace {
 
-// Three voters that follow node 1.
+// Simulates three voters, of which node 1 is the leader.
 class MemberPlanTest : public ::testing::Test {
  protected:
   MemberPlanTest() {

@@ -1,4 +1,5 @@
-// metrics: what is printed is what lies in config/metrics, which tests/system/metrics judges.
+// Tests that the `metrics` command prints the files in config/metrics. The contents of these files
+// are tested in tests/system/metrics.
 #include "runtime/base/json_members.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 

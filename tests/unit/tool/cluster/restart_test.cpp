@@ -5,7 +5,8 @@ namespace {
 
 class RollingRestartTest : public ThreeVotersTest {
  protected:
-  // The command only records its node. The fake node then restarts while the tool pauses.
+  // Runs a rolling restart whose --command only appends the node's ID to a file. That fake node
+  // then simulates a restart while the tool pauses.
   Ran restart(const std::vector<std::string>& more = {}, bool nodes_restart = true) {
     std::vector<std::string> arguments{"restart", "--rolling", "--wait",
                                        "3s",      "--command", "printf {node} >> " + path("order")};

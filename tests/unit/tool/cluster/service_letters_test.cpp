@@ -1,4 +1,4 @@
-// The problems and dead letters of services.
+// Tests the commands that show the problems and dead letters of services.
 #include <string>
 
 #include "tests/unit/tool/scripted_node.hpp"

@@ -1,4 +1,5 @@
-// sla: a month is judged by the notes of all nodes together.
+// Tests the `sla` command, which computes a month's availability from the periods of service that
+// all nodes have recorded.
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/service_levels.hpp"
 #include "runtime/record/time_state.hpp"
@@ -15,7 +16,7 @@ class SlaTest : public ToolTest {
  protected:
   SlaTest() { node_.backend.declare(levels::spans); }
 
-  // Times as "12-01T00:00:30", of 2025.
+  // Parses a time such as "12-01T00:00:30" in the year 2025.
   static WallTime at(const std::string& time) {
     return mainstay::time_of("2025-" + time + ".000Z").value();
   }

@@ -1,4 +1,5 @@
-// What `status` says of nodes that it does not see: a monitor must never take them for well.
+// Tests what `status` reports for nodes that it cannot reach. A monitoring system must never
+// mistake such nodes for healthy ones.
 #include "tests/unit/tool/fake_node.hpp"
 #include "tests/unit/tool/three_voters.hpp"
 
@@ -10,7 +11,7 @@ using testing::Not;
 
 using StatusTest = ToolTest;
 
-// Answers everything alike, as whatever stands in front of a node may.
+// A server that gives the same response to every request, as a proxy in front of a node might.
 class Page {
  public:
   Page(int status, std::string body) {

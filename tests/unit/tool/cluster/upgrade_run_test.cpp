@@ -1,4 +1,4 @@
-// Planning, starting and following an upgrade or a downgrade.
+// Tests the commands that plan, start and monitor an upgrade or a downgrade.
 #include <cstdint>
 #include <string>
 

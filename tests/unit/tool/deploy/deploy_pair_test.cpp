@@ -1,5 +1,5 @@
-// The files and checks of deploy --backup, --join and --restore. tests/system/deploy/pair_test.py
-// runs the commands against real hosts.
+// Tests the files and checks of `deploy --backup`, `--join` and `--restore`.
+// tests/system/deploy/pair_test.py runs these commands against real hosts.
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_data.hpp"
 #include "runtime/tool/deploy/deploy_definitions.hpp"
@@ -100,7 +100,8 @@ TEST_F(DeployPairTest, ClocksAndPortsAreChecked) {
   for (const DeployHost& host : all)
     found.push_back({host, configuration_in(path("north"), host.node).value()});
   found[0].ports = {{"127.0.0.1:7400", "closed"}, {"127.0.0.2:7401", "open"}};
-  found[1].ahead_max = Millis{9000};  // A slow connection proves nothing.
+  // A high upper bound alone may be due to a slow connection, and does not prove clock skew.
+  found[1].ahead_max = Millis{9000};
   EXPECT_TRUE(check_clocks_and_ports(found));
   found[1].ahead_min = Millis{8000};
   found[0].ports = {{"127.0.0.1:7400", "open"}, {"127.0.0.2:7401", "blocked"}};

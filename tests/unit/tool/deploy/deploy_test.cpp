@@ -1,5 +1,5 @@
-// deploy, with a stand-in for ssh that keeps what is sent and answers for the hosts.
-// tests/system/containers runs it against real ones.
+// Tests the `deploy` command with a fake ssh that records its input and responds for the hosts. The
+// tests in tests/system/containers use real hosts.
 #include <cstdlib>
 
 #include "tests/unit/tool/fake_node.hpp"
@@ -10,8 +10,8 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-// Gets -o X -o Y LOGIN COMMAND. Answers by what is in the file LOGIN, and its exit code by
-// LOGIN.code.
+// The fake ssh, called as: ssh -o X -o Y LOGIN COMMAND. It prints the file LOGIN to stdout and
+// LOGIN.problem to stderr, and exits with the code in LOGIN.code.
 constexpr const char* stand_in = R"sh(#!/bin/sh
 place=$(dirname "$0")
 case $6 in *' plan '*) mode=plan ;; *) mode=apply ;; esac
@@ -38,7 +38,7 @@ class DeployTest : public ToolTest {
     words.insert(words.end(), more.begin(), more.end());
     return tool(words);
   }
-  // The nodes are where nobody listens.
+  // Generates a deployment folder whose nodes have an API port on which nothing listens.
   void make_folder() {
     const std::string closed = closed_address();
     ok({"deploy", "--hosts", hosts, "--output", path("plant")});

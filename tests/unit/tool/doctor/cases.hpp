@@ -1,4 +1,5 @@
-// A case changes one thing in a healthy cluster, and names the findings that doctor must report.
+// Test cases for `mainstay doctor`. Each case changes one thing in a healthy cluster, and lists the
+// findings that the doctor must report.
 #pragma once
 
 #include <functional>
@@ -12,11 +13,11 @@ namespace mainstay::tool::doctor {
 struct Case {
   const char* title;
   std::function<void(Evidence&)> change;
-  std::vector<std::string> conditions;  // in the order told
-  const char* evidence;                 // stands in the first finding's evidence
+  std::vector<std::string> conditions;  // The expected findings, in the order reported.
+  const char* evidence;                 // Text that the first finding's evidence must contain.
 };
 
-// The cases about reaching the nodes, membership and replication.
+// Returns the cases about node reachability, membership and replication.
 std::vector<Case> cluster_cases();
 
 inline void each_view(Evidence& evidence, const std::function<void(ClusterView&)>& change) {

@@ -1,4 +1,5 @@
-// The collectors of doctor and the bundle for debugging: fake nodes, real directories and ports.
+// Tests how the doctor collects its evidence, and the debug bundle. The tests use fake nodes, but
+// real directories and ports.
 #include <archive.h>
 #include <archive_entry.h>
 #include <boost/json.hpp>
@@ -34,7 +35,7 @@ TEST(ParseMetrics, NamesWithLabels) {
 
 class CollectTest : public ToolTest {
  protected:
-  // A directory as a node that ended leaves it.
+  // Creates a data directory as a stopped node leaves it.
   std::string dead_directory(std::uint64_t node) {
     store::StoreOptions options;
     options.directory = path("data");
@@ -98,7 +99,8 @@ TEST_F(CollectTest, DamageOfADirectoryIsSeen) {
   EXPECT_THAT(offline({"--data", data}), testing::ElementsAre("directory-damaged"));
 }
 
-// Somebody who may not look into other people's directories; back to who it was at the end.
+// If the test runs as root, switches to the user "nobody" for the lifetime of this object, so that
+// file permissions apply.
 class Nobody {
  public:
   Nobody() : before_{::geteuid()} {
@@ -128,7 +130,7 @@ TEST_F(CollectTest, WhatMayNotBeReadIsNotDamaged) {
     return offline(more);
   };
   EXPECT_THAT(as_nobody({"--data", data}), testing::ElementsAre("permission-denied"));
-  // Who listens there may be the node itself.
+  // The busy API port is not reported, because the node itself may be listening on it.
   EXPECT_THAT(as_nobody({"--config", file}), testing::ElementsAre("permission-denied"));
   fs::permissions(file, fs::perms::none);
   EXPECT_THAT(as_nobody({"--config", file}), testing::ElementsAre("permission-denied"));
@@ -273,7 +275,7 @@ TEST_F(CollectTest, TheDoctorAsksEveryNode) {
                                       HasSubstr("is rejecting writes now"),
                                       HasSubstr("one-failure-from-no-quorum: cluster"),
                                       HasSubstr("unreachable-node: node 3")));
-  // Whole again: silent.
+  // With the faults removed and a single voter left, the doctor reports only a note.
   view.members[2].api_address = node_.address();
   view.members.pop_back();
   view.members[0].voter = false;
@@ -282,7 +284,7 @@ TEST_F(CollectTest, TheDoctorAsksEveryNode) {
   const Ran single = tool({"doctor"});
   EXPECT_EQ(single.code, 0) << single.out;
   EXPECT_THAT(single.out, HasSubstr("note: single-voter"));
-  // A forecast is printed, but keeps the exit code.
+  // A forecast is printed, but does not change the exit code.
   mainstay::doctor::AlertStatus forecast;
   forecast.disk_seconds_left = 86'400;
   cluster::NodeReport report;

@@ -1,4 +1,4 @@
-// docs/doctor.md is made from the table of conditions.
+// Checks that docs/doctor.md matches the doctor's table of conditions, from which it is generated.
 #include <cstdlib>
 #include <fstream>
 #include <sstream>

@@ -1,4 +1,4 @@
-// Every condition of doctor, each made by changing one thing of a healthy cluster.
+// Tests every condition that the doctor reports, each by changing one thing in a healthy cluster.
 #include "runtime/tool/doctor/findings.hpp"
 
 #include <functional>
@@ -16,7 +16,7 @@ using testing::ElementsAreArray;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// The leader has a confirmed and true time, apart from this metric.
+// Gives the leader healthy clock metrics, and then sets the metric `name` to `value`.
 void clock_metric(Evidence& evidence, const char* name, std::int64_t value) {
   Metrics& metrics = evidence.nodes[0].metrics;
   metrics["mainstay_cluster_time_seconds"] = now_seconds;
@@ -443,7 +443,7 @@ TEST(Findings, NoConditionIsWithoutACase) {
   for (const Case& each : cases()) shown.insert(each.conditions.begin(), each.conditions.end());
   // These have their cases in conditions_services_test.cpp.
   for (const Condition& condition : service_conditions()) shown.emplace(condition.name);
-  // These have theirs in conditions_regions_test.cpp.
+  // These have their cases in conditions_regions_test.cpp.
   for (const Condition& condition : region_conditions()) shown.emplace(condition.name);
   // These have their cases in tests/unit/doctor/conditions_zones_test.cpp.
   for (const Condition& condition : mainstay::doctor::zone_conditions())
@@ -451,7 +451,7 @@ TEST(Findings, NoConditionIsWithoutACase) {
   // These have their cases in tests/unit/alerts/notifier_test.cpp.
   for (const Condition& condition : mainstay::doctor::alert_conditions())
     shown.emplace(condition.name);
-  // These have theirs in tests/unit/doctor/conditions_work_test.cpp.
+  // These have their cases in tests/unit/doctor/conditions_work_test.cpp.
   for (const Condition& condition : mainstay::doctor::work_conditions())
     shown.emplace(condition.name);
   shown.emplace("verification-waits");
@@ -502,7 +502,7 @@ TEST(Findings, AClusterOnLoopbackIsNotBlamedForIt) {
   EXPECT_THAT(names_of(examine(evidence)), IsEmpty());
 }
 
-// "subject: evidence; mend" of each finding of one condition.
+// Returns each finding of one condition as "subject: evidence; fix".
 std::vector<std::string> reports_of(const Evidence& evidence, std::string_view condition) {
   std::vector<std::string> reports;
   for (const Finding& finding : examine(evidence))

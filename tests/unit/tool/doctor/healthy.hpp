@@ -1,4 +1,5 @@
-// What doctor sees of a cluster of three nodes that are well, for tests that spoil one thing of it.
+// The evidence that `mainstay doctor` would collect from a healthy three-node cluster. Tests change
+// one detail of it to provoke a finding.
 #pragma once
 
 #include <utility>
@@ -116,7 +117,7 @@ inline Evidence healthy() {
   return evidence;
 }
 
-// Node `id` as one that does not answer.
+// Changes the evidence so that node `id` is unreachable.
 inline void lose(Evidence& evidence, std::uint64_t id) {
   NodeSeen& node = evidence.nodes.at(id - 1);
   node = NodeSeen{};

@@ -1,4 +1,4 @@
-// drill: what it says of a cluster that comes back, and of one that does not; that nothing is left.
+// Tests the `drill` command: its report when a recovery succeeds or fails, and that it cleans up.
 #include <csignal>
 
 #include "runtime/base/json.hpp"
@@ -25,7 +25,7 @@ TEST_F(RecordDrillTest, ASpoiltRecordComesBack) {
   EXPECT_EQ(ok({"list", "drill-probes", "--json"}), "");
 }
 
-// Somebody writes into it meanwhile.
+// Another client writes to the drill's record while the drill runs.
 TEST_F(RecordDrillTest, ARecordThatDoesNotComeBackIsAFailure) {
   int commands = 0;
   node_.backend.on_submit = [&] {
@@ -40,7 +40,7 @@ TEST_F(RecordDrillTest, ARecordThatDoesNotComeBackIsAFailure) {
   EXPECT_THAT(ran.out, AllOf(HasSubstr("\"passed\":false"), HasSubstr("\"problem\"")));
 }
 
-// A node with one record, whose backup is in `backups`.
+// A node with one record, and a backup of it in the directory "backups".
 class SiteDrillTest : public store::StoreTest {
  protected:
   SiteDrillTest() {
@@ -56,7 +56,7 @@ class SiteDrillTest : public store::StoreTest {
               0);
   }
   std::string path(const std::string& name) const { return (directory_.path() / name).string(); }
-  // With this in place of mainstayd.
+  // Writes a shell script that stands in for mainstayd, and returns its path.
   std::string program(const std::string& script) const {
     store::write_whole(path("daemon"), "#!/bin/sh\n" + script + "\n");
     fs::permissions(path("daemon"), fs::perms::owner_all);

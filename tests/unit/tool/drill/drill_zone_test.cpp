@@ -1,4 +1,4 @@
-// drill zone against fake nodes. tests/system/zones runs it against real ones.
+// Tests the command `drill zone` against fake nodes. tests/system/zones runs it against real nodes.
 #include <csignal>
 
 #include "tests/unit/doctor/three_nodes.hpp"

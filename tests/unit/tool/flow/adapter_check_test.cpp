@@ -1,4 +1,4 @@
-// adapter check, with a folder as the external system.
+// Tests the command `adapter check`, with a directory of files as the external system.
 #include <filesystem>
 
 #include "tests/unit/api/hub_rows.hpp"

@@ -1,4 +1,4 @@
-// adapter check, with an HTTP API as the external system.
+// Tests the command `adapter check`, with an HTTP API as the external system.
 #include <string>
 
 #include "tests/unit/tool/scripted_node.hpp"

@@ -1,4 +1,4 @@
-// The tool's commands of the integration hub, against the API over the hub's rows.
+// Tests the tool's commands for the integration hub, against an API that serves prepared hub rows.
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "tests/unit/api/hub_rows.hpp"
@@ -197,7 +197,7 @@ TEST_F(FlowTest, SweepsAreAskedForAndDifferencesExplained) {
 TEST_F(FlowTest, WhatAnAdapterDoesNotDoIsTold) {
   const std::vector<std::string> arguments{"flow",  "reconcile",   "wms", "--name",
                                            "stcok", "--operation", "r1"};
-  // The adapter looks at its commands while the tool waits.
+  // While the tool waits, the test completes the command as the adapter would.
   const auto answer = [this](const char* state) {
     return [this, state](Millis) {
       json::Value row = api::row_of(node_.backend, hub::commands, "wms/r1");

@@ -1,4 +1,4 @@
-// map test, which needs no node.
+// Tests the command `map test`, which runs without a node.
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -57,7 +57,7 @@ TEST_F(MapTest, TheExitCodeTellsTheKindOfFailure) {
   EXPECT_EQ(refused.code, 7);
   EXPECT_THAT(refused.out, StartsWith("refused: at '': records[0].key: "));
   EXPECT_EQ(map("{").code, 2);
-  const std::string link = path("link.json");  // to itself: it is there, and cannot be opened
+  const std::string link = path("link.json");  // A symlink to itself exists, but cannot be opened.
   std::filesystem::create_symlink(link, link);
   EXPECT_THAT(run_tool({"map", "test", link, "-"}).err, HasSubstr("Too many levels"));
   EXPECT_THAT(map("no;day\n").err,
@@ -69,7 +69,7 @@ TEST_F(MapTest, TheExitCodeTellsTheKindOfFailure) {
   EXPECT_EQ(run_tool({"map", "test", path("none.json"), "-"}, {}, "{}").code, 3);
 }
 
-// docs/integration/mapping.md begins with these.
+// These are the introductory examples of docs/integration/mapping.md.
 TEST_F(MapTest, TheExamplesMapWholly) {
   for (const char* name : {"erp-order", "wms-shipment"}) {
     const std::string at = std::string{"config/examples/mappings/"} + name;
@@ -79,7 +79,7 @@ TEST_F(MapTest, TheExamplesMapWholly) {
   }
 }
 
-// Files as counterparts send them, read by the adapters of the examples.
+// Tests files in the formats that external systems send. The example adapters read them.
 class MapFileTest : public ToolTest {
  protected:
   Ran map(const std::string& adapter, const std::string& mapping, const std::string& name,
@@ -97,7 +97,8 @@ TEST_F(MapFileTest, ShowsTheDocumentsAndWhatBecomesOfThem) {
   const std::string rows =
       "order_no;date;customer;sku;qty;unit;price\n"
       "4711;28.11.2026;K-17;VALVE-1;1.200,5;kg;12,30\n";
-  // A spreadsheet's own encoding, as the definition says; a name that no pattern fits.
+  // The adapter's definition specifies the spreadsheet's delimiter and encoding. The second file
+  // name matches none of its patterns, but must be read anyway.
   for (const char* name : {"orders_1.csv", "download (3).csv"}) {
     const Ran made = map("file/shop.toml", "shop_order.json", name, rows);
     EXPECT_EQ(made.code, 0) << made.err << made.out;

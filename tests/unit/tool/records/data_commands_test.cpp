@@ -1,4 +1,5 @@
-// The commands of docs/purge.md and docs/answers.md. The node's time is 2023-11-14T22:13:20Z.
+// Tests the commands described in docs/purge.md and docs/answers.md. The node's clock is set to
+// 2023-11-14T22:13:20Z.
 #include <filesystem>
 
 #include <gmock/gmock.h>
@@ -27,7 +28,7 @@ class DataCommandTest : public ToolTest {
   }
   void close_letter() { put("hub-letters", "wms/in/order-17", R"({"state":"discarded"})"); }
   std::string count(const char* collection) { return ok({"list", collection, "--count"}); }
-  // Returns the error output.
+  // Runs the tool, expects the exit code, and returns the error output.
   std::string fails(int code, const std::vector<std::string>& arguments) {
     const Ran ran = tool(arguments);
     EXPECT_EQ(ran.code, code) << testing::PrintToString(arguments) << ": " << ran.err;

@@ -1,4 +1,5 @@
-// What an import reports about stored records and doubtful cells, and how its text is found again.
+// Tests the warnings that `import` prints about stored records and suspicious cells, and that
+// indexes and filters find the imported values.
 #include "tests/unit/tool/fake_node.hpp"
 #include "tests/unit/workbook/books.hpp"
 
@@ -10,7 +11,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 struct ImportReviewTest : ToolTest {
-  // Returns the notices.
+  // Imports `content` as a CSV file, and returns the notices that the tool printed to stderr.
   std::string load(const std::string& content, std::vector<std::string> words = {}, int code = 0) {
     words.insert(words.begin(), {"import", name_, write_file("a.csv", content)});
     const Ran ran = tool(words);
@@ -21,7 +22,8 @@ struct ImportReviewTest : ToolTest {
     name_ = name;
     ok({"collection", "declare", name_, declaration});
   }
-  // Cells with s='2' have the given format. The key is in the column "k".
+  // Imports the rows as an Excel workbook, with the key in column "k". Cells with the style
+  // attribute s='2' get the number format `format`.
   std::string load_sheet(const std::vector<std::vector<std::string>>& rows,
                          const std::string& format = "0", bool hides_last = false) {
     auto parts = workbook::TestBook{{{rows}}}.parts();

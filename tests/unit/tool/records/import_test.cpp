@@ -1,4 +1,4 @@
-// import and export.
+// Tests the commands `import` and `export`.
 #include "runtime/text/encoding.hpp"
 #include "runtime/tool/records/import_position.hpp"
 #include "tests/unit/tool/fake_node.hpp"
@@ -113,7 +113,7 @@ TEST_F(ImportTest, ALedgersEntries) {
   EXPECT_THAT(ok({"import", "stock", file}), HasSubstr("imported 1"));
   const std::string exported = ok({"export", "stock"});
   EXPECT_THAT(exported, HasSubstr("\"id\":\"1\""));
-  // What was exported can be imported: the entries are there already.
+  // Importing the export changes nothing, because its ledger entries already exist.
   EXPECT_THAT(ok({"import", "stock", write_file("b.ndjson", exported)}),
               HasSubstr("1 were there already"));
 }
@@ -138,7 +138,7 @@ TEST_F(ImportTest, AnExportGoesOnBehindItsLastWholeLine) {
   EXPECT_THAT(seen.err, HasSubstr("100 % 5 records")) << "a bar where somebody looks";
 }
 
-// A price list that is imported whenever it changes, and comes back to an earlier price.
+// A price list is imported after each change, and one price returns to an earlier value.
 TEST_F(ImportTest, WhatTheFileSaysIsWrittenWhateverWasImportedBefore) {
   for (const char* price : {"10", "12", "10", "10"}) {
     const std::string file =
@@ -185,7 +185,7 @@ TEST_F(ImportTest, ARunThatGoesOnDoesNotUndoWhatOthersDidMeanwhile) {
   EXPECT_EQ(ok({"get", "strict", "B"}), "{\"n\":2}\n");
 }
 
-// A line that was refused is tried again once its cause is mended, though its text is the same.
+// A rejected line is tried again after its cause is fixed, even though its text has not changed.
 TEST_F(ImportTest, ARefusalIsNotRememberedForTheLine) {
   ok({"collection", "declare", "strict", R"({"schema":{"type":"object","required":["n"]}})"});
   const std::string file = write_file("a.ndjson", "{\"key\":\"A\"}\n");
@@ -195,7 +195,8 @@ TEST_F(ImportTest, ARefusalIsNotRememberedForTheLine) {
   EXPECT_EQ(ok({"get", "strict", "A"}), "{}\n");
 }
 
-// First into a test cluster, then into the real one.
+// A user imports a file into a test cluster and then into production. The import position that was
+// saved for the first cluster must not be used for the second.
 TEST_F(ImportTest, APlaceInAnotherClusterIsNone) {
   const std::string file = write_file("a.csv", "key,n\nA,1\n");
   ok({"import", "orders", file});
@@ -272,7 +273,7 @@ TEST_F(ImportTest, AColumnCalledValueIsOneOfSeveral) {
   EXPECT_EQ(ok({"get", "orders", "T-3"}), "{\"value\":\"21.5\"}\n");
 }
 
-// The same two records, as people and spreadsheets save them.
+// Imports the same two records in various formats in which people and spreadsheets save them.
 TEST_F(ImportTest, EveryOrdinaryFormGivesTheSameRecords) {
   const std::string table = "sku;name;qty\r\nA-1;Größe L;12\r\nA-2;\"Nut; M8\";7\r\n";
   std::string returns = table;
@@ -370,7 +371,7 @@ TEST_F(ImportTest, ThePlaceIsKeptWhereOneMayWrite) {
   EXPECT_EQ(first.code, 0) << first.err;
   EXPECT_THAT(run_tool({"import", "orders", file}, environment).err,
               HasSubstr("resuming after line 2"));
-  // Nowhere: the import is done all the same.
+  // The import succeeds even if its position cannot be saved anywhere.
   const Ran nowhere = tool({"import", "orders", file, "--restart"});
   EXPECT_EQ(nowhere.code, 0);
   EXPECT_THAT(nowhere.err, HasSubstr("cannot save the import position"));
@@ -393,7 +394,8 @@ TEST_F(ImportTest, AnExportHasAColumnForEveryMember) {
               HasSubstr("no,name,lot,value,key\n"));
 }
 
-// Programs get every text as it is; spreadsheets would calculate some, and shorten others.
+// A plain export keeps all text unchanged. --spreadsheet protects the text that a spreadsheet would
+// evaluate as a formula or strip of leading zeros.
 TEST_F(ImportTest, TextsStayTextsInASpreadsheet) {
   const std::string record =
       R"({"phone":"+49 170","note":"=1+1","gtin":"0401234567890","'q":"'-x","n":-5})";
@@ -406,7 +408,8 @@ TEST_F(ImportTest, TextsStayTextsInASpreadsheet) {
   EXPECT_EQ(
       written,
       "\xEF\xBB\xBF'key,phone,note,gtin,''q,n\n'0012,'+49 170,'=1+1,'0401234567890,''-x,-5\n");
-  std::string saved = written.substr(3);  // by a spreadsheet that has other habits
+  // Simulate a spreadsheet that saves the file with semicolons and without a byte order mark.
+  std::string saved = written.substr(3);
   std::replace(saved.begin(), saved.end(), ',', ';');
   for (const std::string& content : {written, saved}) {
     ok({"delete", "orders", "0012"});

@@ -1,4 +1,4 @@
-// A position that release 0.5.1 saved stays valid, whatever kind of line it had rejected.
+// An import position that release 0.5.1 saved must stay valid, for every kind of rejected line.
 #include "runtime/tool/records/import_wording.hpp"
 
 #include "tests/unit/tool/fake_node.hpp"
@@ -10,7 +10,7 @@ using namespace std::string_literals;
 
 struct RecordedImport {
   std::string name, content;
-  std::string last;  // from the position file that the tool of release 0.5.1 wrote
+  std::string last;  // The hash in the position file that release 0.5.1 wrote.
   std::vector<std::string> options = {};
 };
 

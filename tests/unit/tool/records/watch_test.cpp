@@ -1,4 +1,5 @@
-// The change feed page by page: an empty page is not its end.
+// Tests how `watch` pages through the change feed. An empty page does not mean that the feed has
+// ended.
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -8,7 +9,7 @@ using testing::HasSubstr;
 
 class WatchTest : public ToolTest {
  protected:
-  // One commit with `many` records.
+  // Writes `many` records in one commit.
   void put(const std::string& collection, int many) {
     record::Command command;
     command.operation = "write-" + std::to_string(++count_);
@@ -26,7 +27,7 @@ class WatchTest : public ToolTest {
 };
 
 TEST_F(WatchTest, ChangesBehindManyOfOtherCollectionsAreShown) {
-  // More than a page looks at.
+  // Write more changes than the server scans for one page.
   for (int i = 0; i <= 200; ++i) put("c", 100);
   put("orders", 1);
   EXPECT_THAT(ok({"watch", "orders", "--after", "0", "--end"}), HasSubstr("orders/k0"));

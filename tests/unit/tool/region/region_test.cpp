@@ -1,4 +1,5 @@
-// The commands for regions, against two real state machines. Pages cross when the tool waits.
+// Tests the tool's commands for regions, against two real state machines. The regions replicate
+// whenever the tool waits.
 #include "runtime/base/time_text.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/regions/conflicts.hpp"
@@ -16,7 +17,7 @@ using testing::HasSubstr;
 using testing::Not;
 using Words = std::vector<std::string>;
 
-// The dimension `by` is also the name of a query parameter.
+// A ledger entry whose dimension `by` has the same name as a query parameter of the API.
 constexpr const char* region_test_entry =
     R"({"id":"M","quantity":"2","item":"A","from":{"by":"x"},"to":{"by":"y"}})";
 
@@ -82,7 +83,7 @@ class RegionCommandTest : public ToolTest {
     words.insert(words.end(), {"--peer-endpoint", south_.address(), "--wait-max", "20s"});
     return run_in(north_, words);
   }
-  // Changes a record behind the state machine's back.
+  // Corrupts a record in south by changing it directly, bypassing the state machine.
   void damage(const std::string& collection, const std::string& key, const char* value) {
     record::Record record = south_.backend.state->find_record(collection, key).value();
     record.value = Bytes{std::string{value}};
@@ -95,7 +96,7 @@ class RegionCommandTest : public ToolTest {
     return text_of(json::parse(in(north_, {"conflict", "list", "--json"})).value(), "id");
   }
 
-  // Gives the node an adapter. With `works`, the adapter has a heartbeat.
+  // Defines an adapter on the node. If `works` is set, the adapter also has a heartbeat.
   void define_adapter(FakeNode& node, bool works) {
     const auto put = [&](const char* collection, const char* key, const json::Value& row) {
       node.backend.declare(collection, "{}");
@@ -115,7 +116,8 @@ class RegionCommandTest : public ToolTest {
                                {"sent", now},
                                {"arrived", now}}));
   }
-  // North changes a record and a balance after each exchange, so south is always behind.
+  // Runs the tool while north changes a record and a balance after each replication, so that south
+  // always lags.
   Ran with_load(Words words) {
     words.insert(words.end(), {"--peer-endpoint", south_.address()});
     const auto load = [this](Millis) {
@@ -238,7 +240,7 @@ TEST_F(RegionCommandTest, CompareReadsACollectionWhoseDeclarationArrivesLate) {
   EXPECT_THAT(ran.out, testing::ContainsRegex("later +record +A +the values differ"));
 }
 
-// A second address of `node`, at which requests need a token.
+// Serves the API of `node` on a second address, at which requests need a token.
 class GuardedAddress {
  public:
   explicit GuardedAddress(FakeNode& node) {

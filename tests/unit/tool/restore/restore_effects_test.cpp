@@ -1,4 +1,5 @@
-// What restoring records from the history tells about the hub, actors and the other region.
+// Tests the warnings about the hub, actors and the other region that the tool prints when it
+// restores records from their history.
 #include <cstdint>
 #include <string>
 
@@ -20,7 +21,7 @@ class RestoreEffectsTest : public ScriptedNodeTest {
     row.headers.emplace_back("Mainstay-Revision", std::to_string(revision));
     return row;
   }
-  // The operation "bad" overwrites c/A.
+  // Writes the record c/A, and overwrites it with an operation whose ID is "bad".
   void spoil() {
     ok({"put", "c", "A", "1"});
     ok({"put", "c", "A", "2", "--operation", "bad"});
@@ -28,7 +29,8 @@ class RestoreEffectsTest : public ScriptedNodeTest {
   std::string notices() {
     return exits(0, {"restore", "record", "c", "A", "--before", "bad", "--dry-run"}).err;
   }
-  // The other region wrote 5 at `lost`, and a write in the distant future has won.
+  // Scripts a conflict between the regions. The write of the value 5 at the time `lost` has lost
+  // against a write that is dated far in the future.
   void lose_write(const std::string& lost) {
     script("GET /v1/conflicts?", {reply(R"({"conflicts":[{"id":"k1","collection":"c","key":"A",
         "winner":{"time":"2200-01-01T00:00:00Z"},"loser":{"time":")" +

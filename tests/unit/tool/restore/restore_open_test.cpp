@@ -1,4 +1,4 @@
-// restore open: a backup that answers like a node, and takes nothing.
+// Tests `restore open`, which serves a backup through a read-only API like that of a node.
 #include <atomic>
 #include <csignal>
 #include <thread>
@@ -46,7 +46,8 @@ class RestoreOpenTest : public store::StoreTest {
   }
   std::string path(const std::string& name) const { return (directory_.path() / name).string(); }
 
-  // `look` goes on until it says that it has seen enough.
+  // Runs `restore open`, and calls `look` whenever the tool waits. When that returns true, the tool
+  // is stopped with SIGINT.
   Ran open(const std::string& listen, const std::function<bool()>& look) const {
     const auto before = std::signal(SIGINT, [](int) {});
     Ran ran = run_tool({"restore", "open", "--from", path("backups"), "--identity", path("key"),

@@ -1,4 +1,4 @@
-// restore plan, and restore cluster --plan-file.
+// Tests the commands `restore plan` and `restore cluster --plan-file`.
 #include "tests/unit/tool/restore_fixture.hpp"
 
 namespace mainstay::tool::restore_tests {
@@ -6,7 +6,7 @@ namespace {
 
 class RestorePlanTest : public RestoreTest {
  protected:
-  // The configuration of a node with a new data directory.
+  // Writes the configuration file of a node with a fresh data directory.
   std::string node(int id, const std::string& third = "3") {
     const std::string name = "planned" + std::to_string(++restored_);
     store::write_whole(path(name + ".toml"),
@@ -89,7 +89,8 @@ TEST_F(RestorePlanTest, TheFounderIsRestoredOnlyOncePerPlan) {
   ok(plan({}));
   for (const int id : {1, 2, 2}) ok(restore(node(id)));
   expect_refused(restore(node(1)), Errc::conflict, "a second cluster with the same ID");
-  // A pod reads the plan from a read-only config map.
+  // Reuse must be detected without the marker file too, because a Kubernetes pod reads the plan
+  // from a read-only ConfigMap and cannot write the marker.
   ASSERT_TRUE(std::filesystem::remove(path("plan.json.used")));
   expect_refused(restore(node(1)), Errc::conflict, "a second cluster with the same ID");
   ok(plan({}));

@@ -12,8 +12,8 @@ using placement::adapters;
 using placement::services;
 using testing::HasSubstr;
 
-// A cluster with adapters wms and erp, and services; `mes` is paused by people, and `new` is
-// defined on this host only.
+// A cluster with services and with the adapters `wms` and `erp`. An operator has paused the adapter
+// `mes`. The adapter `new` is defined only on this host.
 class TakeOverTest : public ToolTest {
  protected:
   TakeOverTest() {

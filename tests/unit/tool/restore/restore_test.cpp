@@ -1,4 +1,4 @@
-// restore: any moment between the backups, for whole clusters, single records and collections.
+// Tests point-in-time recovery of whole clusters, single records and collections.
 #include <csignal>
 
 #include "tests/unit/tool/restore_fixture.hpp"
@@ -84,7 +84,8 @@ TEST_F(RestoreTest, ARescueIsAsOldAsItsLastWrite) {
 }
 
 TEST_F(RestoreTest, ADiskThatHasLeftTheArchivedHistoryIsNotRescuedIntoIt) {
-  // The archive has entry 5 of term 1. The reverted node never had it, and has gone further.
+  // The archive has entry 5 of term 1. The node, whose disk was reverted, never had that entry and
+  // has continued with other entries.
   log_.push_back(
       store::batch_entry(5, 1, {store::command_of("op-5", {put("A-4", "4")})}, began + 5000));
   archive(3, 5);
@@ -99,7 +100,8 @@ TEST_F(RestoreTest, ADiskThatHasLeftTheArchivedHistoryIsNotRescuedIntoIt) {
   ok({"backup", "rescue", path("node"), "--to", path("other"), "--recipient", recipient});
 }
 
-// The archive has entry 5. The reverted node has other entries, in the same term.
+// The archived log has entry 5. The node, whose disk was reverted, has different entries in the
+// same term.
 class DivergedDiskTest : public RestoreTest {
  protected:
   DivergedDiskTest() { log_.push_back(write_at(5, 5000)); }
@@ -137,7 +139,7 @@ TEST_F(DivergedDiskTest, ADryRunComparesTooAndChangesNothing) {
   run({write_at(5, 90'000), write_at(6, 91'000)});
   std::vector<std::string> dry_run = rescue();
   dry_run.emplace_back("--dry-run");
-  // Opening the directory would delete this.
+  // Opening the data directory would delete this directory, so it shows whether the dry run did.
   std::filesystem::create_directory(path("node/records.old"));
   EXPECT_THAT(ok(dry_run), HasSubstr("would back up"));
   archive(5, 5);
@@ -161,7 +163,7 @@ TEST_F(DivergedDiskTest, TheSameWritesAreAcceptedAlthoughTheyWereCompacted) {
   EXPECT_EQ(entry_of({}), 7U);
 }
 
-// The names of the files cannot show this difference, but the restore reads the files.
+// The names of the log files do not reveal this divergence. The restore finds it by reading them.
 TEST_F(DivergedDiskTest, ARestoreSkipsARescueThatLacksAWriteInTheMiddleOfALogFile) {
   log_.push_back(write_at(6, 6000));
   archive(3, 6);
@@ -181,7 +183,7 @@ TEST_F(RestoreTest, ANamedBackupIsUsedOnlyIfItIsRelatedOrItsClusterIsNamed) {
   EXPECT_EQ(tool({"restore", "record", "orders", "A-1", "--entry", "2", "--cluster", "7"}).code, 2);
 }
 
-// They lie on both sides of a backup.
+// The operations of the batch "load" lie both before and after a backup.
 TEST_F(RestoreTest, ABatchIsNamedByItsOwnOperation) {
   add({put("B-1", "1")}, "load/10");
   save();
@@ -327,7 +329,7 @@ TEST_F(RestoreTest, ARecordComesOutOfABackup) {
 
 int signals_passed_on = 0;
 
-// Ctrl-C as soon as the reading is told.
+// An output buffer that simulates Ctrl-C as soon as the tool prints that it is reading the backup.
 class Interrupter final : public std::stringbuf {
  public:
   explicit Interrupter(std::function<void()> look) : look_{std::move(look)} {}
@@ -373,7 +375,7 @@ TEST_F(RestoreTest, ValuesAreShownAsText) {
             "[\"\\x9b2J\",\"\\x7f\"] as of the moment before mistake\n");
 }
 
-// Its revisions have a gap, and of the time before it the oldest changes are gone.
+// A restored cluster has a gap in its revisions. The oldest changes before that gap have expired.
 TEST_F(RestoreTest, MomentsBeforeTheClusterItselfWasRestoredAreFound) {
   const auto put_later = [this](const std::string& value, std::chrono::hours later) {
     node_now_.clock.passed += later;
@@ -432,7 +434,7 @@ TEST_F(RestoreTest, ARejectedRecordIsNamedAndTheOthersComeBack) {
   for (const char* key : {"A", "C"}) EXPECT_EQ(ok({"get", "orders", key}), "1\n");
 }
 
-// Somebody writes while the command looks.
+// Another client writes the record after the command has read it.
 TEST_F(RestoreTest, WhatWasWrittenMeanwhileIsNotOverwritten) {
   ok({"put", "orders", "A", "1"});
   node_now_.clock.passed += Millis{60'000};

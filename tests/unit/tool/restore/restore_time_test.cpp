@@ -10,7 +10,7 @@
 namespace mainstay::tool {
 namespace {
 
-// Of a machine in Berlin.
+// Sets the local time zone to that of Berlin.
 class RestoreTimeTest : public ::testing::Test {
  protected:
   RestoreTimeTest() { set_zone("CET-1CEST,M3.5.0,M10.5.0/3"); }

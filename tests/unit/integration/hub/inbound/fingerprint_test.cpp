@@ -16,7 +16,7 @@ Compared compared(const Fingerprint& known, std::string_view document) {
   return compare(known, json::parse(document).value());
 }
 
-// After so many documents of the same shape.
+// Returns the fingerprint that results from seeing `document` the given number of times.
 Fingerprint known(std::string_view document, std::uint64_t times = limits::fingerprint_documents) {
   Fingerprint fingerprint;
   for (std::uint64_t i = 0; i < times; ++i) fingerprint = compared(fingerprint, document).next;

@@ -1,4 +1,5 @@
-// The identity of a message, also across an upgrade from release 0.5 and a rollback to it.
+// Tests how the inbox identifies a message, also across an upgrade from release 0.5 and a rollback
+// to it.
 #include "runtime/integration/hub/inbound/inbox.hpp"
 
 #include <gtest/gtest.h>

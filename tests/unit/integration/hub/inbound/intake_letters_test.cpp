@@ -1,4 +1,4 @@
-// Which message resolves a dead letter, and when a replay must be confirmed.
+// Tests which later message resolves a dead letter, and when a replay needs a confirmation.
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/letters/letter_changes.hpp"
@@ -21,7 +21,7 @@ struct LetterIdentityTest : RereadTest {
         R"("value":{"state":{"$lookup":"/state","table":"states"}}}]})");
   }
   void correct_mapping() { map_states(R"(,"odd":"odd","rare":"rare")"); }
-  // Versions count from 1.
+  // Adds a message to the external system. Its version is its position there, counted from 1.
   void send(const std::string& id, const std::string& orders, const std::string& state) {
     give({id, std::to_string(counterpart.messages.size() + 1), "order", "", "application/json",
           R"({"ids":[)" + orders + R"(],"state":")" + state + R"("})"});

@@ -21,7 +21,7 @@ struct IntakeTest : RereadTest {
       all += one.kind + " " + one.document + ";";
     return all;
   }
-  // An order, and one move for each of its lines.
+  // Installs a mapping that writes the order and posts one ledger move for each of its lines.
   void map_moves(const std::string& data = "", const std::string& bound = "") {
     cluster.declare("moves",
                     R"({"kind":"ledger","ledger":{"dimensions":["location"])" + bound + "}}");

@@ -9,7 +9,8 @@ namespace mainstay::integration {
 namespace {
 
 struct LateMessageTest : SourceTest {
-  // The state of the order is its sequence.
+  // Imports a message for order A after `pause`. The message sets the order's state to its own
+  // sequence number, so the state shows which message was applied.
   void take_after(Millis pause, const std::string& sequence) {
     cluster.advance(pause);
     give(order_message("A", sequence, sequence));

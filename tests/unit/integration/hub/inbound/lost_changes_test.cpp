@@ -7,7 +7,8 @@
 namespace mainstay::integration {
 namespace {
 
-// During a cut, north reads an order. South reads it again after its take-over.
+// North imports an order while the link between the regions is down. South then takes over and
+// imports the same message again.
 struct LostChangesTest : PairTest,
                          testing::WithParamInterface<std::tuple<std::string, std::uint16_t>> {
   LostChangesTest() {
@@ -25,7 +26,7 @@ struct LostChangesTest : PairTest,
     lose_north();
     read(south);
   }
-  // Returns the order's state, on which the regions must agree.
+  // Reconnects the regions, checks that they agree on the order, and returns its state.
   std::string reunite() {
     return_north();
     read(south);
@@ -106,7 +107,8 @@ TEST_P(LostChangesTest, AChangeInTheSurvivorIsARealConflict) {
   EXPECT_EQ(conflicts(), 1u);
 }
 
-// The adapter reads nothing between south's edit and the cut, so its position is older than both.
+// The adapter imports nothing between south's edit and the loss of the link. Its saved read
+// position is therefore older than both events.
 TEST_P(LostChangesTest, AnEditThatBothRegionsHadDoesNotStopALostMessage) {
   hand_over(north);
   order(south, "A", "edited");

@@ -84,7 +84,7 @@ TEST_F(RereadTest, AConflictingMessageIsNotAppliedByALaterSweep) {
   EXPECT_EQ(state_of("A"), "confirmed");
 }
 
-// Each message is an archived file. The first four are old.
+// An adapter that presents each message as an archived file. A query by age finds the first four.
 struct ArchiveAdapter final : Adapter, ExchangesFiles, ExchangeFiles {
   explicit ArchiveAdapter(RereadTest& test)
       : test{test}, inner{test.counterpart, test.executioner} {}

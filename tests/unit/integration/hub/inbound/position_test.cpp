@@ -8,7 +8,7 @@
 namespace mainstay::integration {
 namespace {
 
-// Fails every fetch in one way.
+// An adapter whose every fetch fails with the given error code.
 class FailingTrial final : public Adapter {
  public:
   explicit FailingTrial(Errc code) : code_{code} {}

@@ -1,4 +1,6 @@
-// A source's beginning, the look-back, and the way down from cluster version 5.
+// Tests the reviews, in which a source reads old rows again: the listing of rows that precede its
+// first start, and the periodic look-back for missed changes. Also tests the downgrade from cluster
+// version 5.
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/inbound/beginning.hpp"
@@ -8,7 +10,8 @@
 namespace mainstay::integration {
 namespace {
 
-// A table. A fetch brings only the announced changes, and a backfill one row at a time.
+// The fixture is also an adapter that simulates a database table. A fetch returns only the rows
+// that were passed to announce(). A backfill returns all rows, one per page.
 struct ReviewTest : RereadTest, Adapter {
   ReviewTest() { poll(""); }
   void poll(const std::string& more) {
@@ -234,7 +237,7 @@ TEST_F(ReviewTest, AChangeDuringTheLookBackIsLeftToThePoll) {
   EXPECT_EQ(state_of("B") + noticed(), "newest");
 }
 
-// The table is an archive of files.
+// A variant of the fixture that presents the table's rows as archived files.
 struct ArchiveReviewTest : ReviewTest, ExchangesFiles, ExchangeFiles {
   ExchangeFiles* exchange_files() override { return this; }
   Result<LeftFiles> unread() override { return LeftFiles{}; }
@@ -267,7 +270,8 @@ TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupNamesDoneRowsAndImportsOnlyPen
   write(prepare_adapter(cluster.state, definition, cluster.wall()));
   work();
   EXPECT_EQ(state_of("done") + "|" + state_of("a pending"), "|confirmed");
-  // The backup knows no row, so nothing shows that the table still has all of them.
+  // The backup records no imported row, so the hub cannot verify that no rows were deleted from the
+  // table. It reports this as "cleared_rows".
   EXPECT_EQ(noticed(), "cleared_rows order;skipped_row done;");
 }
 

@@ -1,4 +1,5 @@
-// An update that looks old is applied if it is current, and reported if it may be.
+// Tests updates that appear to be outdated. The hub applies such an update if it is known to be
+// current, and reports it as a dead letter if it might be current.
 #include <gtest/gtest.h>
 
 #include "runtime/integration/hub/trace/story.hpp"
@@ -14,7 +15,8 @@ struct SkippedUpdateTest : SourceTest {
         {"collection":"orders","key":"/id","sequence":"/seq","value":{"status":"/state"}},
         {"collection":"orders","key":{"$const":"last"},"value":{"state":"/state"}}]})");
   }
-  // The message "A" is a polled state. Any other is a file.
+  // Imports a message for order A and returns outcome(). The ID "A" stands for a polled snapshot of
+  // the order. Any other ID stands for a file.
   std::string take(const std::string& id, const std::string& state,
                    const std::string& sequence = "") {
     RawMessage message = order_message("A", sequence, state);
@@ -24,7 +26,7 @@ struct SkippedUpdateTest : SourceTest {
     give(message);
     return outcome();
   }
-  // The order's status, with an exclamation mark for each open dead letter.
+  // Runs the source and returns the order's status, plus one "!" for each open dead letter.
   std::string outcome() {
     run();
     std::string text = cluster.text("orders", "A", "/status");

@@ -163,7 +163,7 @@ TEST_F(SourceTest, PoisonParksAndOthersGoOn) {
   EXPECT_EQ(counts.parked, 3u);
 }
 
-// A file in another character set than was set.
+// This happens when a file's character set differs from the configured one.
 TEST_F(SourceTest, WhatIsNotUtf8ParksAndOthersGoOn) {
   RawMessage poison = order_message("A", "1");
   poison.body = "{\xfc";
@@ -197,7 +197,7 @@ TEST_F(SourceTest, ANewerVersionTakesTheParkedOnesPlace) {
   EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@1", "/state"), "resolved");
 }
 
-// Order 17 and customer 17.
+// An order and a customer can have the same ID, here 17.
 TEST_F(SourceTest, AMessageOfAnotherTypeTakesNobodysPlace) {
   RawMessage order = order_message("17", "1");
   order.body = "?";
@@ -220,7 +220,8 @@ TEST_F(SourceTest, WithStrictOrderTheSubjectWaitsBehindTheParkedOne) {
   run();
   EXPECT_EQ(state_of("A") + state_of("B"), "confirmed");
   EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@2", "/class"), "behind");
-  // Edited and released, the first goes in, and what waited behind it follows by itself.
+  // After the first dead letter is edited and replayed, the blocked second message is applied
+  // automatically.
   auto letter = letter_row(*cluster.value(hub::letters, "erp/in/A@1")).value();
   letter.body = order_message("A", "1", "confirmed").body;
   letter.edited = true;
@@ -349,7 +350,8 @@ TEST_F(SourceTest, ABackfillChangesNothingThatIsThere) {
   EXPECT_EQ(run(), Step::idle);
   EXPECT_EQ(cluster.text(hub::commands, "erp/1", "/state"), "done");
   EXPECT_EQ(cluster.text(hub::commands, "erp/1", "/progress/messages"), "30");
-  EXPECT_EQ(cluster.state.counters().live_records, before + 1);  // the command
+  // The only added record is the command's row.
+  EXPECT_EQ(cluster.state.counters().live_records, before + 1);
   EXPECT_EQ(cluster.state.find_record("orders", "A-7")->version, 1u);
 }
 
@@ -391,11 +393,11 @@ struct RemovalTest : SourceTest {
 TEST_F(RemovalTest, WhatACounterpartRemovedStaysAwayWhenAnOlderMessageComes) {
   give(order_message("A", "1"));
   remove("A", "3");
-  remove("B", "3");  // which comes before the record itself
+  remove("B", "3");  // This removal arrives before the message that creates the order.
   give(order_message("A", "2"));
   give(order_message("B", "2"));
   run();
-  // Longer than the cluster knows of what was deleted.
+  // Wait until the cluster has expired the tombstones of the deleted records.
   cluster.advance(Millis{definition.source->inbox_kept / 2});
   give(order_message("A", "1.5"));
   run();
@@ -496,7 +498,7 @@ TEST_F(SourceTest, OldMessagesAreForgottenInTime) {
   run();
   EXPECT_EQ(cluster.count(hub::inbox), 150u);
   cluster.advance(definition.source->inbox_kept + Millis{1'000});
-  cluster.declare("later");  // only a write shows that the time has really passed
+  cluster.declare("later");  // The hub accepts that time has passed only after a write.
   run();
   EXPECT_EQ(cluster.count(hub::inbox), 0u);
   EXPECT_EQ(cluster.count("orders"), 150u);

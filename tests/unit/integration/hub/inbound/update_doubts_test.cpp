@@ -1,4 +1,5 @@
-// The doubts and notices that arise when a message meets a stored record.
+// Tests the checks that hold back an update, or raise a notice, when a message changes a stored
+// record.
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
 #include <string>
@@ -23,7 +24,7 @@ using testing::IsEmpty;
 struct UpdateDoubtsTest : AuthoredLab {
   UpdateDoubtsTest() { definition.kind = "edi"; }
 
-  // The result is valid until the next call.
+  // Builds an update of the record "erp/K". The result is valid until the next call.
   RecordUpdate update(const std::string& collection, const std::string& value) {
     mapped.collection = collection;
     mapped.key = "erp/K";
@@ -31,7 +32,8 @@ struct UpdateDoubtsTest : AuthoredLab {
     stored = cluster.value(collection, mapped.key).value_or(json::Value{});
     return {cluster.state, definition, message_id, mapped, stored};
   }
-  // The kind and document of each notice that is raised, and not withdrawn.
+  // Returns the kind and document of each notice that the update raises. A notice with an empty
+  // detail withdraws an earlier notice, and is left out.
   std::vector<std::string> raised(const std::string& collection, const std::string& value) {
     std::vector<std::string> names;
     for (const Notice& one : notices_of_update(update(collection, value)))

@@ -17,7 +17,7 @@ struct LetterCounterTest : HubLabTest {
     cluster.put(hub::letters, letter_key("erp", direction, id), json::to_text(to_value(row)));
   }
 
-  // Open letters, and how many were read to find out.
+  // Counts the open dead letters, and checks that the counter read exactly `read` rows to do so.
   LetterCounter::Open count(std::size_t read) {
     const CountingView view{cluster.state};
     auto open = counter.count(view, "erp");

@@ -1,4 +1,5 @@
-// Lanes whose external system remembers each document, and an operator who handles dead letters.
+// A test fixture for delivery workers (lanes). Its simulated external system records each document
+// that it receives, and its helpers handle dead letters as an operator would.
 #pragma once
 
 #include <string>
@@ -34,14 +35,15 @@ struct DeliveryLab : LaneTest {
         lab_mapping(R"({"mapping":"out","version":)" + std::to_string(version) + R"(,"effects":[)" +
                     effects + "]}");
   }
-  // Long enough for the hub's own waits, and for the work that a delivery causes.
+  // Runs the workers for long enough that the hub's internal delays expire, and that any work
+  // triggered by a delivery finishes too.
   void settle() {
     for (int round = 0; round < 4; ++round) {
       cluster.advance(Millis{20'000});
       run(Millis{1'000});
     }
   }
-  // The class of each open dead letter.
+  // Returns the class of each open dead letter.
   Texts letters() const {
     Texts classes;
     scan_open(cluster.state, hub::letters, "erp",
@@ -51,7 +53,8 @@ struct DeliveryLab : LaneTest {
               });
     return classes;
   }
-  // The last name in the order of keys, so an operation's dead letter wins over the export's.
+  // Returns the name of the last open dead letter in key order. If both an export and an outbound
+  // operation have a dead letter, this is the operation's.
   std::string open_letter() const {
     std::string name;
     scan_open(cluster.state, hub::letters, "erp",

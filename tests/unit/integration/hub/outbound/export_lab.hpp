@@ -1,4 +1,5 @@
-// One running export over the canonical collections.
+// A test fixture that runs one exporter on the canonical collections. The exporter turns changed
+// records into outbound operations.
 #pragma once
 
 #include <fstream>
@@ -49,7 +50,8 @@ struct ExportLab : HubLabTest {
       return example_file(path.substr(0, path.find('/') + 1) + file);
     });
   }
-  // `more` continues the [[export]] table.
+  // Starts an exporter with a custom definition. `more` is TOML text that is appended to its
+  // [[export]] table.
   void start_own(const std::string& collection, const std::string& mapping,
                  const std::string& more = "", const std::string& name = "shop") {
     start(name,
@@ -57,6 +59,7 @@ struct ExportLab : HubLabTest {
                       mapping.empty() ? "" : "mapping='m'\n", more),
           [&mapping](const std::string&) { return mapping; });
   }
+  // Runs the exporter until it has processed all changes.
   void settle() {
     for (int round = 0; exporter && round < 3; ++round, cluster.advance(Millis{600}))
       for (int i = 0; exporter->step().value() == Step::worked; ++i) ASSERT_LT(i, 100);
@@ -103,7 +106,7 @@ struct ExportLab : HubLabTest {
             status, status == "shipped" ? 2 : 3, fmt::join(lines, ","), more));
   }
 
-  // The key and document of each operation since the last call.
+  // Returns the key and document of each outbound operation that was created since the last call.
   Texts sent() {
     Texts found;
     scan_rows(cluster.state, hub::effects, definition.name + "/",
@@ -114,6 +117,7 @@ struct ExportLab : HubLabTest {
               });
     return found;
   }
+  // Returns the reason of each open dead letter, or its key if `as_keys` is set.
   Texts letters(bool as_keys = false) {
     Texts found;
     scan_open(cluster.state, hub::letters, definition.name,
@@ -135,7 +139,7 @@ struct ExportLab : HubLabTest {
     settle();
   }
 
-  // As the shop's example of release 0.7.
+  // The mapping of the shop example as it was in release 0.7.
   const std::string old_shop = R"({"mapping":"shop-shipment","version":3,
     "when":{"value":"/status","equals":"shipped"},"effects":[{"type":"shipment","revisions":true,
     "key":{"$format":"shipment/{/shipment}"},"document":{"number":"/order",

@@ -73,7 +73,8 @@ TEST_F(InstructionExportTest, AShopsLaterChangesAreReported) {
 
 TEST_F(InstructionExportTest, TheShopHearsItsOwnNumberOnce) {
   start_example("shop", "file/shop.toml");
-  put_order("shop", "A");  // Another order has the ERP's number.
+  // This unrelated shop order has the same number as the ERP's order below.
+  put_order("shop", "A");
   put_order("shop", "7");
   put_order("erp", "A",
             R"("status":"confirmed","customer_reference":"7","extension":{"copy_of":"shop/7"})");

@@ -1,4 +1,5 @@
-// The rules of "What a lookup proves" in docs/integration/adapters/http.md, and doubtful receipts.
+// Tests the rules of "What a lookup proves" in docs/integration/adapters/http.md, and responses
+// that do not clearly confirm an outbound operation.
 #include <string>
 
 #include <gmock/gmock.h>
@@ -20,7 +21,8 @@ struct LaneCallsTest : DeliveryLab {
     definition.kind = "http";
     definition.settings = json::parse(R"({"out":[{"type":"ship",)" + settings + "}]}").value();
   }
-  // The call for this revision gets no response, and the lookup then finds something.
+  // Changes the order, and simulates a call for this change whose response is lost. The worker's
+  // later lookup finds a matching document in the external system.
   void lose_response(const std::string& state, const std::string& key) {
     order("A", state);
     export_all();

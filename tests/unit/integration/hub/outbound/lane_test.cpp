@@ -69,7 +69,7 @@ TEST_F(LaneTest, WhatWasDiscardedIsSentWhenTheRecordIsWrittenAgain) {
   order("A", "closed");
   run();
   order("A", "closed");
-  // As the API discards a letter: the effect is refused with it.
+  // Discard the dead letter as the API does, which also marks its outbound operation as `refused`.
   const std::string letter = letter_key("erp", "out", "ship/A/2");
   auto parked = letter_row(*cluster.value(hub::letters, letter)).value();
   parked.state = LetterState::discarded;
@@ -94,7 +94,7 @@ TEST_F(LaneTest, RevisionsBeginAboveEffectsThatWereNumberedInAnotherWay) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"order-out","version":2,
     "effects":[{"type":"ship","subject":"/id","key":{"$key":[{"$const":"ship"},"/id"]},
                 "revisions":true,"document":{"state":"/state","no":{"$context":"revision"}}}]})");
-  // The second is so long that its effects' keys end with a hash.
+  // The second ID is so long that the row keys of its outbound operations end with a hash.
   for (const std::string& id : {std::string{"A"}, std::string(110, 'x')}) {
     counterpart.effects.clear();
     const std::string key = "ship/" + id + "/";
@@ -160,7 +160,8 @@ TEST_F(LaneTest, ACommitThatComesThroughLateIsNotOverwritten) {
   run();
   order("A", "closed");
   order("B");
-  // What an earlier worker committed without hearing of it comes through before the same again.
+  // Simulate a delayed commit of an earlier worker. It takes effect just before the current worker
+  // commits the same outbound operation.
   const std::string key = effect_key("erp", "ship/A/2");
   cluster.on_commit = [&](const record::Command& command) {
     const bool makes = std::any_of(command.actions.begin(), command.actions.end(),
@@ -201,7 +202,7 @@ TEST_F(LaneTest, EffectsOfASubjectAreCarriedOutInOrder) {
 TEST_F(LaneTest, AnUnknownOutcomeIsLookedAtBeforeItIsRepeated) {
   int calls = 0;
   counterpart.answer = [&](const Effect& effect) {
-    // The first call does its work, and the answer is lost; the second does nothing at all.
+    // The first call takes effect, but its response is lost. The second call has no effect.
     if (++calls == 1) counterpart.effects.push_back(effect.key);
     return calls <= 2 ? EffectResult::failed(Verdict::unknown, "time-out") : EffectResult::done();
   };
@@ -239,7 +240,8 @@ TEST_F(LaneTest, ACallThatWasWrittenDownLongAgoDoesNotBegin) {
   export_all();
   LabAdapter adapter{counterpart, executioner};
   Lane lane{definition, tenure, 0, adapter, cluster, random};
-  // The node is cut off or frozen, and hears of its commits when another one may have taken over.
+  // Simulate a node that is cut off or frozen. Each commit returns so late that another node may
+  // have taken over the adapter.
   cluster.on_commit = [this](const record::Command&) {
     cluster.advance(definition.effects.call_timeout + 2 * definition.effects.settle);
   };
@@ -275,7 +277,7 @@ TEST_F(LaneTest, ACallThatWasNotLookedAtYetIsNotForgotten) {
   cluster.advance(Millis{60'000});
   LabAdapter adapter{counterpart, executioner};
   Lane lane{definition, tenure, 0, adapter, cluster, random};
-  // The first look fails, and the second is not made.
+  // The first lookup fails and opens the circuit breaker, so the second lookup is not made.
   counterpart.down = true;
   while (lane.step().value() == Step::worked && lane.counts().lookups == 0) continue;
   EXPECT_EQ(lane.counts().lookups, 1u);
@@ -328,10 +330,11 @@ TEST_F(LaneTest, RefusalsParkTheSubjectAndOthersGoOn) {
   const std::string letter = letter_key("erp", "out", "ship/A/1");
   EXPECT_EQ(cluster.text(hub::letters, letter, "/reason"), "unknown customer");
   EXPECT_EQ(cluster.text(hub::letters, letter, "/mapping"), "order-out@1");
-  // Another worker knows it too.
+  // A restarted worker also keeps the later operation for A blocked.
   run(Millis{10'000});
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/B/1"));
-  // Edited and released: it is looked for, carried out, and what waited behind it follows.
+  // After the dead letter is edited and replayed, the worker looks the operation up and delivers
+  // it. The blocked operation follows.
   auto row = letter_row(*cluster.value(hub::letters, letter)).value();
   row.body = R"({"id":"A","state":"mended"})";
   row.state = LetterState::replay;
@@ -395,7 +398,7 @@ TEST_F(LaneTest, TheLargestEffectCanBeRefusedAfterItsReceipt) {
   ASSERT_EQ(effect("ship/A/1", "/state"), "acknowledged");
   const std::string key = effect_key("erp", "ship/A/1");
   auto row = effect_row(*cluster.value(hub::effects, key)).value();
-  row.state = EffectState::intent;  // as a repair does
+  row.state = EffectState::intent;  // A repair resets the state in the same way.
   cluster.put(hub::effects, key, json::to_text(to_value(row)));
   refuse = true;
   run();
@@ -456,7 +459,7 @@ TEST_F(LaneTest, ACounterpartThatAsksToWaitIsLeftAloneForSoLong) {
   EXPECT_LE(calls[2] - calls[0], Millis{100'000});
 }
 
-// As one behind a proxy that answers 503 for it.
+// This happens when a proxy in front of the external system responds with 503.
 TEST_F(LaneTest, ACounterpartThatAnswersQuestionsAndCarriesNothingOutIsCalledMoreAndMoreRarely) {
   int calls = 0;
   counterpart.answer = [&](const Effect&) {
@@ -489,7 +492,7 @@ TEST_F(LaneTest, ABrokenCounterpartIsLeftAloneForAWhile) {
     ASSERT_TRUE(step);
     if (*step == Step::idle) cluster.advance(std::max(Millis{1}, lane.pause()));
   }
-  // Three, then one each ten seconds.
+  // The circuit breaker opens after three calls, and then allows one call every ten seconds.
   EXPECT_LE(calls.size(), 10u);
   EXPECT_NE(lane.breaker(), Breaker::State::closed);
 }
@@ -546,7 +549,7 @@ TEST_F(LaneTest, AChangeThatTheMappingRefusesParksAndOthersGoOn) {
 }
 
 TEST_F(LaneTest, AReleasedExportMapsTheRecordAsItIsNow) {
-  // Two exports that both refuse it: two letters, and nothing stands still.
+  // Both exports reject the record. This creates two dead letters, but blocks neither export.
   for (const char* name : {"strict", "also"})
     definition.exports.push_back({"orders", lab_mapping(R"({"mapping":")" + std::string{name} +
                                                         R"(","version":1,
@@ -572,7 +575,7 @@ TEST_F(LaneTest, AReleasedExportMapsTheRecordAsItIsNow) {
   EXPECT_THAT(counterpart.effects, ElementsAre("A/5"));
 }
 
-// An error's text is cut to a length, perhaps within a character.
+// An error message can be invalid UTF-8 because it was truncated in the middle of a character.
 TEST_F(LaneTest, ARefusalWhoseTextIsNotUtf8ParksToo) {
   int calls = 0;
   counterpart.answer = [&calls](const Effect&) {

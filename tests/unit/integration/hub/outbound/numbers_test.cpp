@@ -20,7 +20,7 @@ TEST_F(NumbersTest, EachNameGetsTheNextOneAndKeepsIt) {
   EXPECT_EQ(number("shipment/S-2"), 2u);
   EXPECT_EQ(number("shipment/S-1"), 1u);
   EXPECT_EQ(number("shipment/S-1", "x12 A C"), 1u);
-  tenure = cluster.begin("erp");  // another node
+  tenure = cluster.begin("erp");  // Simulates a move of the adapter to another node.
   EXPECT_EQ(number("shipment/S-3"), 3u);
 }
 
@@ -75,14 +75,14 @@ TEST_F(NumbersTest, WhatAnEarlierReleaseMayHaveSentKeepsItsNumber) {
   row.adapter = "erp", row.key = row.subject = "old", row.type = "shipment";
   row.attempt = 2, row.state = EffectState::sent, row.created = time_text(cluster.wall());
   cluster.put(hub::effects, effect_key("erp", "old"), json::to_text(to_value(row)));
-  row.key = "waiting", row.attempt = 1;  // its first call
+  row.key = "waiting", row.attempt = 1;  // This operation is on its first attempt.
   cluster.put(hub::effects, effect_key("erp", "waiting"), json::to_text(to_value(row)));
   cluster.advance(Millis{1'000});
   HubNumbers numbers{tenure, cluster};
   ASSERT_TRUE(numbers.begin("s"));
   EXPECT_EQ(numbers.number_of("s", "old").value(), std::nullopt);
   EXPECT_EQ(numbers.number_of("s", "waiting").value(), 1u);
-  // An effect of today that is called again is counted.
+  // An operation that was created after the series began gets a number, even on a retry.
   cluster.advance(Millis{1'000});
   row.key = "new", row.attempt = 3, row.created = time_text(cluster.wall());
   cluster.put(hub::effects, effect_key("erp", "new"), json::to_text(to_value(row)));
@@ -91,7 +91,8 @@ TEST_F(NumbersTest, WhatAnEarlierReleaseMayHaveSentKeepsItsNumber) {
 
 TEST_F(NumbersTest, RestoresToAnyEarlierStateUseNoNumberTwice) {
   cluster.advance(std::chrono::hours{24 * 800});
-  std::vector<record::MemoryState> backups{cluster.state};  // The first is older than the series.
+  // The first backup predates the number series.
+  std::vector<record::MemoryState> backups{cluster.state};
   std::set<std::uint64_t> used;
   for (const std::size_t backup : {1U, 1U, 2U, 2U, 4U, 1U, 0U, 0U, 8U, 8U, 0U}) {
     for (int i = 0; i < 20; ++i) {

@@ -1,4 +1,4 @@
-// Orders whose goods move without the hub, and the receipts of purchases.
+// Tests orders whose goods are moved outside the hub, and the goods receipts of purchase orders.
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
 namespace mainstay::integration {

@@ -1,4 +1,5 @@
-// What the replay of a refused step sends, as docs/integration/dead-letters.md describes it.
+// Tests what the hub sends when a rejected step of an outbound operation is replayed. The rules are
+// in docs/integration/dead-letters.md.
 #include <string>
 
 #include <fmt/format.h>

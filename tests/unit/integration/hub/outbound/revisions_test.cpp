@@ -11,7 +11,7 @@ namespace {
 
 using testing::ElementsAre;
 
-// It silently drops a known key.
+// An adapter whose external system silently ignores an operation with a key that it already has.
 struct BlindAdapter final : Adapter, FindsKeys {
   AdapterTraits traits() const override { return {.has_effects = true, .idempotent = true}; }
   Result<std::vector<json::Value>> decode(const RawMessage&) override {
@@ -44,7 +44,8 @@ struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
       drain(lane);
     }
   }
-  // Returns the number that ends the key.
+  // Changes the order and delivers the change. Returns the revision number at the end of the
+  // delivered operation's key.
   std::uint64_t change(LabHub& region, const std::string& state, int seconds = 1) {
     order(region, "A", state);
     deliver(region, seconds);

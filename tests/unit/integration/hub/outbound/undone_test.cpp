@@ -1,4 +1,4 @@
-// The rules of "Operations that the restore has undone" in docs/integration/hub.md.
+// Tests the rules of "Operations that the restore has undone" in docs/integration/hub.md.
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include <map>
@@ -24,7 +24,8 @@ using testing::IsEmpty;
 struct UndoneTest : DeliveryLab {
   UndoneTest() { cluster.version = record::authors_version; }
 
-  // From now on, the commits are those of the archived log.
+  // Takes a backup. Later commits play the role of the archived log, from which the restore lists
+  // the outbound operations that it undoes.
   void back_up() {
     backup = cluster.state;
     cluster.on_commit = [this](const record::Command& command) {

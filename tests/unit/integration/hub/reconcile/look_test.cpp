@@ -1,4 +1,4 @@
-// The rules of "Read the results" in docs/integration/reconciliation.md.
+// Tests the rules of "Read the results" in docs/integration/reconciliation.md.
 #include "runtime/integration/hub/reconcile/look.hpp"
 
 #include <optional>
@@ -48,7 +48,8 @@ struct LookTest : AuthoredLab {
   ExportedFile file;
 };
 
-// Ten bolts arrive at 01:00 on 2024-10-04, the file is written at 02:00, and it is now 03:00.
+// On 2024-10-04, ten bolts arrive at 01:00 and the stock file is written at 02:00. The tests start
+// at 03:00.
 struct StockFileTest : LookTest {
   StockFileTest() {
     compare("stock_moves", R"({"item":"/key","location":{"$const":"A"},"quantity":"/quantity",
@@ -70,7 +71,7 @@ struct StockFileTest : LookTest {
                            quantity, from, to, data)))));
     EXPECT_FALSE(outcome.refused) << outcome.detail;
   }
-  // The levels from 0 to 10 that the file may state without a discrepancy.
+  // Returns the stock levels from 0 to 10 that the file can report without causing a discrepancy.
   std::vector<int> agreeing_levels() {
     std::vector<int> levels;
     for (int level = 0; level <= 10; ++level) {

@@ -121,7 +121,7 @@ TEST_F(Reconcile, WhatChangedLatelyIsPending) {
   pass(Millis{60'000});
   put("orders", "a", R"({"n":2})");
   put("orders", "b", R"({"n":2})");
-  // The second look is later: what is written again and again stays pending.
+  // The reconciler waits and then compares again. Records that change during the wait stay pending.
   port.on_wait = [this] {
     put("orders", "a", R"({"n":3})");
     put("orders", "b", R"({"n":3})");
@@ -139,9 +139,9 @@ TEST_F(Reconcile, WhatArrivesBetweenTheLooksIsNoDifference) {
   there.put("id-c", "c", R"({"n":1})");
   pass(Millis{60'000});
   port.on_wait = [this] {
-    put("orders", "a", R"({"n":1})");          // imported meanwhile
-    there.put("id-b", "b", R"({"n":2})");      // moves on
-    there.put("id-new", "new", R"({"n":1})");  // seen once
+    put("orders", "a", R"({"n":1})");          // Imported during the wait.
+    there.put("id-b", "b", R"({"n":2})");      // Changes during the wait.
+    there.put("id-new", "new", R"({"n":1})");  // Appears only in the second comparison.
   };
   const auto result = run();
   EXPECT_THAT(found(), ElementsAre(Pair("c", "missing_here")));
@@ -256,7 +256,7 @@ TEST_F(Reconcile, WhatIsExplainedWhileARunTakesPlaceStaysExplained) {
   there.put("id-a", "a", R"({"n":2})");
   pass(Millis{60'000});
   ASSERT_FALSE(run()->passed);
-  // The next run writes the row anew, because it is old, and waits for another difference.
+  // The next run rewrites the old row of "a". An operator explains "a" while the run waits for "b".
   pass(Millis{4'000'000});
   put("orders", "b", R"({"n":1})");
   there.put("id-b", "b", R"({"n":2})");
@@ -296,7 +296,7 @@ TEST_F(Reconcile, BalancesAreComparedByTheDimensionsOfTheCounterpart) {
                                    Pair("D/R1", "missing_here")));
   EXPECT_EQ(text(hub::discrepancies, "wms/levels/C%2FR1", "fields"),
             R"([{"pointer":"/quantity","here":"4.000","there":"3"}])");
-  // A move that is not there yet explains it.
+  // Moves that are still in transit, one outbound and one inbound, explain the discrepancies.
   move("m5", "1", "B", "R1", "R9");
   effect("move/m5", "stock", "m5", EffectState::intent);
   LetterRow in;
@@ -495,9 +495,10 @@ TEST_F(Reconcile, TooManyDifferencesAreAMistakeAndSaySo) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
-// --- random differences are exactly the ones reported ---
+// --- The reconciler reports exactly the discrepancies that were planted at random ---
 
-// The arm that must never be: it tells what the records say.
+// A deliberately wrong adapter. It returns the cluster's own records, so it hides all
+// discrepancies.
 class Mirror final : public Adapter {
  public:
   explicit Mirror(const record::StateReader& state) : state_{state} {}
@@ -523,7 +524,7 @@ class Mirror final : public Adapter {
 
 class ReconcileRandom : public testing::Test {
  protected:
-  // Plants differences, and keeps book of them.
+  // Creates random discrepancies, and returns a map from record key to the expected kind.
   static std::map<std::string, std::string> plant(ReconcileWorld& world, Random& random) {
     std::map<std::string, std::string> planted;
     const auto size = random.between(1, 60);

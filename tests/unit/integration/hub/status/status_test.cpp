@@ -1,4 +1,4 @@
-// Notices, checks of the set-up, and backlogs.
+// Tests an adapter's notices, the checks of its setup, and its reported backlogs.
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/commit.hpp"

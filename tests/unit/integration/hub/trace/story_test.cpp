@@ -9,7 +9,7 @@ namespace {
 
 using testing::ElementsAre;
 
-// The bought lot RAW went into lot L1, which left with two shipments.
+// In the test data, the purchased lot RAW was used to produce lot L1, which left in two shipments.
 struct StoryTest : HubLabTest {
   StoryTest() {
     for (const char* name : {"orders", "production_orders", "production_reports"})
