@@ -1,4 +1,5 @@
-// The actor of bench/actors. cell.mjs has its method `set` for Restate.
+// The actor program that the benchmark bench/actors calls. cell.mjs implements the same method
+// `set` for Restate, which the benchmark uses for comparison.
 #include <chrono>
 
 #include "runtime/actor/actor.hpp"

@@ -1,5 +1,5 @@
-// Reads one HTTP answer and keeps only its status and the text of a server error, because the
-// generator shares the processor with what it measures.
+// Parses one HTTP response. The parser keeps only the status and the body of a server error (5xx),
+// because the load generator shares the CPU with the server that it measures.
 #pragma once
 
 #include <cstdint>

@@ -10,9 +10,10 @@ namespace {
 
 constexpr std::chrono::milliseconds pause_after_failure{10};
 constexpr std::chrono::milliseconds pause_when_busy{100};
-// Without a return, a few crashes would gather all connections of a pool on one node.
+// After a failover, a pool client returns to its original endpoint after a random time in this
+// range. Otherwise a few crashes would move all connections of the pool to one node.
 constexpr std::uint64_t away_ms_min = 5000, away_ms_max = 10'000;
-constexpr std::uint64_t fill_keys_max = 500;  // in one request
+constexpr std::uint64_t fill_keys_max = 500;  // The most keys that a fill writes in one request.
 constexpr std::uint64_t fill_bytes_max = 512 << 10;
 
 SteadyTime now() {
@@ -99,8 +100,8 @@ void Client::begin(SteadyTime since) {
   }
   request_.since = since;
   request_.pending = true;
-  // A node that said good-bye is left without a request lost: where to go next is the client's
-  // choice, a connection that is refused there counts.
+  // If the server has closed the idle connection, the client moves to the next endpoint without
+  // counting a failed request. A failure to connect to that endpoint does count.
   if (run_.options.failover && session_->closed_by_server()) return reconnect(true);
   send();
 }
@@ -134,7 +135,8 @@ void Client::send() {
   watch_attempt();
   if (run_.fills()) {
     if (session_->write_many(request_.key, request_.count, [this] { return next_value(); })) return;
-    // One by one, for a server without batches: the rest goes back to be chosen again.
+    // This server has no batch request. Write only the first key, and give the other keys back so
+    // that later requests choose them.
     if (request_.count > 1) {
       run_.next_key -= request_.count - 1;
       request_.count = 1;
@@ -174,7 +176,7 @@ void Client::busy() {
   next();
 }
 
-// The connection lives, and this client knows no other node to ask.
+// Handles a rejected request when the client stays with its node. The connection remains open.
 void Client::refused(Nanoseconds pause) {
   const auto at = now();
   run_.failed(at);
@@ -183,7 +185,8 @@ void Client::refused(Nanoseconds pause) {
   pause_then(pause, request_.pending ? &Client::send : &Client::next);
 }
 
-// The attempt failed: broken, without an answer for too long, or refused by one node of several.
+// Handles an attempt whose connection broke or that timed out. With the failover option, a rejected
+// request also ends here. The client connects again after a pause.
 void Client::failed() {
   const auto at = now();
   run_.failed(at);

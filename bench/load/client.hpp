@@ -1,4 +1,5 @@
-// One client of a run: a loop of requests over one session at a time.
+// One simulated client of the load generator. It sends requests in a loop, and uses one session
+// (connection) at a time.
 #pragma once
 
 #include <memory>
@@ -13,7 +14,7 @@
 
 namespace mainstay::bench {
 
-// Lives until the run's end; counts itself out of Run::active when it will not send any more.
+// A Client must live until the end of the run. It decrements Run::active when it stops sending.
 class Client final : public Listener {
  public:
   Client(boost::asio::io_context& io, Run& run, Protocol& protocol, std::size_t number);
@@ -21,9 +22,12 @@ class Client final : public Listener {
   Client& operator=(const Client&) = delete;
   virtual ~Client();
 
-  // `due`: when an open-loop client sends its first request; `interval` 0: closed loop.
+  // Connects and starts to send. An open-loop client sends its first request at `due`, and one more
+  // after each `interval`. If `interval` is 0, the client sends each request as soon as the
+  // previous one has finished (closed loop).
   void start(SteadyTime due, Nanoseconds interval);
-  // The run is over: the outage it may be in counts as a gap.
+  // Reports the client's longest gap between two successful requests, at the end of the run. The
+  // time since the last success also counts as a gap.
   void finish(SteadyTime now);
 
   void connected(Outcome outcome) override;
@@ -31,18 +35,21 @@ class Client final : public Listener {
 
  private:
   struct Request {
-    bool pending = false;  // was begun, is not done
+    bool pending = false;  // The request has started and has not finished.
     bool write = true;
     std::uint64_t key = 0;
-    std::uint64_t count = 1;      // of keys, for a fill
-    std::string idempotency_key;  // the same for every attempt
+    // The number of keys. Only a fill writes more than one key per request.
+    std::uint64_t count = 1;
+    std::string idempotency_key;  // Every attempt of the request uses the same key.
+    // The time at which the request was due. Its latency is measured from this time.
     SteadyTime since;
   };
 
   void connect();
   void next();
   void begin(SteadyTime since);
-  bool choose();  // false: nothing is left to write
+  // Chooses the key and the kind of the next request. Returns false if a fill has no keys left.
+  bool choose();
   std::string_view next_value();
   void send();
   void succeeded();
@@ -58,12 +65,14 @@ class Client final : public Listener {
   boost::asio::io_context& io_;
   Run& run_;
   Protocol& protocol_;
-  boost::asio::steady_timer timer_;    // until the next request or attempt
-  boost::asio::steady_timer attempt_;  // until the attempt under way is given up
+  boost::asio::steady_timer timer_;    // Waits for the next request or attempt.
+  boost::asio::steady_timer attempt_;  // Expires when the current attempt times out.
   SeededRandom random_;
+  // The index of the endpoint at which this client starts.
   const std::size_t home_;
   std::size_t endpoint_;
-  SteadyTime returns_home_;  // in a pool, after a failover
+  // The time after which a pool client that has failed over reconnects to `home_`.
+  SteadyTime returns_home_;
   std::shared_ptr<Session> session_;
   std::string value_;
   Request request_;

@@ -1,4 +1,5 @@
-// Waiting for the socket of a client library that does not block and does its own reading.
+// Lets Asio wait for a socket that belongs to a non-blocking client library, such as libpq. The
+// library itself reads from the socket and writes to it.
 #pragma once
 
 #include <utility>
@@ -8,7 +9,7 @@
 
 namespace mainstay::bench {
 
-// The descriptor stays the library's: forget() before the library closes it.
+// The library keeps ownership of the descriptor. Call forget() before the library closes it.
 class DescriptorWatch {
  public:
   explicit DescriptorWatch(boost::asio::io_context& io) : descriptor_{io} {}
@@ -16,7 +17,8 @@ class DescriptorWatch {
   DescriptorWatch& operator=(const DescriptorWatch&) = delete;
   ~DescriptorWatch() { forget(); }
 
-  // Calls `then` once, when `descriptor` can be read from (or written to); never after forget().
+  // Calls `then` once, when `descriptor` becomes readable, or writable if `for_write` is set.
+  // forget() cancels the wait.
   template <class Then>
   void wait(int descriptor, bool for_write, Then then) {
     if (!descriptor_.is_open() || descriptor_.native_handle() != descriptor) {

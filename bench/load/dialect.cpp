@@ -18,7 +18,8 @@ std::string post(std::string_view host, std::string_view path, const std::string
       path, host, body.size(), body);
 }
 
-// An order is JSON already, and letters become a JSON string.
+// Returns the quote character to put around a value. A generated order is already a JSON object,
+// but a value of plain letters must become a JSON string.
 std::string_view quote_for(std::string_view value) {
   return value.starts_with('{') ? "" : "\"";
 }
@@ -61,10 +62,11 @@ class Mainstay final : public Dialect {
   bool read_done(unsigned status) const override { return status == 200 || status == 404; }
 
  private:
-  std::string host_;  // with the header that follows it, if a token is to be shown
+  // The value of the Host header. If there is a token, the Authorization header is appended.
+  std::string host_;
 };
 
-// Mainstay and Restate call their actors in the same way.
+// Calls an actor with a POST request. The same request works for Mainstay and for Restate.
 class ActorCall final : public Dialect {
  public:
   ActorCall(std::string_view host, std::string_view path) : host_{host}, path_{path} {}

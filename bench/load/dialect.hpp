@@ -1,5 +1,5 @@
-// HTTP/1.1 requests of the load generator, one dialect a server: what a write and a read of one key
-// look like on the wire.
+// Builds the HTTP/1.1 requests of the load generator. Each kind of server has its own Dialect,
+// which defines the requests that write and read a key.
 #pragma once
 
 #include <cstdint>
@@ -11,25 +11,31 @@
 
 namespace mainstay::bench {
 
-// Used by one thread. Requests are whole HTTP/1.1 messages, made ahead of time where possible: the
-// generator shares the machine.
+// Only one thread uses a Dialect. Each request is a complete HTTP/1.1 message. Requests are
+// prepared in advance where possible, because the generator shares the machine with the server.
 class Dialect {
  public:
   virtual ~Dialect() = default;
-  // `idempotency_key`: "" for none.
+  // If `idempotency_key` is empty, the request has no idempotency key.
   virtual std::string write_request(std::uint64_t key, std::string_view value,
                                     std::string_view idempotency_key) const = 0;
   virtual std::string read_request(std::uint64_t key) const = 0;
-  // Many keys from `first` on, each with a new value. "": the server has no such request.
+  // Returns a request that writes `count` keys, starting at `first`, each with a fresh value.
+  // Returns an empty string if the server has no batch request.
   virtual std::string write_many_request(std::uint64_t first, std::uint64_t count,
                                          const NextValue& next_value) const;
-  // Whether this status of a read means "done": a key that was never written is an answer, too.
+  // Returns whether a read with this HTTP status has succeeded. A response that reports a missing
+  // key counts as a success.
   virtual bool read_done(unsigned status) const = 0;
 };
 
-// "mainstay": PUT and GET of /v1/collections/bench/records/{key}. "etcd": the JSON gateway, POST
-// /v3/kv/put and /v3/kv/range. Null for any other name. `token`: that Mainstay asks for; "": none.
-// "call": POST to `path`, in which {} stands for the key.
+// Returns the dialect with this name, or null if the name is unknown:
+//
+//   "mainstay"  PUT and GET of /v1/collections/bench/records/{key}
+//   "etcd"      POST to /v3/kv/put and /v3/kv/range of etcd's JSON gateway
+//   "call"      POST to `path`, in which {} stands for the key
+//
+// `token` is the API token for Mainstay. It is empty if the cluster requires none.
 std::unique_ptr<Dialect> make_dialect(std::string_view name, std::string_view host,
                                       std::string_view token, std::string_view path = {});
 

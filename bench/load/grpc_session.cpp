@@ -1,5 +1,6 @@
-// etcd's own protocol: gRPC (unary calls in protobuf) over HTTP/2. As etcd's client library does,
-// sessions share connections: at most six to an endpoint, each call a stream of its own.
+// Sessions that use etcd's native protocol, which is gRPC (unary calls in protobuf) over HTTP/2.
+// The sessions share connections, as they do in etcd's client library. There are at most six
+// connections to each endpoint, and each call has its own HTTP/2 stream.
 #include <array>
 #include <map>
 #include <utility>
@@ -25,7 +26,7 @@ constexpr std::size_t links_of_endpoint_max = 6;
 constexpr std::int32_t window_bytes = 8 << 20;
 constexpr std::uint32_t header_table_bytes = 4096;
 
-// --- protobuf: one field of bytes, and the frame of a gRPC message ---
+// --- protobuf encoding and gRPC framing ---
 
 void append_field(std::string& to, char tag, std::string_view bytes) {
   to += tag;
@@ -40,7 +41,8 @@ void append_field(std::string& to, char tag, std::string_view bytes) {
 }
 
 std::string framed(std::string_view message) {
-  std::string frame(5, '\0');  // not compressed, then the size, big-endian
+  // The gRPC prefix has a zero byte (not compressed) and the big-endian size in four bytes.
+  std::string frame(5, '\0');
   for (std::size_t i = 0; i < 4; ++i)
     frame[1 + i] = static_cast<char>((message.size() >> (8 * (3 - i))) & 0xff);
   frame += message;
@@ -52,11 +54,11 @@ constexpr char value_field = 0x12;  // PutRequest.value: field 2, bytes
 
 // --- one HTTP/2 connection ---
 
-// One call. Lives until its stream is closed, even if nobody waits any more.
+// One gRPC call. It exists until its stream is closed, even if its session has been abandoned.
 struct Call {
   std::string body;
   std::size_t sent = 0;
-  bool good = false;  // grpc-status 0 was seen
+  bool good = false;  // The response had grpc-status 0 (OK).
   std::function<void(Outcome)> done;
 };
 
@@ -161,7 +163,8 @@ class Link : public std::enable_shared_from_this<Link> {
         });
   }
 
-  // What all calls of this turn of the loop have to say goes out in one write.
+  // Schedules a flush, so that all calls of this iteration of the event loop share one socket
+  // write.
   void flush_soon() {
     if (flushing_) return;
     flushing_ = true;
@@ -233,8 +236,8 @@ class Link : public std::enable_shared_from_this<Link> {
   tcp::socket socket_;
   std::string endpoint_;
   State state_ = State::fresh;
-  nghttp2_session* http_ = nullptr;                      // owned
-  std::map<std::int32_t, std::unique_ptr<Call>> calls_;  // by stream
+  nghttp2_session* http_ = nullptr;                      // Owned by this object.
+  std::map<std::int32_t, std::unique_ptr<Call>> calls_;  // The open calls by stream ID.
   std::vector<Ready> waiting_;
   std::vector<char> buffer_;
   std::string outgoing_;
@@ -275,7 +278,7 @@ class GrpcSession final : public Session {
                 [this, self = shared_from_this()](Outcome outcome) { report_answered(outcome); });
   }
 
-  void close() override {}  // the connection is others', too
+  void close() override {}  // Other sessions share the connection, so it stays open.
 
   std::shared_ptr<Link> link_;
 };

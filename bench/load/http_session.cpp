@@ -22,9 +22,9 @@ namespace asio = boost::asio;
 
 constexpr std::size_t read_bytes = 16 << 10;
 
-// Mainstay is not asked through runtime/client here: that has a thread and a pool of connections of
-// its own, which Mainstay alone would pay for. What is measured is one loop for every server, with
-// one connection a client, all on one thread.
+// This class deliberately does not use runtime/client for Mainstay. That client has its own thread
+// and connection pool, which would add a cost only to Mainstay's results. Instead, every server is
+// measured with the same loop, which has one connection per client and runs on one thread.
 class HttpSession final : public TcpSession {
  public:
   HttpSession(asio::io_context& io, std::unique_ptr<Dialect> dialect, const std::string& endpoint,
@@ -75,7 +75,8 @@ class HttpSession final : public TcpSession {
       error ? report_answered(Outcome::broken) : receive();
     };
     if (tls_) return asio::async_write(*tls_, asio::buffer(request_), std::move(written));
-    boost::system::error_code ignored;  // comes again with the rest
+    // If this write fails, the async_write below reports the error.
+    boost::system::error_code ignored;
     const std::size_t sent = socket_.write_some(asio::buffer(request_), ignored);
     if (sent == request_.size()) return receive();
     asio::async_write(socket_, asio::buffer(request_) + sent, std::move(written));

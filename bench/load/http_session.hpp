@@ -1,4 +1,4 @@
-// Sessions over HTTP/1.1 with kept connections.
+// Load generator sessions that use HTTP/1.1 with keep-alive connections.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,8 @@
 
 namespace mainstay::bench {
 
-// options.protocol names the dialect. `options` must outlive the protocol.
+// Creates the protocol for the HTTP dialect that `options.protocol` names. `options` must outlive
+// the protocol.
 std::unique_ptr<Protocol> make_http_protocol(const Options& options);
 
 }  // namespace mainstay::bench

@@ -1,7 +1,10 @@
-// Load generator: closed loop (each client sends its next request when the last is answered) or
-// open loop at a constant rate, where latency counts from the moment a request was due, so that a
-// stall is not hidden (coordinated omission). One thread. Prints a line `counting` when the warm-up
-// is over, a JSON object for each --interval, and one for the run at the end.
+// The main function of the load generator, which runs on one thread. In a closed loop, each client
+// sends its next request when the previous one has a response. In an open loop, requests are due at
+// a constant rate. Latency is then measured from the time at which a request was due, so that a
+// stall is not hidden (coordinated omission).
+//
+// The program prints the line `counting` when the warm-up ends. It then prints one JSON object for
+// each --interval, and a final one for the entire run.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -47,14 +50,15 @@ void say(const std::string& line) {
   std::fflush(stdout);
 }
 
-// Runs the loop until no client has anything left to do, or the time is over. Returns the CPU time
-// spent within the counted time.
+// Runs the event loop until all clients have finished or the time is over. Returns the CPU seconds
+// that the process used during the measured period.
 double run_clients(asio::io_context& io, Run& run) {
   bool counting = false;
   double cpu_before = 0;
   double cpu_after = -1;
   auto next_line = run.counted_from + span(run.options.interval_seconds);
-  // A request without an answer at the end must not hold the program: its client is dropped.
+  // A request that gets no response must not keep the program running. The loop therefore stops at
+  // most `answers_wait_max` after the end of the run.
   for (auto now = std::chrono::steady_clock::now();
        run.active > 0 && now < run.ends + answers_wait_max;
        now = std::chrono::steady_clock::now()) {
@@ -78,7 +82,7 @@ double run_clients(asio::io_context& io, Run& run) {
   return (cpu_after < 0 ? cpu_seconds() : cpu_after) - cpu_before;
 }
 
-// The usual soft limit of 1,024 descriptors is too low for a pool.
+// Raises the limit on open files. The usual soft limit of 1,024 is too low for a connection pool.
 void allow_many_connections() {
   rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
@@ -88,7 +92,8 @@ void allow_many_connections() {
 
 int drive(const Options& options) {
   allow_many_connections();
-  asio::io_context io{1};  // outlives every socket, those that the protocol keeps too
+  // This must outlive every socket, including the sockets that the protocol owns.
+  asio::io_context io{1};
   const auto protocol = make_protocol(options);
   if (protocol == nullptr) {
     fmt::print(stderr, "unknown protocol '{}'; known: {}\n", options.protocol, protocol_names);

@@ -1,5 +1,5 @@
-// MariaDB through its client library's calls that do not block: an upsert and a select of one row,
-// both prepared.
+// Load generator sessions for MariaDB, which use the non-blocking functions of its client library.
+// A write is an upsert of one row, and a read is a select of one row. Both are prepared statements.
 #include <array>
 #include <utility>
 
@@ -28,7 +28,8 @@ class MysqlSession final : public Session {
   void connect() override {
     connection_ = mysql_init(nullptr);
     mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr);
-    // Reads wait until the node has what was committed anywhere before them.
+    // With this setting, a read waits until the Galera node has applied all earlier commits of the
+    // cluster.
     mysql_options(connection_, MYSQL_INIT_COMMAND, "set session wsrep_sync_wait = 1");
     const auto port = static_cast<unsigned>(std::stoul(address_.port));
     go_on(mysql_real_connect_start(&connected_, connection_, address_.host.c_str(), "bench",
@@ -60,11 +61,13 @@ class MysqlSession final : public Session {
 
   void execute() { go_on(mysql_stmt_execute_start(&failed_, statement_), Step::executing); }
 
-  // `wanted`: what the library waits for, 0 when the step is done.
+  // Continues `step` after a call of the library. `wanted` holds the MYSQL_WAIT_* flags that the
+  // call returned, and is 0 if the step has finished.
   void go_on(int wanted, Step step) {
     step_ = step;
     if (wanted != 0) return wait(wanted);
-    // Every report comes from the loop, never from within the caller's request.
+    // The listener must be called from the event loop, never from inside the call that started the
+    // request.
     boost::asio::post(io_, [this, self = shared_from_this()] {
       if (!abandoned()) step_done();
     });
@@ -115,7 +118,8 @@ class MysqlSession final : public Session {
         return report_answered(Outcome::done);
       case Step::storing:
         if (failed_ != 0) return request_failed();
-        mysql_stmt_free_result(read_);  // all of it is here: no answer of the server is awaited
+        // The entire result has arrived, so this call does not block.
+        mysql_stmt_free_result(read_);
         return report_answered(Outcome::done);
     }
   }
@@ -138,7 +142,8 @@ class MysqlSession final : public Session {
   }
 
   void request_failed() {
-    constexpr unsigned client_errors = 2000;  // 2000 to 2999: the library's own, no connection
+    // The codes 2000 to 2999 come from the client library, and mean that the connection is lost.
+    constexpr unsigned client_errors = 2000;
     const unsigned error = mysql_stmt_errno(statement_);
     // Galera aborts one of two concurrent writes to a key, and expects the client to repeat it.
     if (error == ER_LOCK_DEADLOCK) return execute();
@@ -151,7 +156,8 @@ class MysqlSession final : public Session {
   void finish() {
     watch_.forget();
     if (connection_ == nullptr) return;
-    // Closing says good-bye to the server; one that hangs must not be waited for.
+    // mysql_close() sends a quit message. Shut the socket down first, so that a hung server cannot
+    // block the call.
     const int descriptor = mysql_get_socket(connection_);
     if (descriptor >= 0) ::shutdown(descriptor, SHUT_RDWR);
     mysql_close(std::exchange(connection_, nullptr));
@@ -162,11 +168,11 @@ class MysqlSession final : public Session {
   boost::asio::io_context& io_;
   DescriptorWatch watch_;
   Address address_;
-  MYSQL* connection_ = nullptr;  // owned, as are its statements
-  MYSQL* connected_ = nullptr;   // result of connecting
+  MYSQL* connection_ = nullptr;  // This session owns the connection and its statements.
+  MYSQL* connected_ = nullptr;   // The result of connecting, which is null on failure.
   MYSQL_STMT* write_ = nullptr;
   MYSQL_STMT* read_ = nullptr;
-  MYSQL_STMT* statement_ = nullptr;  // under way
+  MYSQL_STMT* statement_ = nullptr;  // The statement that is being executed.
   int failed_ = 0;
   Step step_ = Step::connecting;
   std::string key_;

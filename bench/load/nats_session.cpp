@@ -1,5 +1,6 @@
-// NATS text protocol: a write is a publish to a subject of the stream, done when JetStream
-// acknowledges it; a read asks the stream's leader for the last message of the subject.
+// Load generator sessions for the NATS text protocol. A write publishes to a NATS subject of the
+// stream, and succeeds when JetStream acknowledges it. A read requests the last message of that
+// subject from the stream's leader.
 #include <charconv>
 #include <utility>
 
@@ -42,7 +43,8 @@ class NatsSession final : public TcpSession {
   }
 
  private:
-  // The server speaks first (INFO); the session is there when it answers our PING.
+  // The server first sends INFO. The session counts as connected when the server responds to this
+  // PING with PONG.
   void opened() override {
     inbox_ = fmt::format("_INBOX.{:x}", reinterpret_cast<std::uintptr_t>(this));
     send(
@@ -93,7 +95,9 @@ class NatsSession final : public TcpSession {
         });
   }
 
-  // Handles every whole message at hand. False when the rest of one is already being waited for.
+  // Handles every complete message in the buffer. Returns whether the caller must start the next
+  // read. The result is false if the session was abandoned, or if this function has already started
+  // to read the rest of a message.
   bool take_lines() {
     std::size_t at = 0;
     bool whole = true;
@@ -127,10 +131,11 @@ class NatsSession final : public TcpSession {
     if (line.substr(0, 4) == "-ERR") return lost();
     const bool message = line.substr(0, 4) == "MSG ";
     if (!waiting_ || !(message || line.substr(0, 5) == "HMSG ")) return;
-    // MSG subject sid bytes; answers to requests that were given up are not waited for any more.
+    // The line has the form "MSG <subject> <sid> <bytes>", and the subject ends with the request's
+    // sequence number. Responses to earlier, abandoned requests are ignored.
     if (number_at_end(line.substr(0, line.find(" 1 ")), '.') != sequence_) return;
     waiting_ = false;
-    // Headers without a body say that nobody answers for the stream.
+    // A message with only headers (HMSG) means that no server is responding for the stream.
     const bool refused = !message || (body.find(R"("error")") != std::string_view::npos &&
                                       body.find(R"("code":404)") == std::string_view::npos);
     report_answered(refused ? Outcome::refused : Outcome::done);

@@ -1,4 +1,5 @@
-// PostgreSQL through libpq, without blocking: an upsert and a select of one row, both prepared.
+// Load generator sessions for PostgreSQL, which use libpq without blocking. A write is an upsert of
+// one row, and a read is a select of one row. Both are prepared statements.
 #include <array>
 #include <utility>
 
@@ -63,7 +64,7 @@ class PostgresSession final : public Session {
     watch_.wait(PQsocket(connection_), status == PGRES_POLLING_WRITING,
                 [this, self = shared_from_this()] {
                   if (abandoned()) return;
-                  // libpq may go on with another socket.
+                  // PQconnectPoll() may close the socket and open another.
                   watch_.forget();
                   poll_connecting(PQconnectPoll(connection_));
                 });
@@ -139,8 +140,8 @@ class PostgresSession final : public Session {
   boost::asio::io_context& io_;
   DescriptorWatch watch_;
   Address address_;
-  PGconn* connection_ = nullptr;  // owned
-  int preparing_ = 2;             // statements that are not prepared yet
+  PGconn* connection_ = nullptr;  // Owned by this session.
+  int preparing_ = 2;             // The number of statements that are not prepared yet.
   bool failed_ = false;
 };
 

@@ -1,5 +1,6 @@
-// One client's connection to a server, in that server's own protocol: connect once, then one
-// request at a time. All sessions of a run share one thread and one io_context.
+// The interface between the load generator's clients and the protocols of the measured servers. A
+// Session is one client's connection to a server. It connects once, and then sends one request at a
+// time. All sessions of a run share one thread and one io_context.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +16,17 @@
 namespace mainstay::bench {
 
 enum class Outcome {
-  done,     // acknowledged; for a read also "there is no such key"
-  refused,  // the server answered that it did not do it; the connection lives
-  busy,     // the same, because the server is overloaded
-  broken,   // no connection, or lost with the request under way
+  done,     // The request succeeded. A read of a missing key also counts as a success.
+  refused,  // The server rejected the request. The connection is still open.
+  busy,     // Like `refused`, but the reason is that the server is overloaded.
+  broken,   // The connection could not be opened, or was lost during the request.
 };
 
-// Makes a value, which is valid until the next call.
+// Generates a value. The returned view is valid until the next call.
 using NextValue = std::function<std::string_view()>;
 
-// Told of the end of what was begun on a session, never from within the call that began it.
+// Receives the outcome of a session's connect or request. A session never calls its listener from
+// inside the call that started the operation.
 class Listener {
  public:
   virtual void connected(Outcome outcome) = 0;
@@ -41,20 +43,21 @@ class Session : public std::enable_shared_from_this<Session> {
   Session& operator=(const Session&) = delete;
   virtual ~Session() = default;
 
-  // Ends with Listener::connected.
+  // Starts to connect. The outcome is passed to Listener::connected.
   virtual void connect() = 0;
-  // Each ends with Listener::answered; only one may be under way.
+  // Each of these functions starts a request, whose outcome is passed to Listener::answered. Only
+  // one request may be in progress.
   virtual void write(std::uint64_t key, std::string_view value) = 0;
   virtual void read(std::uint64_t key) = 0;
-  // Writes `count` keys from `first` on in one request, where the protocol has such a request.
-  // False: it has not, and nothing was begun.
+  // Starts one request that writes `count` keys, beginning with `first`. Returns false and starts
+  // nothing if the protocol has no batch request.
   virtual bool write_many(std::uint64_t first, std::uint64_t count, const NextValue& next_value);
-  // The idempotency key of the writes that follow. Protocols without such keys ignore it.
+  // Sets the idempotency key of the writes that follow. Protocols without such keys ignore it.
   virtual void identify_writes(std::string_view key);
-  // Whether the server has closed the connection, or asked for that, while nothing was under way.
+  // Returns whether the server has closed the idle connection, or has asked the client to close it.
   virtual bool closed_by_server() = 0;
 
-  // Nothing is reported after this; what is under way is abandoned.
+  // Closes the session and abandons any request in progress. The listener is not called again.
   void abandon() {
     listener_ = nullptr;
     close();
@@ -72,34 +75,34 @@ class Session : public std::enable_shared_from_this<Session> {
   bool abandoned() const { return listener_ == nullptr; }
 
  private:
-  Listener* listener_;  // null once abandoned
+  Listener* listener_;  // This is null after abandon().
 };
 
-// A server's protocol. Outlives its sessions.
+// Opens sessions in the protocol of one kind of server. A Protocol must outlive its sessions.
 class Protocol {
  public:
   virtual ~Protocol() = default;
   virtual std::shared_ptr<Session> open(boost::asio::io_context& io, const std::string& endpoint,
                                         Listener& listener) = 0;
-  // Makes the place that is written to, before any session is opened. What went wrong, for people;
-  // "" for nothing.
+  // Creates the destination of the writes, such as a collection. It is called before any session is
+  // opened. Returns an error message, or an empty string on success.
   virtual std::string prepare(const std::string& endpoint);
 };
 
-// Names as of make_protocol, for the help text.
+// The names that make_protocol() accepts, for the help text.
 inline constexpr std::string_view protocol_names =
     "mainstay, call (of actors), etcd (JSON gateway), etcd-grpc, nats, postgres, mysql";
 
-// Null if options.protocol is unknown.
+// Returns null if `options.protocol` is unknown.
 std::unique_ptr<Protocol> make_protocol(const Options& options);
 std::unique_ptr<Protocol> make_grpc_protocol();
 std::unique_ptr<Protocol> make_nats_protocol();
 std::unique_ptr<Protocol> make_postgres_protocol();
 std::unique_ptr<Protocol> make_mysql_protocol();
 
-// --- what the protocols share ---
+// --- helpers for all protocols ---
 
-// The name of key number `key` at every server.
+// Returns the name of the key with this number. All protocols use the same names.
 std::string key_name(std::uint64_t key);
 
 struct Address {
@@ -108,7 +111,7 @@ struct Address {
 };
 Address split_endpoint(const std::string& endpoint);
 
-// Whether the peer of this socket has shut it down; bytes that wait to be read do not count.
+// Returns whether the peer has shut down this socket. Unread bytes do not affect the result.
 bool shut_down_by_peer(int descriptor);
 
 }  // namespace mainstay::bench

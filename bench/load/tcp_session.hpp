@@ -1,4 +1,4 @@
-// What the sessions that speak their protocol over a plain TCP socket have in common.
+// The base class of the load generator sessions that open their own TCP socket.
 #pragma once
 
 #include <string>
@@ -35,7 +35,8 @@ class TcpSession : public Session {
   bool closed_by_server() override { return shut_down_by_peer(socket_.native_handle()); }
 
  protected:
-  // The socket is connected: greet, or report that the session is.
+  // Called when the socket is connected. The subclass performs its handshake, if it has one, and
+  // then calls report_connected().
   virtual void opened() = 0;
 
   void close() override {

@@ -30,7 +30,8 @@ void append_order_line(std::string& value, Random& random) {
 
 void vary_letters(std::string& value, std::size_t bytes, Random& random) {
   value.resize(bytes, 'v');
-  for (std::size_t i = 0; i + 8 <= value.size(); i += 64)  // not compressible to one value
+  // Vary one letter in 64, so that the value is not a single repeated byte.
+  for (std::size_t i = 0; i + 8 <= value.size(); i += 64)
     value[i] = static_cast<char>('a' + random.between(0, 25));
 }
 

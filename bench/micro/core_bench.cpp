@@ -1,5 +1,5 @@
-// The core's own cost of a commit: three cores in one thread, messages handed over directly,
-// persists done at once in memory.
+// Measures the CPU cost of a commit in the Raft core alone. Three cores run on one thread and pass
+// their messages directly. The log is in memory, so every write to it completes immediately.
 #include <deque>
 #include <memory>
 
@@ -13,7 +13,7 @@ namespace {
 
 using namespace consensus;
 
-// A log in memory. Never compacted: runs are short.
+// A log in memory. It is never compacted, because the runs are short.
 class MemoryLog final : public LogReader {
  public:
   Index first_index() const override { return 1; }
@@ -67,7 +67,7 @@ struct Group {
     }
   }
 
-  // Until no core has anything to say; returns the messages that were exchanged.
+  // Runs the cores until none has any output left. Returns the number of messages exchanged.
   std::size_t settle() {
     std::size_t messages = 0;
     for (bool busy = true; busy;) {

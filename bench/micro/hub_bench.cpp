@@ -1,5 +1,5 @@
-// What the integration hub costs a message: its shape against the known one, and the whole intake
-// into tables in memory.
+// Measures the integration hub's cost per inbound message. Two benchmarks compare a message's
+// structure with the known fingerprint. The third runs the entire intake into tables in memory.
 #include <benchmark/benchmark.h>
 
 #include "runtime/integration/hub/inbound/fingerprint.hpp"

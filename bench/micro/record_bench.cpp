@@ -1,4 +1,5 @@
-// The state machine alone, on tables in memory: the floor of the apply step.
+// Measures the state machine alone, on tables in memory. This is the lower bound for the cost of
+// applying a log entry.
 #include <benchmark/benchmark.h>
 
 #include "bench/micro/samples.hpp"

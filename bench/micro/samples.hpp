@@ -1,5 +1,6 @@
-// The same commands for every layer's benchmark: 256-byte values under random keys of 100 000, as
-// in the cluster's write benchmark, and other kinds of write beside them.
+// Sample commands that the microbenchmarks of all layers share. The default command writes a
+// 256-byte value to a random key out of 100,000, as the cluster's write benchmark does. The other
+// commands cover other kinds of write.
 #pragma once
 
 #include <string>
@@ -24,7 +25,7 @@ inline record::Action sample_put(const std::string& key, std::uint64_t number) {
           Bytes{std::string(256, static_cast<char>('a' + number % 26))}};
 }
 
-// Makes the command of this number.
+// A function that creates the command with this sequence number.
 using MakeCommand = record::Command (*)(Random& random, std::uint64_t number);
 
 inline record::Command sample_command(Random& random, std::uint64_t number) {
@@ -32,18 +33,18 @@ inline record::Command sample_command(Random& random, std::uint64_t number) {
   return sample_command(number, {sample_put(key, number)});
 }
 
-// Always another record.
+// Returns a command that inserts a record under an unused key.
 inline record::Command insert_command(Random&, std::uint64_t number) {
   return sample_command(number, {sample_put(fmt::format("n{:012}", number), number)});
 }
 
-// Always one of a hundred records.
+// Returns a command that overwrites one of a hundred records.
 inline record::Command overwrite_command(Random& random, std::uint64_t number) {
   const std::string key = fmt::format("o{:02}", random.between(0, 99));
   return sample_command(number, {sample_put(key, number)});
 }
 
-// Four records under one revision.
+// Returns a command that writes four records in one transaction.
 inline record::Command transaction_command(Random& random, std::uint64_t number) {
   std::vector<record::Action> actions;
   for (std::uint64_t i = 0; i < 4; ++i) {
@@ -53,7 +54,8 @@ inline record::Command transaction_command(Random& random, std::uint64_t number)
   return sample_command(number, std::move(actions));
 }
 
-// An entry that moves stock between two of a hundred places.
+// Returns a command that posts a ledger entry, which moves stock between two of a hundred
+// locations.
 inline record::Command post_command(Random& random, std::uint64_t number) {
   const std::uint64_t from = random.between(0, 99);
   const std::uint64_t to = (from + random.between(1, 99)) % 100;
@@ -74,7 +76,7 @@ inline record::Batch sample_batch(Random& random, std::uint64_t& number, std::si
   return batch;
 }
 
-// The collections of these commands; to be applied first.
+// Returns a batch that declares the collections of the sample commands. Apply it before them.
 inline record::Batch sample_declarations() {
   const auto declare = [](const char* name, const char* json) {
     record::Command command = sample_command(

@@ -1,5 +1,6 @@
-// The two stores on a real disk (the directory for temporary files): durable commits of the log,
-// apply transactions of the records.
+// Measures the log store and the record store on a real disk, in the directory for temporary files.
+// The benchmarks cover durable commits to the log and the transactions that apply entries to the
+// records.
 #include <filesystem>
 
 #include <benchmark/benchmark.h>
@@ -13,7 +14,8 @@
 namespace mainstay::bench {
 namespace {
 
-// A formed single-node store in a fresh directory, removed at the end.
+// Provides the initialized store of a single-node cluster, in a temporary directory that is removed
+// at the end.
 class StoreBench : public benchmark::Fixture {
  public:
   using benchmark::Fixture::SetUp;
@@ -138,7 +140,8 @@ BENCHMARK_DEFINE_F(StoreBench, record_read)(benchmark::State& state) {
 }
 BENCHMARK_REGISTER_F(StoreBench, record_read)->UseRealTime();
 
-// What the token of each request costs: the token's row and its JSON, one SHA-256.
+// Measures the check of an API token, which every request needs. The check reads the token's row,
+// parses its JSON and computes one SHA-256 hash.
 BENCHMARK_DEFINE_F(StoreBench, token_look_up)(benchmark::State& state) {
   for (int i = 0; i < 100; ++i) apply(state, next_entry(256));
   const std::string text = "mst_abcd0123_" + std::string(api::token_secret_size, 'x');

@@ -1,4 +1,4 @@
-// Encoding and decoding: what each command costs on its way through the codecs.
+// Measures the cost of encoding and decoding commands for the log and the network.
 #include <benchmark/benchmark.h>
 
 #include "bench/micro/samples.hpp"
@@ -35,7 +35,8 @@ void wire_decode_log_batch(benchmark::State& state) {
 }
 BENCHMARK(wire_decode_log_batch)->Arg(1)->Arg(64);
 
-// An append of one entry with so many commands, as the leader sends it and the follower takes it.
+// Measures how the leader encodes, and a follower decodes, an append message with one entry. The
+// benchmark's argument is the number of commands in the entry.
 void wire_append_frame(benchmark::State& state) {
   SeededRandom random{1};
   std::uint64_t number = 0;

@@ -1,1 +1,1 @@
-// Only there so that the targets of the precompiled headers have something to compile.
+// This file is empty. The CMake targets that build the precompiled headers need a source file.

@@ -1,5 +1,5 @@
-// The precompiled header: what nearly every source file includes anyway. A change to one of these
-// headers rebuilds everything, so add none that only some layers use.
+// The precompiled header. It contains the headers that nearly every source file includes. A change
+// to any of them rebuilds everything, so do not add a header that only some layers use.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What the precompiled header of the tests adds to pch.hpp.
+// The precompiled header for tests, which extends pch.hpp.
 #pragma once
 
 #include <string>
@@ -9,6 +9,8 @@
 
 namespace mainstay::precompiled {
 
+// Nothing calls this function. It makes clang instantiate the common gtest templates once, in the
+// precompiled header.
 inline void use_matchers(const std::string& text, const std::vector<std::string>& list) {
   EXPECT_EQ(text, list.front());
   EXPECT_EQ(list.size(), 1U);

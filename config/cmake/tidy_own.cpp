@@ -1,6 +1,7 @@
-// A plugin for clang-tidy, which matches its patterns over everything that was parsed and only then
-// drops what it found in the headers of others. With this check, patterns see nothing but the
-// declarations of the tree: the findings are the same, in a fraction of the time.
+// A plugin that speeds up clang-tidy. By default, clang-tidy runs its matchers over everything that
+// it has parsed, and only then discards the findings in system headers. This check restricts the
+// matchers to the project's own declarations. The findings are the same, but the run takes a
+// fraction of the time.
 #include <clang-tidy/ClangTidyCheck.h>
 #include <clang-tidy/ClangTidyModule.h>
 #include <clang-tidy/ClangTidyModuleRegistry.h>
@@ -16,7 +17,7 @@ struct OwnDeclarations : tidy::ClangTidyCheck {
     finder->addMatcher(ast_matchers::translationUnitDecl().bind("all"), this);
   }
 
-  // Called for the root, before anything below it is looked at.
+  // clang-tidy calls this for the root of the AST, before it visits any other node.
   void check(const ast_matchers::MatchFinder::MatchResult& result) override {
     std::vector<Decl*> own;
     for (Decl* declaration : result.Context->getTranslationUnitDecl()->decls()) {

@@ -1,19 +1,23 @@
-// What replicas compute alike, whatever their release: outcomes with their refusal texts, stored
-// declarations and the state hash. applied/<release>.txt is a transcript that this release made;
-// every later one must answer its commands with the same lines, since nodes of both may run beside
-// each other. Commands that are new go into the transcript of the release that brings them.
-//   applied_test            checks
-//   applied_test --rewrite  answers the commands in the transcript of this release anew
+// Checks that all releases compute the same results from the same commands. The results are the
+// outcomes with their rejection messages, the stored declarations and the state hash.
 //
-// A block is one command: its operation id, conditions ("if …"), actions, then the answer ("= …").
-// A line "by NAME NOTE" gives the command an author.
-// Instead of actions, a block may have a line "region …" (see region_command()). These lines hold
-// for all later blocks:
+// applied/<release>.txt is a transcript that the named release produced. Every later release must
+// produce the same lines for its commands, because nodes of both releases may run in one cluster.
+// Add a command to the transcript of the release that introduces it.
+//
+//   applied_test            checks all transcripts
+//   applied_test --rewrite  regenerates the results in the transcript of this release
+//
+// Each block of a transcript is one command. It has the operation ID, the conditions ("if …"), the
+// actions, and then the result ("= …"). A line "by NAME NOTE" sets the command's author. Instead of
+// actions, a block may have a line "region …" (see region_command()). The following lines apply to
+// all later blocks:
+//
 //   time N, wait N   set or advance the leader's clock
 //   proof S J C U    the four fields of the leader's TimeProof
 //   version N        the cluster version; the default is 1
 //   window N         the default retention window
-//   in NAME          the cluster that runs the commands; each one begins empty
+//   in NAME          the cluster that runs the commands; each cluster begins empty
 #include <array>
 #include <cstdlib>
 #include <filesystem>
@@ -52,7 +56,8 @@ std::string rest_of(std::istringstream& in) {
   return text;
 }
 
-// "x\times{300}" stands for 300 times x: long texts stay readable.
+// Expands each "x\times{300}" to 300 copies of x. This notation keeps long values readable in a
+// transcript.
 std::string unfolded(std::string text) {
   for (std::size_t at = text.find("\\times{"); at != std::string::npos;
        at = text.find("\\times{")) {
@@ -65,7 +70,10 @@ std::string unfolded(std::string text) {
   return text;
 }
 
-// "if COLLECTION KEY version|not|exists|absent|field …", "if LEDGER balance AMOUNT name=value …"
+// Parses a condition line, which has one of these forms:
+//
+//   if COLLECTION KEY version|not|exists|absent|field …
+//   if LEDGER balance AMOUNT name=value …
 void read_condition(std::istringstream& in, Command& command) {
   std::string collection, key, what, text;
   in >> collection >> key;
@@ -108,7 +116,7 @@ Action read_action(ActionKind kind, std::istringstream& in) {
 // Runs the commands of a transcript on an empty state.
 class Transcript {
  public:
-  // The transcript again, with the answers of today.
+  // Returns the transcript with its result lines replaced by the results of this build.
   std::string answer(std::istream& in) {
     std::string answers;
     for (std::string line; std::getline(in, line);) {
@@ -156,7 +164,8 @@ class Transcript {
     return remove_region();
   }
 
-  // Copies the peer's records first, as a restore does.
+  // Returns the command that joins the region of `peer`. It first copies the peer's records, as a
+  // restore does.
   Command join(const std::string& peer) {
     replica().state = clusters_.at(peer).state;
     Counters counters = replica().state.counters();
@@ -229,7 +238,8 @@ class Transcript {
     return text;
   }
 
-  // What was written, where it is not what was asked.
+  // Returns result lines for each stored value that differs from the submitted one, and for each
+  // record's author.
   std::string stored(const Outcome& outcome) const {
     std::string text;
     if (outcome.refused || command_.kind == CommandKind::region) return text;

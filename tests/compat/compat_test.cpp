@@ -1,9 +1,11 @@
-// The golden corpus: corpus/<release>/<sample>.hex is what that release wrote. Every later release
-// must read all of them, and the release in development must write exactly what its own directory
-// holds.
-//   compat_test            checks
-//   compat_test --rewrite  makes the directory of this release; review the difference: a changed
-//   line is a changed format
+// Checks the encodings against the golden corpus. corpus/<release>/<sample>.hex holds the bytes
+// that the named release wrote. Every later release must be able to read all of these files. The
+// release in development must write exactly the bytes in its own directory.
+//
+//   compat_test            checks the corpus
+//   compat_test --rewrite  regenerates the directory of this release
+//
+// Review the diff after --rewrite, because a changed line means a changed format.
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -35,7 +37,7 @@ std::vector<Sample> every_sample() {
   return samples;
 }
 
-// 32 bytes a line, so that a difference shows where it is.
+// Formats 32 bytes per line, so that a diff shows where the bytes differ.
 std::string to_hex(std::string_view bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string text;

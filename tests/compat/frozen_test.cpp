@@ -1,6 +1,7 @@
-// Numbers that others were built with: replicas of every release apply and decode by the same
-// limits, and adapters that were compiled for a release are loaded by later ones. A changed line
-// here is a break; what has to be stricter is checked before the log.
+// Pins the numbers that other releases and binaries depend on. Replicas of all releases must apply
+// and decode with the same limits. An adapter that was compiled for one release must load in later
+// ones. Changing a line here therefore breaks compatibility. Enforce a stricter limit before a
+// command enters the log instead.
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
@@ -12,7 +13,7 @@ namespace {
 namespace frozen_limits {
 using namespace limits;
 
-// The apply step.
+// The limits that apply when a log entry is applied.
 static_assert(collection_name_bytes_max == 64 && record_key_bytes_max == 400);
 static_assert(record_value_bytes_max == mib && operation_id_bytes_max == 128);
 static_assert(transaction_checks_max == 256 && transaction_actions_max == 256);
@@ -25,7 +26,7 @@ static_assert(ledger_dimensions_max == 8 && ledger_exceptions_max == 64);
 static_assert(balance_key_bytes_max == 400 && retention_window_ms == 48ULL * 3600 * 1000);
 static_assert(expire_rows_min == 4096 && expire_row_bytes == 16 * kib);
 
-// What decoders refuse.
+// The limits that the decoders enforce.
 static_assert(condition_fields_max == 16 && condition_versions_max == 64);
 static_assert(batch_commands_max == 1024 && batch_bytes_max == 2 * mib);
 static_assert(members_max == 16 && address_bytes_max == 256 && release_bytes_max == 64);
@@ -33,7 +34,7 @@ static_assert(frame_bytes_max == 8 * mib && frame_messages_max == 1024);
 static_assert(frame_text_bytes_max == 4096 && snapshot_id_bytes_max == 128);
 }  // namespace frozen_limits
 
-// Adapter interface 2, as gcc's standard library lays it out on 64 bits.
+// The layout of adapter interface version 2, with libstdc++ on 64-bit platforms.
 using namespace integration;
 static_assert(adapter_interface_version == 2);
 static_assert(sizeof(RawMessage) == 192 && sizeof(Page) == 64 && sizeof(Range) == 96);
@@ -44,7 +45,7 @@ static_assert(sizeof(AdapterKinds) == 48 && sizeof(Adapter) == sizeof(void*));
 static_assert(sizeof(Result<Page>) == 72 && sizeof(Result<void>) == 48);
 
 TEST(Frozen, ErrorsKeepTheirNumbers) {
-  // Later ones come behind them.
+  // Any additional error code must come after these.
   constexpr Errc in_order[] = {Errc::invalid_argument,
                                Errc::unauthorized,
                                Errc::forbidden,

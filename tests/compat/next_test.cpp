@@ -1,5 +1,5 @@
-// Ordinary builds do not make the test release "next". These tests keep its tables consistent with
-// this tree.
+// Ordinary builds do not build the test release "next". These tests check that its tables stay
+// consistent with this source tree.
 #include <string>
 
 #include <gtest/gtest.h>

@@ -65,7 +65,7 @@ record::Command fence_command() {
   return command;
 }
 
-// Everything that a command can hold.
+// Returns a command that uses every feature of a command.
 record::Command transaction_command() {
   using Kind = record::ActionKind;
   record::Command command = put_command();
@@ -143,7 +143,7 @@ wire::ConsensusMessages appends() {
   return {{append, pull}};
 }
 
-// Every type once.
+// Returns one consensus message of each type.
 wire::ConsensusMessages one_of_each() {
   wire::ConsensusMessages all;
   for (unsigned type = 0; type <= 12; ++type)
@@ -186,7 +186,8 @@ Sample viewed(std::string name, const T& value, Decode decode) {
           through([decode](const Bytes& bytes) { return decode(bytes.view()); })};
 }
 
-// A row without its key; the tables of stored_samples.cpp have those with one.
+// Makes a sample of a row that is decoded with an empty key. stored_samples.cpp covers rows with
+// their keys.
 template <class T, class Row>
 Sample viewed(std::string name, const T& value,
               Result<Row> (*decode)(std::string_view, std::string_view)) {

@@ -1,5 +1,5 @@
-// One value of every type that is stored or sent, with every field away from its default where that
-// is possible.
+// Sample values for the compatibility tests, covering every type that is stored or sent. Where
+// possible, every field differs from its default.
 #pragma once
 
 #include <functional>
@@ -12,16 +12,19 @@
 namespace mainstay::compat {
 
 struct Sample {
-  std::string name;   // of the corpus file, without suffix; never used for another value
-  std::string bytes;  // as this release encodes the value
-  // Decodes any bytes as this sample's type and encodes what was read: equal bytes mean equal
-  // values, since encoding is deterministic and covers every field (tests/unit/wire).
+  // The name of the corpus file without its suffix. Never reuse a name for another value.
+  std::string name;
+  std::string bytes;  // The value as this release encodes it.
+  // Decodes the given bytes as this sample's type, and encodes the result again. Equal bytes imply
+  // equal values, because the encoding is deterministic and covers every field (see
+  // tests/unit/wire).
   std::function<Result<std::string>(const Bytes&)> read_and_write;
 };
 
-// In a fixed order. Samples are only added: the ones of older releases must be readable for ever.
+// Returns the samples in a fixed order. Never remove a sample, because the samples of older
+// releases must stay readable.
 std::vector<Sample> all_samples();
-// The same for what is stored in forms of its own: files and rows of the data directory.
+// Returns the samples for the files and rows of the data directory, which have their own formats.
 std::vector<Sample> stored_samples();
 
 }  // namespace mainstay::compat

@@ -1,5 +1,6 @@
-// What a data directory holds beside sealed messages: its files, and the rows of both environments
-// with their keys. docs/formats tells the same in words.
+// Samples for the storage formats of a data directory, apart from the checksummed wire messages.
+// They cover its files, and the rows and keys of both LMDB environments. docs/formats describes
+// these formats.
 #include <stdexcept>
 
 #include "runtime/record/index_key.hpp"
@@ -47,7 +48,8 @@ void add_identities(std::vector<Sample>& samples) {
   samples.push_back(identity_file("identity-starting-over", file));
 }
 
-// Sealed sectors, frames, the mark behind the last one, and the other file as it was made.
+// The journal sample covers checksummed sectors, frames, the end mark after the last frame, and the
+// second journal file in its initial state.
 constexpr std::uint64_t journal_file_bytes = 1024;
 constexpr store::Journal::Position journal_begin{3, 7};
 
@@ -78,7 +80,8 @@ Result<std::string> read_and_write_journal(const Bytes& bytes) {
   return journal_of(bodies);
 }
 
-// One persist with all parts, and one that only appends.
+// Returns a journal body with two Persist requests. The first uses every part, and the second only
+// appends entries.
 std::string journal_body() {
   consensus::Persist first;
   first.snapshot.emplace();
@@ -122,7 +125,7 @@ void add_files(std::vector<Sample>& samples) {
   samples.push_back({"checkpoint-slot", checkpoint_slot(), read_and_write_checkpoint_slot});
 }
 
-// --- rows: the tables of an environment that lives as long as this ---
+// --- rows, written to a temporary LMDB environment ---
 
 [[noreturn]] void stop(const Error& error) {
   throw std::runtime_error{to_string(error)};
@@ -145,7 +148,8 @@ struct Environment {
     log = txn->open_table("log", MDB_CREATE | MDB_INTEGERKEY).value();
   }
 
-  // One behind the other: bytes of the key (2) ∙ key ∙ bytes of the value (4) ∙ value.
+  // Concatenates the table's rows. Each row is the key's size (2 bytes), the key, the value's size
+  // (4 bytes) and the value.
   std::string rows(MDB_dbi table) const {
     std::string all;
     Cursor cursor = Cursor::open(*txn, table).value();
@@ -222,7 +226,7 @@ void add_log(std::vector<Sample>& samples) {
   samples.push_back({"rows-log", log_rows(entries), read_and_write_log});
 }
 
-// --- the tables `meta` of both environments ---
+// --- the table `meta` of each of the two LMDB environments ---
 
 struct Meta {
   store::Ownership owner;
@@ -271,7 +275,7 @@ void add_meta(std::vector<Sample>& samples) {
   samples.push_back({"rows-meta", meta_rows(meta), read_and_write_meta});
 }
 
-// --- the tables of the records ---
+// --- the tables of the record store ---
 
 constexpr std::uint32_t collection_id = 0x01020304;
 constexpr std::uint16_t index_id = 0x0506;
@@ -313,7 +317,7 @@ void fill(TableWriter& to) {
   to.put_expiry({1'795'000'000'125, Kind::tombstone, orders, key, revision});
 }
 
-// Everything that `from` shows; its expiry queue is emptied.
+// Copies all rows of `from` to `to`. This empties the expiry queue of `from`.
 void copy(TableWriter& from, TableWriter& to) {
   from.scan_all_records([&to](auto collection, auto key, const record::Record& row) {
     to.put_record(collection, key, row);

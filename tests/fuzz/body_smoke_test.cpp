@@ -1,5 +1,5 @@
-// Mutated requests through the handlers of the API: the same few thousand at every run. What feeds
-// them aborts if a promise is broken.
+// Sends a few thousand mutated requests to the API's handlers. Every run uses the same requests.
+// The functions in feed_body.hpp abort if an invariant is violated.
 #include <gtest/gtest.h>
 
 #include "runtime/base/random.hpp"

@@ -1,4 +1,4 @@
-// Every durable value.
+// The libFuzzer entry point for the decoders of all durable values.
 #include "tests/fuzz/fuzzer.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -9,7 +9,8 @@ namespace {
 
 using wire::SealKind;
 
-constexpr std::size_t table_bytes = 8;  // Cap'n Proto's segment table behind the seal
+// The size of Cap'n Proto's segment table, which follows the checksummed header.
+constexpr std::size_t table_bytes = 8;
 
 std::string write(const record::LogBatch& log_batch) {
   std::vector<Bytes> batches;
@@ -33,7 +34,7 @@ bool accepts(std::string_view bytes, Decode decode) {
   return true;
 }
 
-// Decoders of rows take a view.
+// Adapts a row decoder, which takes a string_view instead of Bytes.
 template <class Decode>
 auto by_view(Decode decode) {
   return [decode](const Bytes& bytes) { return decode(bytes.view()); };

@@ -1,5 +1,5 @@
-// Feeds bytes to decoders and checks what must hold for any bytes: the decoder returns, and what it
-// accepts is a value that this release writes and reads again unchanged. A breach aborts the
+// Feeds arbitrary bytes to the wire decoders. A decoder must always return. If it accepts the
+// bytes, the value must survive another encoding and decoding unchanged. A violation aborts the
 // process.
 #pragma once
 
@@ -10,14 +10,15 @@
 
 namespace mainstay::fuzz {
 
-// The bytes as they are, into the decoder of this kind. True if they were accepted.
+// Feeds the unchanged bytes to the decoder for `kind`. Returns whether it accepted them.
 bool feed(wire::SealKind kind, std::string_view bytes);
 
-// The same bytes with segment table, kind and checksum put right first, so that they get past the
-// seal to what Cap'n Proto makes of them.
+// Like feed(), but first corrects the checksummed header (the seal) and the segment table. The
+// bytes then pass these checks and reach the Cap'n Proto parser.
 bool feed_resealed(wire::SealKind kind, std::string_view bytes);
 
-// Into every decoder, both ways. The number of decoders that accepted them.
+// Feeds the bytes to every decoder, both unchanged and with a corrected header. Returns the number
+// of times that they were accepted.
 int feed_all(std::string_view bytes);
 
 }  // namespace mainstay::fuzz

@@ -16,7 +16,8 @@ using http::Method;
 struct Place {
   Method method;
   const char* target;
-  bool refusal_changes_nothing;  // administrative calls leave a trail
+  // This is false for administrative calls, because even a rejected one is recorded.
+  bool refusal_changes_nothing;
 };
 constexpr Place places[] = {{Method::post, "/v1/transactions", true},
                             {Method::post, "/v1/batch", false},

@@ -1,5 +1,5 @@
-// Feeds request bodies, and heads without a body, to the handlers of the API over the real state
-// machine, and checks what must hold for any of them. A breach aborts the process.
+// Feeds fuzzed request bodies and request heads to the API's handlers, which run on the real state
+// machine. If one of the invariants below is violated, the process aborts.
 #pragma once
 
 #include <string>
@@ -8,18 +8,21 @@
 
 namespace mainstay::fuzz {
 
-// The first byte chooses the request (transaction, batch, entries, declaration, patch, token,
-// member), the rest is its body. It is answered once, with JSON and never with an internal error; a
-// refused transaction or posting changes nothing; a declaration and an entry that are accepted are
-// written and read again to the same. The status of the answer.
+// Sends one request and returns the response's status. The first byte of `text` selects the
+// endpoint (transaction, batch, ledger entries, declaration, patch, token or cluster member). The
+// rest is the body. The function checks these invariants:
+//
+// - There is exactly one response. It is JSON, and never an internal error.
+// - A rejected transaction or ledger posting changes nothing.
+// - An accepted declaration or ledger entry is unchanged after it is written and read again.
 int feed_body(std::string_view text);
 
-// "GET /v1/…?…", then header fields, each on a line of its own. Answered once, at the deadline at
-// the latest, and never with an internal error. With authentication where a field names a token.
-// The status of the answer.
+// Sends a request without a body, and returns the response's status. `text` has a line such as "GET
+// /v1/…?…", followed by one header field per line. Authentication is enabled if a field contains a
+// token. There must be exactly one response by the deadline, and it must not be an internal error.
 int feed_head(std::string_view text);
 
-// Requests that are accepted, where mutation starts.
+// Valid requests that serve as seeds for mutation.
 std::vector<std::string> body_samples();
 std::vector<std::string> head_samples();
 

@@ -1,5 +1,5 @@
-// Feeds texts to mappings: the text of one, and a document for it behind a line "---". Checks what
-// must hold for any; a breach aborts the process.
+// Feeds fuzzed text to the mapping language. An input consists of a mapping, a line "---", and a
+// document for the mapping. If an invariant is violated, the process aborts.
 #pragma once
 
 #include <string>
@@ -8,8 +8,9 @@
 
 namespace mainstay::fuzz {
 
-// A mapping that is accepted gives the same for the same document, within its limits, or says why
-// not; the document's fingerprint is read again as it was written. True if there was a result.
+// Applies the mapping to the document, and returns whether that produced a result. A valid mapping
+// must either report an error or give the same result every time, within its limits. The document's
+// fingerprint must be unchanged after it is written and read again.
 bool feed_mapping(std::string_view text);
 
 std::vector<std::string> mapping_samples();

@@ -1,5 +1,6 @@
-// Feeds bytes to what hears edge nodes: messages of a plant, each as a byte for its topic, a byte
-// for its length, and its payload. Checks what must hold for any; a breach aborts the process.
+// Feeds fuzzed bytes to the code that receives Sparkplug messages from edge nodes. An input is a
+// sequence of messages. Each has one byte that selects the topic, one byte for the length, and the
+// payload. If an invariant is violated, the process aborts.
 #pragma once
 
 #include <string>
@@ -8,8 +9,12 @@
 
 namespace mainstay::fuzz {
 
-// What is decoded encodes to the same again; a node is trusted only from its birth on; every
-// message for the hub has an id and a JSON body. The number of messages for the hub.
+// Returns the number of messages that were produced for the hub. The function checks these
+// invariants:
+//
+// - A decoded payload is unchanged after it is encoded and decoded again.
+// - An edge node's data is trusted only after its birth message.
+// - Every message for the hub has an ID and a JSON body.
 int feed_sparkplug(std::string_view bytes);
 
 std::vector<std::string> sparkplug_samples();

@@ -61,7 +61,8 @@ std::string describe(const http::Request& request) {
   return text.append(request.body.view());
 }
 
-// The requests in `bytes`, which come in pieces of this size; up to the first bad one.
+// Parses the requests in `bytes`, which arrive `piece` bytes at a time. Stops at the first invalid
+// request.
 std::vector<http::Request> read_requests(std::string_view bytes, std::size_t piece) {
   std::vector<http::Request> requests;
   std::string pending;
@@ -80,7 +81,7 @@ std::vector<http::Request> read_requests(std::string_view bytes, std::size_t pie
       requests.push_back(reader->take().first);
       reader = std::make_unique<http::RequestReader>(limits);
     } while (used > 0 && !pending.empty());
-    if (next.empty()) break;  // the rest is no whole request
+    if (next.empty()) break;  // The remaining bytes are an incomplete request.
   }
   return requests;
 }
@@ -95,7 +96,8 @@ text::Source in_pieces(std::string_view bytes, std::size_t piece) {
 
 using Rows = std::vector<std::vector<std::string>>;
 
-// The columns, and each row without a fault; nothing for a table that cannot be opened.
+// Returns the column names, followed by each valid row. The result is empty if the table cannot be
+// opened.
 Rows read_table(text::Source source, const text::TableForm& form = {}) {
   auto table = text::Table::open(std::move(source), form);
   if (!table) return {};
@@ -178,7 +180,8 @@ bool feed_table(std::string_view bytes) {
   ASSERT_MSG(read_documents(in_pieces(bytes, bytes.size())) == read_documents(in_pieces(bytes, 3)),
              "pieces make the same values");
   if (rows.empty()) return false;
-  // In front of each row stands something, since a file's first bytes may mean more than a field.
+  // Prefix each row with a fixed field, because the first bytes of a file can have a special
+  // meaning, such as a byte order mark.
   text::TableForm form;
   form.separator = ';';
   Rows again{{"first"}};

@@ -1,5 +1,5 @@
-// Feeds text to the parsers that see the network or an operator's file, and checks what must hold
-// for any text. A breach aborts the process.
+// Feeds fuzzed text to the parsers that read from the network or from an operator's files. If one
+// of the invariants below is violated, the process aborts.
 #pragma once
 
 #include <string>
@@ -8,23 +8,26 @@
 
 namespace mainstay::fuzz {
 
-// HTTP: the requests in a stream of bytes, through router and target decoding. Each is answered
-// once, what was decoded encodes back to the same, and bytes that come one by one make the same
-// requests as bytes that come at once. The number of requests.
+// Parses a stream of HTTP requests, routes them and decodes their targets. Returns the number of
+// requests. Each request must get exactly one response, and a decoded target must survive encoding
+// it again. Bytes that arrive one at a time must yield the same requests as bytes that arrive
+// together.
 int feed_http(std::string_view bytes);
 
-// JSON: what is accepted is written and read again to the same value, and so is its canonical text.
-// True if it was accepted.
+// Returns whether the text is valid JSON. A valid value must parse back to itself, both from its
+// normal text and from its canonical text.
 bool feed_json(std::string_view text);
 
-// The configuration file. True if it was accepted; else there is a message.
+// Returns whether the text is a valid configuration file. A rejection must come with an error
+// message.
 bool feed_config(std::string_view text);
 
-// Files of people: a table and JSON values are read alike from pieces of any size, and a table's
-// rows come back from what is written of them. True if there was a row.
+// Parses a user's file as a table and as JSON values, and returns whether it had a row. The result
+// must not depend on the size of the pieces in which the file is read. The table's rows must be
+// unchanged after they are written and read again.
 bool feed_table(std::string_view bytes);
 
-// Texts that are accepted, where mutation starts.
+// Valid texts that serve as seeds for mutation.
 std::vector<std::string> http_samples();
 std::vector<std::string> json_samples();
 std::vector<std::string> config_samples();

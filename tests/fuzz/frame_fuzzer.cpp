@@ -1,4 +1,5 @@
-// What a peer can send.
+// The libFuzzer entry point for the decoder of frames, which are the messages that other nodes
+// send.
 #include "tests/fuzz/fuzzer.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

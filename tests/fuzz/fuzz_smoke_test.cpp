@@ -1,5 +1,5 @@
-// Mutated samples through all decoders: the same few thousand inputs at every run. feed() aborts if
-// a decoder accepts nonsense.
+// Feeds a few thousand mutated samples to all wire decoders. Every run uses the same inputs. feed()
+// aborts if a decoder accepts an invalid value.
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -11,8 +11,8 @@
 namespace mainstay::fuzz {
 namespace {
 
-// Words that mean something to Cap'n Proto: far pointers, lists of structs of size 0, lengths at
-// the edge.
+// 64-bit words that are special to Cap'n Proto, such as far pointers, lists of zero-size structs
+// and extreme lengths.
 constexpr std::uint64_t telling_words[] = {0,
                                            ~0ULL,
                                            0x00000000fffffffc,
@@ -74,8 +74,8 @@ TEST(FuzzSmoke, MutatedSamplesNeverHurtADecoder) {
         mutate(bytes, other.bytes, random);
       accepted += feed_all(bytes);
     }
-  // Most mutations are not noticed by Cap'n Proto itself (a changed number is a number): the
-  // decoders really got to the content.
+  // Cap'n Proto accepts most mutations, because a changed number is still valid. A high count
+  // therefore shows that the inputs reached the code that decodes the content.
   EXPECT_GT(accepted, 1000);
 }
 

@@ -1,6 +1,6 @@
-// What the libFuzzer programs share: now and then the input is replaced by a sample of
-// tests/compat, from where mutation goes on; so no corpus of bytes has to be kept beside the golden
-// one.
+// The custom mutator of the libFuzzer programs for the wire decoders. In one of 64 calls, it
+// replaces the input with a sample from tests/compat before mutating it. These fuzzers therefore
+// need no corpus of their own.
 #pragma once
 
 #include <algorithm>

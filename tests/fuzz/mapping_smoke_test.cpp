@@ -1,5 +1,5 @@
-// Mutated mappings and documents: the same few thousand at every run. The feeding function aborts
-// if a promise is broken.
+// Feeds a few thousand mutated mappings and documents to feed_mapping(), which aborts if an
+// invariant is violated. Every run uses the same inputs.
 #include <gtest/gtest.h>
 
 #include "runtime/base/random.hpp"

@@ -89,7 +89,8 @@ const std::filesystem::path& scratch() {
 }
 
 std::filesystem::path save(const std::string& name, const std::string& content) {
-  std::filesystem::remove(scratch() / name);  // Some file systems flush a file that is overwritten.
+  // Remove the file first, because some file systems flush a file that is overwritten.
+  std::filesystem::remove(scratch() / name);
   std::ofstream{scratch() / name, std::ios::binary} << content;
   return scratch() / name;
 }

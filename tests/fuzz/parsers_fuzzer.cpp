@@ -1,4 +1,5 @@
-// The fuzzer of the group MAINSTAY_PARSERS. The first byte of an input selects the parser.
+// The libFuzzer entry points for one group of parsers (see parsers.hpp). The macro MAINSTAY_PARSERS
+// names the group. The first byte of an input selects the parser.
 #include <cstdint>
 
 #include "tests/fuzz/parsers.hpp"
@@ -14,7 +15,8 @@ const mainstay::fuzz::Parsers& parsers() {
 
 extern "C" std::size_t LLVMFuzzerMutate(std::uint8_t* data, std::size_t size, std::size_t max_size);
 
-// Keeps the code that builds the samples out of the reported coverage.
+// Builds the samples before fuzzing starts, so that this code does not count in the reported
+// coverage.
 extern "C" int LLVMFuzzerInitialize(int*, char***) {
   parsers();
   return 0;

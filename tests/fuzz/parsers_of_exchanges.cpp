@@ -1,5 +1,6 @@
-// Parsers that fetch their own input from a server, a child process or a file. The linker replaces
-// the first two with the functions at the end of this file, so nothing is sent or started.
+// Fuzz targets for parsers that fetch their own input from a server, a child process or a file. The
+// linker replaces the calls to servers and child processes with the functions at the end of this
+// file, so nothing is sent and no process is started.
 #include <algorithm>
 #include <cstdarg>
 #include <sstream>
@@ -30,7 +31,8 @@ struct StoppedClock final : sys::Clock {
 };
 const StoppedClock stopped_clock{};
 
-std::string script;  // The messages that the other side has yet to send, with dividers.
+// The remaining messages of the fake server or process, separated by `divider`.
+std::string script;
 struct {
   curl_write_callback write = nullptr;
   void* context = nullptr;
@@ -50,7 +52,8 @@ Result<std::string> next_scripted() {
   return message;
 }
 
-// A response is a status, optional lines such as ">Name:value", and the body.
+// Parses the next scripted message as an HTTP response. The message has a status, optional header
+// lines such as ">Name:value", and the body.
 Result<http::Reply> next_response() {
   TRY_ASSIGN(const std::string message, next_scripted());
   std::istringstream in{message};
@@ -66,7 +69,8 @@ bool has_word(const std::string& words, const char* word) {
   return words.find(word) != std::string::npos;
 }
 
-// The first part selects the settings.
+// Fuzzes the pagination of an HTTP poll. The first part of the input selects the settings, and the
+// other parts are the responses.
 bool feed_pages(const std::string& input) {
   using Paging = adapters::HttpPoll::Paging;
   std::string words;
@@ -124,7 +128,7 @@ Samples page_samples() {
           script_of({"cursor next", linked, last})};
 }
 
-// The responses of the discovery, token and userinfo endpoints.
+// Fuzzes the responses of the OpenID Connect discovery, token and userinfo endpoints.
 Parser sign_in_parser() {
   oidc::Settings settings;
   settings.issuer = "https://id.invalid";
@@ -185,7 +189,8 @@ Samples tryton_rpc_samples() {
       script_of({login, user, "401", login, user, ids})};
 }
 
-// The hello, and then the messages of one turn.
+// Fuzzes the output of an actor's worker process. The input is the hello message, followed by the
+// messages of one turn.
 bool feed_worker_lines(const std::string& input) {
   script = input;
   actor::Settings settings;
@@ -210,7 +215,8 @@ bool feed_journal_sectors(const std::string& bytes) {
   return replays_journal();
 }
 
-// Corrects the checksums of frames, marks and sectors, so that their other fields are read.
+// Corrects the checksums of the journal's frames, marks and sectors, so that the parser goes on to
+// read their other fields.
 bool feed_journal_frames(std::string content) {
   const auto path = save("journal.0", std::string(journal_file_bytes, '\0'));
   auto file = store::SealedFile::open(path, {1, 0}).value();
@@ -241,7 +247,8 @@ void append_varint(std::string& out, std::uint64_t number) {
   out += static_cast<char>(number);
 }
 
-// The input is tried as a file's content, and as the two halves of a ring with a correct checksum.
+// Fuzzes the decoder of recorded Raft inputs (InputRing). The input is tried first as raw file
+// content, and then as the two halves of a ring with a correct checksum.
 bool feed_recording(const std::string& input) {
   std::string file = consensus::InputRing{1}.dump();
   file.resize(file.find('\n') + 1);
@@ -254,7 +261,7 @@ bool feed_recording(const std::string& input) {
   append_varint(file, crc32c(file));
   const auto recording = consensus::decode_recording(file);
   if (!recording) return false;
-  // Four bytes can announce a payload of 8 MiB, so payloads must share their memory.
+  // Four bytes of input can declare a payload of 8 MiB, so all payloads must share one buffer.
   for (const consensus::Input& event : recording->inputs)
     for (const consensus::Entry& entry : event.message.entries)
       ASSERT(entry.payload.view().data() == event.message.entries[0].payload.view().data());
@@ -284,7 +291,8 @@ Samples recording_samples() {
   return {half, half + divider + half};
 }
 
-// The first part selects the options.
+// Fuzzes the import command. The first part of the input selects the options, and the second is the
+// file.
 bool feed_import(const std::string& input) {
   const auto [words, content] = split_input(input);
   tool::ImportOptions options;
@@ -335,7 +343,7 @@ Parsers exchange_parsers() {
             "json" + divider + R"({"key":"a","value":{"n":1},"revision":1,"version":2})"}}};
 }
 
-// CMakeLists.txt defines the names of these replacements.
+// These functions replace the real calls. CMakeLists.txt defines their symbol names.
 Result<http::Reply> http_send(adapters::HttpTransport*, bool, const config::Endpoint&,
                               const http::Call&, Millis) asm(WRAP_HTTP_SEND);
 Result<http::Reply> http_send(adapters::HttpTransport*, bool, const config::Endpoint&,

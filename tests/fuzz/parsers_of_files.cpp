@@ -1,4 +1,5 @@
-// The files that external systems deliver: EDI, text files and workbooks.
+// Fuzz targets for the files that external systems deliver, which are EDI interchanges, text files
+// and workbooks.
 #include "actors/adapters/file/formats.hpp"
 #include "actors/adapters/file/xlsx.hpp"
 #include "runtime/integration/edi/acknowledgement.hpp"
@@ -23,7 +24,8 @@ void feed_edi_document(const edi::Guide& guide, json::Value document) {
     std::ignore = edi::write_segment(segment, edi::usual_delimiters(guide.standard));
 }
 
-// Takes the adapter's steps, also for a transaction whose segment count is wrong.
+// Performs the same steps as the EDI adapter. It also processes a transaction whose segment count
+// is wrong.
 bool feed_interchanges(const std::string& file, const std::vector<edi::Guide>& guides) {
   const std::string text = edi::text_of(file, "").value_or("");
   const auto interchanges = edi::read_interchanges(text);
@@ -99,7 +101,8 @@ bool feed_charset(const std::string& input) {
   return text::to_utf8(bytes, {text::declared_by_xml(bytes), encoding}).has_value();
 }
 
-// The input is the XML of one part. It is zipped with the others, so that the checksums are right.
+// Fuzzes one XML part of a workbook. The input is zipped together with the other parts, so that the
+// ZIP checksums are valid.
 Parser part_parser(const workbook::TestBook& book, const std::string& part,
                    const std::string& settings) {
   const auto feed = [parts = book.parts(), part,

@@ -1,4 +1,5 @@
-// The responses of external systems, and the messages of workers, nodes and regions.
+// Fuzz targets for the responses of external systems, and for messages from workers, nodes and
+// regions.
 #include "actors/adapters/http/answers.hpp"
 #include "actors/adapters/http/further.hpp"
 #include "actors/adapters/http/links.hpp"
@@ -30,7 +31,8 @@ namespace {
 
 constexpr WallTime received_at{std::chrono::seconds{1'790'000'000}};
 
-// The input has lines such as "Name:value", the divider, and the body.
+// Builds a response from an input that has header lines such as "Name:value", the divider, and the
+// body.
 http::Reply reply_of(const std::string& input) {
   const auto [head, body] = split_input(input);
   http::Reply reply{200, {}, body};
@@ -139,7 +141,7 @@ bool feed_tryton_row(const std::string& text) {
   return adapters::tryton::round_quantities(row).has_value();
 }
 
-// A worker that sends the parts of the input as its messages.
+// A fake worker process whose messages are the parts of the fuzz input.
 struct ScriptedWorker final : actor::Program {
   bool is_ready() const override { return true; }
   const std::set<std::string>& methods() const override { return names; }

@@ -1,4 +1,5 @@
-// The definitions that operators write, and the small values inside definitions and messages.
+// Fuzz targets for the definition files that operators write, and for the small values inside
+// definitions and messages.
 #include <sstream>
 
 #include "actors/adapters/folder/names.hpp"
@@ -42,7 +43,8 @@ namespace mainstay::fuzz {
 
 namespace {
 
-// Without comments, on which most mutations would be wasted, and with keys for the placeholders.
+// Returns the example definitions under `folder` as samples. Comments are removed, because most
+// mutations would be wasted on them. Placeholders are replaced with valid keys.
 Samples definitions_below(const std::string& folder, const std::string& first_line = "") {
   const backup::SecretKey key{std::string(32, 'k')};
   Samples definitions;

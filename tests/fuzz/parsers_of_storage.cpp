@@ -1,4 +1,4 @@
-// Backup files, and the files and streams of a node's storage.
+// Fuzz targets for backup files, and for the files and streams of a node's storage.
 #include "runtime/backup/archive/digest.hpp"
 #include "runtime/backup/format/catalogue.hpp"
 #include "runtime/backup/format/manifest.hpp"
@@ -162,7 +162,8 @@ std::shared_ptr<store::NodeStore> formed_store(const std::string& name) {
   return node;
 }
 
-// The receiver parses each row before it sees the checksum at the end of the stream.
+// Fuzzes the snapshot stream. The receiver parses each row before it can verify the checksum at the
+// end of the stream.
 Parser snapshot_parser(const consensus::Persist& persist) {
   const auto sender = formed_store("sender");
   ASSERT(sender->log().write({&persist}) && sender->records().apply(persist.entries));

@@ -1,4 +1,5 @@
-// Feeds each parser its samples, and the same few hundred mutations of them in every run.
+// Feeds each parser its samples and a few hundred mutations of them. Every run uses the same
+// inputs.
 #include <gtest/gtest.h>
 
 #include "tests/fuzz/parsers.hpp"

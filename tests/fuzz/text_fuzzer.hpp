@@ -1,5 +1,6 @@
-// What the libFuzzer programs for texts share: now and then the input is replaced by a sample, from
-// where mutation goes on.
+// A macro that defines the libFuzzer entry points for a text parser. MAINSTAY_TEXT_FUZZER(x) passes
+// each input to feed_x(). In one of 64 calls, its mutator first replaces the input with one of
+// x_samples().
 #pragma once
 
 #include <algorithm>

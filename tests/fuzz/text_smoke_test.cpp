@@ -1,5 +1,6 @@
-// Mutated texts through the parsers of requests, JSON, configuration and people's files: the same
-// few thousand at every run. The feeding functions abort if a promise is broken.
+// Feeds a few thousand mutated texts to the parsers of HTTP requests, JSON, the configuration file
+// and users' tables. Every run uses the same inputs. The functions in feed_text.hpp abort if an
+// invariant is violated.
 #include <gtest/gtest.h>
 
 #include "runtime/base/random.hpp"
@@ -8,7 +9,7 @@
 namespace mainstay::fuzz {
 namespace {
 
-// Pieces that mean something to one of the parsers.
+// Fragments that have a special meaning for one of the parsers.
 constexpr const char* telling[] = {
     "\r\n",
     "\n",

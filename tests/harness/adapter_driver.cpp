@@ -1,18 +1,25 @@
-// adapter_driver KIND SETTINGS.json [CALL_TIMEOUT_MS]: makes one adapter and calls it, one JSON
-// object a line from standard input, one answer a line to standard output. Tests in other languages
-// use it to drive an adapter against its real counterpart, and to kill it at any moment.
-//   {"call":"fetch","position":"","max":100}        {"messages":[…],"position":"…","more":false}
-//     with "wait" and "poll" (ms) as the hub does: until there is something, or the time is over
-//   {"call":"decode","message":{…}}                 {"documents":[…]}
-//   {"call":"acknowledge","position":"…"}           {}
-//   {"call":"truncated","names":["ID@VERSION"]}     {}
+// A program that lets tests in other languages run one adapter against its real external system,
+// and kill it at any moment.
+//
+//   adapter_driver KIND SETTINGS.json [CALL_TIMEOUT_MS]
+//
+// Each line of standard input is a call as a JSON object. The program writes one line with the
+// response to standard output. The calls and their responses are:
+//
+//   {"call":"fetch","position":"","max":100}      {"messages":[…],"position":"…","more":false}
+//   {"call":"decode","message":{…}}               {"documents":[…]}
+//   {"call":"acknowledge","position":"…"}         {}
+//   {"call":"truncated","names":["ID@VERSION"]}   {}
 //   {"call":"apply","effect":{"key":…,"type":…,"subject":…,"document":…}}
-//                                                   {"verdict":"done","receipt":…,"detail":"…"}
-//   {"call":"lookup","effect":{…}}                  {"found":true,"receipt":…}
+//                                                 {"verdict":"done","receipt":…,"detail":"…"}
+//   {"call":"lookup","effect":{…}}                {"found":true,"receipt":…}
 //   {"call":"backfill","type":…,"from":…,"to":…,"position":…,"max":…}
-//   {"call":"observe","kind":"…","after":""}        {"items":[{"id":…,"document":…}],"next":""}
+//   {"call":"observe","kind":"…","after":""}      {"items":[{"id":…,"document":…}],"next":""}
 //   {"call":"traits"}
-// A failed call answers {"error":"unavailable","message":"…"}.
+//
+// A fetch may also have the fields "wait" and "poll", in milliseconds. It then polls as the hub
+// does, until there are messages or the wait is over. A failed call has a response such as
+// {"error":"unavailable","message":"…"}.
 #include <algorithm>
 #include <fstream>
 #include <iostream>

@@ -1,4 +1,4 @@
-// Moments of a clock that a test sets by hand.
+// A shorthand for points in monotonic time, for tests that control the clock.
 #pragma once
 
 #include "runtime/base/time.hpp"

@@ -25,8 +25,9 @@ json::Value read_value(std::string_view text) {
   return std::move(*value);
 }
 
-// A ledger's entry is stored in a form of the store's own choice, a declaration with all defaults:
-// those are compared by what they say.
+// The store normalizes ledger entries and adds defaults to declarations, so their bytes differ from
+// the model's. Ledger entries are compared after parsing. Values in system collections, such as
+// declarations, are not compared here.
 bool same_value(const Model& model, const Model::Key& key, std::string_view found,
                 const std::string& wanted) {
   if (key.first.front() == '_') return true;
@@ -106,8 +107,8 @@ class Audit {
             "n{} has forgotten up to {}, not {}", node_.value, counters_.floor, floor);
   }
 
-  // Exactly the old versions that are to be held after this entry; and what a kept commit took the
-  // place of can be had still.
+  // Checks that the store holds exactly the old versions that the model retains at this entry. Each
+  // version that a retained commit has replaced must also still be readable.
   void history() {
     std::uint64_t rows = 0;
     state_.scan_all_history([&](std::string_view collection, std::string_view key,
@@ -130,7 +131,8 @@ class Audit {
         if (change.previous != 0) as_it_was(change, revision);
   }
 
-  // Each row found is one that must be there: as many of both, and they are the same.
+  // Checks that no old version is missing. The caller has verified that all `found` rows belong
+  // there, so an equal count proves that the two sets are equal.
   void old_versions(std::uint64_t found) {
     std::uint64_t wanted = 0;
     for (const auto& [key, versions] : model_.records())
@@ -188,7 +190,7 @@ class Audit {
       std::uint64_t tombstones = 0;
       std::map<std::string, std::string> values;
       state_.scan_records(name, "", "", [&](std::string_view key, const Record& record) {
-        // Those from before it was declared again do not count.
+        // Tombstones from before the collection was declared again do not count.
         if (record.tombstone)
           tombstones += record.revision > declared->created_revision ? 1 : 0;
         else
@@ -203,7 +205,7 @@ class Audit {
               node_.value, live, tombstones, bytes);
       const json::Value declaration = read_value(declared->value.view());
       for (const record::IndexState& index : collection.indexes)
-        if (!index.name.empty())  // else it is being removed
+        if (!index.name.empty())  // An index without a name is being removed.
           index_rows(collection, index, pointer_of(declaration, index.name), values);
       return true;
     });
@@ -237,7 +239,7 @@ class Audit {
             index.name, found.size(), wanted.size(), node_.value);
   }
 
-  // Twice: balances as the log says, and as the entries add up to.
+  // Checks each ledger's balances against both the model and the sums of the stored entries.
   void ledgers() {
     for (const auto& [name, collection] : model_.collections())
       if (collection.ledger && state_.find_collection(name)) ledger(name, *collection.ledger);
@@ -274,7 +276,8 @@ class Audit {
     return text;
   }
 
-  // Nothing but the clients' own rule: what leaves one account arrives at another.
+  // Checks the total of all accounts without the model. The clients only transfer amounts between
+  // accounts, so the total must stay constant.
   void accounts() {
     std::int64_t sum = 0;
     std::size_t count = 0;

@@ -1,5 +1,5 @@
-// Looks through everything that one moment of one node's records holds: the tables must fit each
-// other, and what the model says of that moment. Throws Violation.
+// Audits one node's record store in the simulator. The tables must be consistent with each other,
+// and must match the reference model at the same log entry. A failed check throws Violation.
 #pragma once
 
 #include "runtime/record/state.hpp"
@@ -7,10 +7,10 @@
 
 namespace mainstay::harness {
 
-// Costs about as much as there are rows.
+// Checks all rows of `state`. The cost is roughly proportional to the number of rows.
 void audit(const record::StateReader& state, const Model& model, NodeId node);
 
-// One record as a view shows it against the model's of that revision.
+// Compares a record that was read at `revision` with the model's record at that revision.
 void check_record(const std::string& collection, const std::string& key,
                   const std::optional<record::Record>& found, record::Revision revision,
                   const Model& model, NodeId node);

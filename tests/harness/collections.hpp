@@ -1,17 +1,20 @@
-// The collections that the clients of a simulated cluster use, and how they are declared.
+// The names and declarations of the collections that the simulator's clients use.
 #pragma once
 
 #include <cstdint>
 
 namespace mainstay::harness::names {
 
-inline constexpr const char* stock = "stock";        // single records, judged for linearizability
-inline constexpr const char* orders = "orders";      // schema, indexes, patches, field conditions
-inline constexpr const char* accounts = "accounts";  // transfers: the sum never changes
-inline constexpr const char* moves = "moves";        // a ledger
-inline constexpr const char* scratch = "scratch";    // declared and undeclared all the time
+// Single records that are checked for linearizability.
+inline constexpr const char* stock = "stock";
+// Covers schemas, indexes, patches and field conditions.
+inline constexpr const char* orders = "orders";
+// Receives transfers, which keep the total constant.
+inline constexpr const char* accounts = "accounts";
+inline constexpr const char* moves = "moves";      // A ledger.
+inline constexpr const char* scratch = "scratch";  // This is declared and removed repeatedly.
 
-inline constexpr const char* bulk = "bulk";  // many records, and an index that comes later
+inline constexpr const char* bulk = "bulk";  // Has many records, and gets an index afterwards.
 
 inline constexpr std::int64_t account_count = 4;
 inline constexpr std::int64_t account_start = 100;
@@ -21,7 +24,7 @@ inline constexpr const char* orders_declaration =
     R"({"schema":{"type":"object","properties":{"n":{"minimum":0}}},)"
     R"("indexes":[{"name":"by-n","pointer":"/n"},{"name":"by-state","pointer":"/state"}],)"
     R"("limits":{"records":12}})";
-// The same with other indexes: what is declared over it in the middle of the work.
+// The declaration of `orders` with other indexes. Clients switch between the two during a run.
 inline constexpr const char* orders_declaration_again =
     R"({"schema":{"type":"object","properties":{"n":{"minimum":0}}},)"
     R"("indexes":[{"name":"by-state","pointer":"/state"},{"name":"by-n-again","pointer":"/n"}],)"

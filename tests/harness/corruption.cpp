@@ -62,11 +62,11 @@ bool makes_sense(const Corruption& corruption) {
   return !is_mapped(corruption.file) || corruption.damage == Damage::flipped_bit;
 }
 
-// --- where it hurts ---
+// --- choosing the bytes to damage ---
 
 namespace {
 
-// The path of the file below a data directory, if it is there.
+// Returns the path of the file in a data directory, if the file exists.
 std::optional<fs::path> path_of(const fs::path& directory, DamagedFile file, Random& random) {
   const auto there = [&](const fs::path& name) -> std::optional<fs::path> {
     return fs::exists(directory / name) ? std::optional{directory / name} : std::nullopt;
@@ -99,8 +99,8 @@ struct Piece {
   std::size_t bytes = 0;
 };
 
-// Where in its file lies what a transaction shows: every page begins with its number, and a value
-// that needs several has them in a row.
+// Returns the position in the data file of bytes that an LMDB transaction has returned. Each LMDB
+// page begins with its page number, and a value that needs several pages has consecutive ones.
 Piece piece_of(std::string_view shown, std::size_t page_bytes) {
   const std::size_t within = reinterpret_cast<std::uintptr_t>(shown.data()) % page_bytes;
   std::uint64_t page = 0;
@@ -131,8 +131,9 @@ Result<std::vector<Piece>> pieces_of(const lmdb::Env& env) {
   return pieces;
 }
 
-// Nothing leads to most pages of the file any more: these are the rows that the next start finds,
-// or those that a running node has now. From a copy, because opening writes.
+// Returns the positions of the live rows, because most pages of the file are unreferenced. These
+// are the rows that a running node has, or that a stopped node finds at its next start. The
+// function reads a copy of the file, because opening the store writes to it.
 Result<std::vector<Piece>> live_pieces(const fs::path& directory, const Corruption& corruption) {
   const bool is_log = corruption.file == DamagedFile::log_data;
   const bool in_use = corruption.moment == DamageMoment::running;
@@ -222,15 +223,16 @@ namespace {
 constexpr SimTime down_for = 200 * sim_ms;
 constexpr SimTime go_on_for = 600 * sim_ms;
 
-// Reads everything, as a daemon's scrub does.
+// Reads and verifies all data, as the daemon's scrub does.
 bool is_whole(store::NodeStore& store) {
   return store.log().verify() && store.records().scrub();
 }
 
-// The exit code tells: 0 good, 1 started over, 2 refused, 3 damaged.
+// Opens and verifies the store in a child process. The exit code is 0 if the store is intact, 1 if
+// the node started over, 2 if the store cannot be opened, and 3 if the scrub finds damage.
 [[noreturn]] void try_store(SimNode& node, const std::string& directory) {
   ::alarm(20);
-  // An end by a signal is an outcome, nothing for a sanitizer to report.
+  // Death by a signal is an expected outcome, so a sanitizer must not report it.
   for (const int signal : {SIGSEGV, SIGBUS, SIGABRT}) std::signal(signal, SIG_DFL);
   int code = 0;
   try {
@@ -253,9 +255,9 @@ bool is_whole(store::NodeStore& store) {
 
 }  // namespace
 
-// What it notices while it runs, then what it notices at its next start. That in a process of its
-// own and on a copy: LMDB trusts its pages, and a damaged one can bring the process down. That is
-// one node's end, not the simulated cluster's.
+// Determines how the node reacts to the damage, first while it runs and then at its next start. The
+// start is tried in a child process, on a copy of the directory. LMDB trusts its pages, so a
+// damaged page can crash the process, and that must not end the simulation.
 DamageOutcome Simulation::probe(SimNode& node) {
   if (node.up() && !is_whole(node.store())) return DamageOutcome::scrubbed;
   node.crash(false);
@@ -301,8 +303,8 @@ void Simulation::damage_files(const Corruption& corruption, std::vector<SimNode*
   }
 }
 
-// As whoever runs it does when a node does not start (docs/operations.md), or as the node itself
-// when the majority tells it so: it begins anew.
+// Restarts the node with an empty disk. An operator does this when a node fails to start
+// (docs/operations.md). A node does it by itself when a quorum finds that it has diverged.
 void Simulation::begin_anew(SimNode& node, DamageOutcome why) {
   outcomes_[node.id()] = why;
   if (node.state() != SimNode::State::down) node.crash(false);
@@ -325,10 +327,12 @@ void Simulation::corrupt() {
     run_for(down_for);
   } catch (const NodeStopped&) {
     if (!in_use) throw;
-    // A reader of the feed has met the damage: it looks into the store past the node's own guard.
+    // A change feed reader has hit the damage. It reads the store directly, so the node's own error
+    // handling does not catch the exception.
   }
   if (corruption.file == DamagedFile::snapshot) {
-    // It matters when somebody has to have it.
+    // A damaged snapshot matters only if another node needs it, so an undamaged node loses its
+    // disk.
     SimNode* newcomer = random_up();
     while (std::find(victims.begin(), victims.end(), newcomer) != victims.end())
       newcomer = random_up();

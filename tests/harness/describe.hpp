@@ -1,4 +1,4 @@
-// Consensus values as one line of text, for transcripts.
+// Formats consensus values as single lines of text, for the simulator's traces.
 #pragma once
 
 #include <string>

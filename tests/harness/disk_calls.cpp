@@ -1,6 +1,7 @@
-// The C calls by which liblmdb, the C++ library and our own code change files, defined in the
-// program and therefore preferred by the dynamic linker over those of the C library (ELF symbol
-// preemption). Calls that concern no simulated disk go straight to the kernel.
+// Intercepts the C functions with which LMDB, the C++ library and Mainstay change files, so that
+// SimDisk can track the changes and inject faults. The dynamic linker prefers these definitions to
+// those of the C library (ELF symbol preemption). Calls that do not concern a simulated disk go
+// directly to the kernel.
 #include <algorithm>
 #include <cerrno>
 #include <climits>
@@ -87,8 +88,8 @@ bool covers(const std::string& directory, const std::string& path) {
          path.find('/', directory.size() + 1) == std::string::npos;
 }
 
-// Where a descriptor leads: the disk it belongs to, its key, and its bookkeeping (made at first
-// sight). Disk null: none of ours.
+// The simulated disk and the file state that a descriptor refers to. The file state is created on
+// first use. `disk` is null if the file is not on a simulated disk.
 struct Target {
   SimDisk::State* disk = nullptr;
   DiskFile* file = nullptr;
@@ -121,7 +122,8 @@ Target target_of(int fd) {
   return target;
 }
 
-// What the armed faults say about this operation.
+// The result of an operation under the injected faults. With `vanish`, the call reports success but
+// does nothing.
 enum class Fate { happen, fail, vanish };
 
 Fate fate_of(SimDisk::State& disk) {
@@ -132,7 +134,8 @@ Fate fate_of(SimDisk::State& disk) {
     else
       --disk.cut_in;
   }
-  if (disk.cut) {  // the process is dead already; an error brings it to notice soon
+  // The simulated process is already dead. Returning an error makes its code stop soon.
+  if (disk.cut) {
     errno = EIO;
     return Fate::fail;
   }
@@ -208,7 +211,7 @@ ssize_t do_write(int fd, const void* data, std::size_t bytes) {
   return done;
 }
 
-// Some faults begin with the sync of one file, or are that.
+// Like fate_of(), but also applies the faults that depend on the path of the synced file.
 Fate fate_of_sync(SimDisk::State& disk, int fd) {
   const auto meant = [fd](const std::string& end) {
     return !end.empty() && path_of(fd).ends_with(end);
@@ -227,7 +230,8 @@ int do_sync(int fd, long call) {
   ++target.disk->syncs;
   switch (fate_of_sync(*target.disk, fd)) {
     case Fate::fail:
-      // Not in a dying process: what is dirty stays so, and the next life's sync writes it.
+      // A failed sync drops the dirty blocks. That does not apply after a cut, where the process is
+      // dead and the sync never ran. The blocks then stay dirty for the next process to sync.
       if (target.file != nullptr && !target.disk->cut)
         for (const auto& [block, bytes] : target.file->before) target.file->dropped.insert(block);
       return -1;
@@ -255,7 +259,8 @@ int do_sync(int fd, long call) {
   return 0;
 }
 
-// Keeps a file that is about to lose its name; "" when there is none.
+// Makes a hard link to a file that is about to be removed or replaced, so that a power cut can
+// restore it. Returns the link's path, or an empty string if there is no such file.
 std::string park(SimDisk::State& disk, const std::string& path) {
   std::string parked = disk.parked + std::to_string(disk.parked_count++);
   return real_call::link(path.c_str(), parked.c_str()) == 0 ? parked : std::string{};
@@ -398,7 +403,8 @@ int remove(const char* path) noexcept {
   if (::lstat(path, &status) != 0) return -1;
   return harness::do_remove(harness::absolute(AT_FDCWD, path), S_ISDIR(status.st_mode));
 }
-// The address sanitizer makes the folder of its reports before it lets anything of the program run.
+// AddressSanitizer calls mkdir() for its report directory before the program is initialized, so
+// this function must not be instrumented.
 __attribute__((no_sanitize("address", "undefined"))) int mkdir(const char* path,
                                                                mode_t mode) noexcept {
   if (!__atomic_load_n(&harness::any_disk, __ATOMIC_RELAXED))

@@ -1,5 +1,5 @@
-// What sim_disk.cpp and disk_calls.cpp share: the registry of simulated disks and their
-// bookkeeping. Not for others.
+// The internal state of the simulated disks, and their registry. sim_disk.cpp and disk_calls.cpp
+// share it. Code that only uses a SimDisk does not need it.
 #pragma once
 
 #include <cstdint>
@@ -20,42 +20,49 @@ namespace mainstay::harness {
 inline constexpr std::uint64_t disk_block_bytes = 4096;
 inline constexpr std::uint64_t disk_sector_bytes = 512;
 
-// One file's blocks that no sync has covered: what they held at the last sync (shorter than a
-// block: the rest did not exist).
+// The unsynced changes of one file.
 struct DiskFile {
-  int fd = -1;  // our own descriptor, so that a renamed or unlinked file can still be put back
+  int fd = -1;  // A separate descriptor, so that a renamed or unlinked file can still be restored.
   std::string path_at_first_sight;
   off_t durable_size = 0;
   bool size_changed = false;
+  // Maps each unsynced block to its content at the last sync. If the content is shorter than a
+  // block, the rest of the block did not exist then.
   std::map<std::uint64_t, std::string> before;
-  // Of these, the blocks that a failed sync left in the page cache: taken for written, so that no
-  // later sync writes them, unless they are written to again.
+  // The blocks in `before` whose sync has failed. The page cache treats them as written, so no
+  // later sync writes them unless they are modified again.
   std::set<std::uint64_t> dropped;
 };
 
-// A change of a directory that no sync has covered.
+// A change to a directory that has not been synced yet.
 struct DirectoryChange {
   enum class Kind { rename, unlink, rmdir, mkdir };
   Kind kind = Kind::rename;
-  std::string from;    // rename: old path; unlink, rmdir, mkdir: the path
-  std::string to;      // rename: new path
-  std::string parked;  // a hard link to the file that was unlinked or replaced, "" for none
+  std::string from;  // The affected path. For a rename, this is the old path.
+  std::string to;    // The new path of a rename.
+  // A hard link to the unlinked or replaced file. It is empty if there was none.
+  std::string parked;
 };
 
 using FileKey = std::pair<dev_t, ino_t>;
 
 struct SimDisk::State {
-  std::string root;  // with a trailing slash
+  std::string root;  // The disk's directory, with a trailing slash.
   std::string
-      parked;  // directory beside it that keeps replaced files alive until they are durably gone
+      // A directory next to `root`. It keeps removed and replaced files until their removal is
+      // durable.
+      parked;
   std::uint64_t parked_count = 0;
   bool detached = false;
   bool cut_armed = false, cut = false;
+  // The number of operations that still succeed before the armed cut.
   std::uint64_t cut_in = 0;
   bool failure_armed = false, failing = false;
   std::uint64_t failure_in = 0;
-  std::string failure_from;   // the end of a path: its next sync is the first to fail
-  std::string failing_syncs;  // the end of a path: its syncs fail, and nothing else
+  // A path suffix. All operations fail, starting with the next sync of a matching file.
+  std::string failure_from;
+  std::string failing_syncs;  // A path suffix. Only the syncs of matching files fail.
+  // The errno value of the injected failure.
   int failure = 0;
   std::uint64_t writes = 0, syncs = 0;
   std::map<FileKey, std::unique_ptr<DiskFile>> files;
@@ -64,10 +71,12 @@ struct SimDisk::State {
   void forget_files();
 };
 
-// Whether this program ever made a disk. Read without a lock, before anything of the program runs.
+// Whether this program has ever created a SimDisk. It is read without a lock, possibly before the
+// program is initialized.
 extern bool any_disk;
 
-// All disks of this program. Held by every interposed call that may concern one.
+// All simulated disks of this program. Every intercepted call that may concern one of them locks
+// `mutex`.
 struct DiskRegistry {
   std::recursive_mutex mutex;
   std::vector<SimDisk::State*> disks;
@@ -76,8 +85,8 @@ struct DiskRegistry {
 };
 DiskRegistry& disk_registry();
 
-// While one lives, calls of this thread reach the kernel directly: the simulation itself works on
-// the files.
+// While an instance exists, this thread's file calls bypass the simulated disk and go directly to
+// the kernel. The simulator uses it for its own work on the files.
 class PastTheDisk {
  public:
   PastTheDisk() { ++depth; }
@@ -90,7 +99,7 @@ class PastTheDisk {
   static thread_local int depth;
 };
 
-// The kernel's own calls, past the interposed ones.
+// The real system calls, which bypass the intercepted functions.
 namespace real_call {
 ssize_t pwrite(int fd, const void* data, std::size_t bytes, off_t offset);
 ssize_t pread(int fd, void* data, std::size_t bytes, off_t offset);

@@ -1,5 +1,4 @@
-// How much a test does that could do any amount: all of it usually, a part in instrumented builds,
-// which are slow.
+// Scales down the number of iterations of a test in instrumented builds, which are slow.
 #pragma once
 
 #include <algorithm>
@@ -8,8 +7,8 @@
 
 namespace mainstay::harness {
 
-// Of `usual` runs, cases or frames those that this build should do; ctest sets
-// MAINSTAY_TEST_SLOWNESS.
+// Returns how many of the `usual` iterations this build should run. The number is divided by
+// MAINSTAY_TEST_SLOWNESS, which ctest sets, and is at least 1.
 inline std::uint64_t effort(std::uint64_t usual) {
   const char* slowness = std::getenv("MAINSTAY_TEST_SLOWNESS");
   const std::uint64_t part = slowness == nullptr ? 1 : std::strtoull(slowness, nullptr, 10);

@@ -36,7 +36,8 @@ void FeedReader::poll() {
 
 void FeedReader::read_some(const StateReader& state, NodeId node, std::size_t most) {
   const record::Counters counters = state.counters();
-  if (counters.revision < after_ + (within_ > 0 ? 1 : 0)) return;  // that node is behind
+  // This node lags behind the reader's position.
+  if (counters.revision < after_ + (within_ > 0 ? 1 : 0)) return;
   std::size_t left = most;
   const Result<void> read =
       record::scan_changes(state, after_, within_, [&](const ChangeView& view) {

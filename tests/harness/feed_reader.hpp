@@ -1,6 +1,7 @@
-// A reader of the change feed: goes on at another node when its own is gone, keeps what it read as
-// a copy of the records, and checks that every change came once, in order, and as the log says.
-// When it is behind what is held, it takes the current records and goes on from there.
+// A simulated client that reads the change feed and builds its own copy of the records. It checks
+// that every change arrives exactly once, in order, and as the log specifies. If its node goes
+// down, it continues at another node. If it lags so far that the feed no longer has its position,
+// it copies the current records and continues from there.
 #pragma once
 
 #include <functional>
@@ -14,15 +15,16 @@ namespace mainstay::harness {
 
 class FeedReader {
  public:
-  // `pick` gives a node that clients can reach now, or null.
+  // `pick` returns a node that clients can currently reach, or null.
   FeedReader(SimWorld world, std::uint64_t number, std::function<SimNode*()> pick);
 
   void start();
   void stop() { stopped_ = true; }
-  // Reads to the end of what `node` has applied, and compares the copy with its records.
+  // Reads all changes that `node` has applied, and compares the copy with the node's records.
   void finish(SimNode& node);
 
   std::uint64_t changes() const { return changes_; }
+  // Returns how often the reader had to start again from the current records.
   std::uint64_t hand_overs() const { return hand_overs_; }
 
  private:
@@ -38,7 +40,8 @@ class FeedReader {
   std::function<SimNode*()> pick_;
   SimNode* node_ = nullptr;
   bool stopped_ = false;
-  // All of this commit was read, and `within_` changes of the next.
+  // The position in the feed. The reader has read the commit `after_` completely, and `within_`
+  // changes of the next commit.
   record::Revision after_ = 0;
   std::size_t within_ = 0;
   std::map<Model::Key, record::Version> copy_;

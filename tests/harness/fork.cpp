@@ -1,10 +1,11 @@
-// The end of some seeds: all nodes but one are rolled back, and go on without the writes that only
-// the remaining node still has. Raft's invariants cannot hold then. These must:
+// The final phase of some simulator runs, which forks the cluster's history. All nodes but one are
+// rolled back, and continue without the writes that only the remaining node still has. Raft's
+// invariants cannot hold after that, so the following rules are checked instead:
 //
-//   - A majority serves again, and all nodes that serve have the same records.
-//   - Every acknowledged write is on the nodes that serve, or on a node that has stopped serving
-//     and says that it holds lost writes.
-//   - No node says so if the history that was lost is known to contain no write.
+// - A quorum serves requests again, and all serving nodes have the same records.
+// - Every acknowledged write is on the serving nodes, or on a node that has stopped serving and
+//   reports that it holds lost writes.
+// - No node reports lost writes if the lost history is known to contain no write.
 #include <algorithm>
 
 #include "runtime/record/state_machine.hpp"
@@ -33,7 +34,7 @@ bool has_all(SimNode& node, const std::vector<std::string>& keys) {
 }  // namespace
 
 void Simulation::fork() {
-  run_for(2'500 * sim_ms);  // The clients' last retries end.
+  run_for(2'500 * sim_ms);  // Wait until the clients' last retries have ended.
   const consensus::Membership members = invariants_.membership();
   if (!disks_may_be_lost() || members.voters().size() != nodes_.size()) return;
   std::vector<SimNode*> all;
@@ -58,7 +59,7 @@ void Simulation::fork() {
     network_.cut(node->id(), keeper.id());
   }
   if (!keeper_runs_on) keeper.stop();
-  run_for(50 * sim_ms);  // What is on its way is lost.
+  run_for(50 * sim_ms);  // Wait until the messages in flight have been dropped.
   for (SimNode* node : others) {
     node->start();
     reachable_.insert(node->id());
@@ -71,7 +72,8 @@ void Simulation::fork() {
   bring_up(keeper);
   if (!run_until(fork_step_time_max, [&] { return has_settled(all); }))
     throw Violation{"a majority serves after a fork", state_of_cluster()};
-  // The daemon compares state hashes every second, and so notices what the logs did not show.
+  // The daemon compares state hashes every second, which detects a divergence that the logs do not
+  // reveal. Trigger one such check.
   if (SimNode* leading = leader())
     leading->operate(
         [](consensus::RecordedCore& core) { static_cast<void>(core.propose_check().has_value()); });
@@ -80,8 +82,8 @@ void Simulation::fork() {
   judge_fork(all, first, second);
 }
 
-// Both histories have elections of their own, so that they may use the same terms or different
-// ones.
+// Makes up to two leadership transfers. Each of the two histories thus has its own elections, and
+// they may end up with the same terms or with different ones.
 void Simulation::shuffle_leaders() {
   for (std::uint64_t left = random_->between(0, 2); left > 0; --left) {
     for (auto& [id, node] : nodes_)
@@ -110,7 +112,7 @@ void Simulation::write_some(const std::string& prefix, std::uint64_t count, Writ
   }
 }
 
-// Whether the nodes that serve are a majority and have applied the whole log of their leader.
+// Returns whether the serving nodes form a quorum and have applied their leader's entire log.
 bool Simulation::has_settled(const std::vector<SimNode*>& nodes) {
   const auto leading = std::ranges::find_if(nodes, &SimNode::leads);
   if (leading == nodes.end()) return false;
@@ -137,8 +139,8 @@ void Simulation::judge_fork(const std::vector<SimNode*>& nodes, const Writes& fi
     if (node->holds_lost_writes()) holders.push_back(node);
     if (!node->is_quarantined()) serving.push_back(node);
   }
-  // Two histories of the same term can only be told apart by their entries. If those are compacted,
-  // the state hash decides, and the node keeps its data in evidence/.
+  // Two histories with the same term can be distinguished only by their entries. If those have been
+  // compacted, the state hash decides, and the quarantined node keeps its data in evidence/.
   const bool compacts = plan_.node.compact_every != 0;
   if (compacts)
     for (SimNode* node : nodes)

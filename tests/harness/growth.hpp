@@ -1,5 +1,5 @@
-// Tells linear from quadratic work. It compares processor times, so neither the speed of the
-// machine nor other processes decide the result.
+// Checks that an algorithm takes linear rather than quadratic time. The check compares CPU times,
+// so the result depends neither on the machine's speed nor on other processes.
 #pragma once
 
 #include <algorithm>
@@ -16,9 +16,9 @@ std::clock_t processor_time(const Work& work) {
   return std::clock() - begin;
 }
 
-// `measure(n)` returns the processor time for an input of size n. It is called with a 25th of
-// `size`, and then with `size`. Linear work grows 25 times and quadratic work 625 times. The limit
-// lies between them, because large inputs miss the processor's caches more often.
+// `measure(n)` must return the CPU time for an input of size n. It is called with `size` / 25 and
+// then with `size`. Linear work grows by a factor of 25, and quadratic work by 625. The limit of
+// 150 leaves room for the additional cache misses of large inputs.
 template <class Measure>
 testing::AssertionResult grows_linearly(int size, const Measure& measure) {
   const std::clock_t small = std::max<std::clock_t>(1, measure(size / 25));

@@ -119,8 +119,8 @@ void Invariants::crashed(MemberKey who) {
   node.believed = node.durable;
 }
 
-// Its acknowledgements may still be on their way and count: the disk held the entries when it said
-// so. What it held is therefore kept.
+// The shadow log is kept. The member's acknowledgements may still be in flight, and they are valid
+// because the disk had the entries when they were sent.
 void Invariants::disk_lost(MemberKey who) {
   nodes_[who].in_flight.reset();
 }
@@ -242,14 +242,16 @@ void Invariants::on_committed(MemberKey who, const Core& core, const std::vector
   }
 }
 
-// What was committed before it was elected it may have heard of as a follower.
+// Checks that a leader advances the commit index only to an entry of its own term. The exception is
+// a commit index that it learned as a follower before its election.
 void Invariants::check_counted_own_term(MemberKey who, const Core& core,
                                         const std::vector<Entry>& entries) const {
   const Node& node = nodes_.at(who);
   if (core.role() != CoreRole::leader || node.role != CoreRole::leader || node.term != core.term())
     return;
   if (entries.back().term == core.term()) return;
-  // It may have been committed with a later entry that this disk does not hold yet.
+  // These entries may have been committed together with a later entry that this disk does not have
+  // yet.
   const Index commit = core.status().commit;
   const Term reached = node.believed.term(commit).value_or(0);
   require(commit <= node.commit_at_election || reached == core.term(),
@@ -257,8 +259,8 @@ void Invariants::check_counted_own_term(MemberKey who, const Core& core,
           name(who), core.term(), commit, reached);
 }
 
-// Applying may wait for a tick, which may also promote a learner. A commit is therefore judged by
-// the membership of its own moment.
+// Checks a commit against the membership at the moment of the commit. A later check could use the
+// wrong membership, because applying may wait for a tick, and that tick may also promote a learner.
 void Invariants::note_durable_commit(const Node& leader, const Core& core) {
   const Index commit = core.status().commit;
   Entry entry;
@@ -270,9 +272,10 @@ void Invariants::note_durable_commit(const Node& leader, const Core& core) {
   }
 }
 
-// A leader decides by the latest membership of its log, about the entries before it, too; a
-// follower that hears of the commit first may know an older or a newer one, and that of its leader
-// may not be committed yet.
+// Checks that a committed entry is durable on a quorum. A leader counts the quorum by the latest
+// membership in its log, even for entries before that membership. A follower may report the commit
+// first, and may have an older or a newer membership. The leader's membership may also be
+// uncommitted.
 void Invariants::check_durable_on_majority(MemberKey who, const Core& core, const Entry& entry) {
   if (const auto noted = unapplied_commits_.extract(entry.index)) {
     require(noted.mapped() == entry.term, "committed is for ever",
@@ -310,8 +313,9 @@ bool Invariants::majority_holds(const Membership& members, const Entry& entry) c
   return 2 * holding > voters;
 }
 
-// What a leader may add to its log: one uncommitted membership at a time, and none before an entry
-// of its own term is committed (thesis section 4.1 and the correction of 2015).
+// Checks the rules for membership changes. A leader may have only one uncommitted membership entry.
+// It may append none before an entry of its own term is committed. See section 4.1 of Ongaro's Raft
+// thesis, and its correction of 2015.
 void Invariants::check_leader_appends(MemberKey who, const Core& core, const Persist& persist) {
   const Shadow& log = nodes_.at(who).believed;
   for (const Entry& entry : persist.entries) {
@@ -366,10 +370,11 @@ void Invariants::on_send(MemberKey who, const Message& message) {
     check_append_reply(who, message);
 }
 
-// What a candidate offers in exchange for votes must survive its crash.
+// Checks that the last log entry which a candidate names in its vote request is durable.
 void Invariants::check_candidate(MemberKey who, const Message& message) const {
   const Node& node = nodes_.at(who);
-  // One write may hold its vote and what the winner sent it: as if it had asked in between.
+  // One disk write may hold both the candidate's vote and entries from the election's winner. That
+  // is equivalent to sending the request between two separate writes, so it is allowed.
   if (node.role == CoreRole::follower && node.term >= message.term) return;
   const Shadow& durable = node.durable;
   require(durable.term(message.index) == message.log_term, "campaigns with what is stored",
@@ -379,8 +384,8 @@ void Invariants::check_candidate(MemberKey who, const Message& message) const {
 
 void Invariants::check_append_reply(MemberKey who, const Message& message) {
   const Node& node = nodes_[who];
-  // One write may hold an append and the later term's truncation of it: as if the answer had been
-  // sent in between and was late.
+  // One disk write may hold both an append and its truncation in a later term. That is equivalent
+  // to a delayed response that was sent between two separate writes, so it is allowed.
   if (node.durable.hard_state.term > message.term) return;
   require(node.durable.last() >= message.index, "acknowledged is stored",
           "{} acknowledges {} while its disk ends at {}", name(who), message.index,

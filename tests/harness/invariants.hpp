@@ -1,6 +1,7 @@
-// What must hold after every event of a simulation. Fed with what the cores decide, what the disks
-// made durable and what leaves the nodes; keeps a shadow of every log. Each check costs about as
-// much as the event it follows. A broken one throws Violation.
+// Checks Raft's safety invariants after every event of a simulation. The simulated nodes report
+// each decision of their Raft core, each durable write and each outgoing message. From these
+// reports, the checker maintains a shadow copy of every node's log. Each check costs about as much
+// as the event that triggers it. A failed check throws Violation.
 #pragma once
 
 #include <cstdint>
@@ -17,49 +18,55 @@
 
 namespace mainstay::harness {
 
-// A member: one life of one disk.
+// Identifies a member by its node ID and the incarnation of its disk.
 using MemberKey = std::pair<NodeId, Incarnation>;
 
 class Invariants {
  public:
-  // The membership that the cluster was formed with. Before anything else.
+  // Sets the cluster's initial membership. Call this before any other function.
   void set_initial(consensus::Membership initial) { initial_ = std::move(initial); }
 
-  // A process opened its log. Everything that was ever reported durable must be there.
+  // Called when a process has opened its log. The log must contain everything that was reported as
+  // durable.
   void opened(MemberKey who, const consensus::LogReader& log,
               const consensus::HardState& hard_state);
-  // A log write is about to begin, or it returned. Between the two a crash may leave either state,
-  // but nothing else.
+  // Called before and after a log write. A crash between the two calls may leave the state from
+  // before or after the write, but no other state.
   void writing(MemberKey who, const std::vector<const consensus::Persist*>& persists);
   void written(MemberKey who);
-  // The process ended; a write under way may or may not have happened.
+  // Called when a process has ended. A write in progress may or may not have reached the disk.
   void crashed(MemberKey who);
-  // The disk is gone, with all promises given on it.
+  // Called when a disk is lost. The member's durability guarantees end with it.
   void disk_lost(MemberKey who);
-  // The disk was replaced by an earlier image, so its promises start again from that image.
+  // Called when a disk has been replaced by an earlier image. Only the content of that image is
+  // guaranteed from then on.
   void rolled_back(MemberKey who);
-  // Whether the disk of `other` holds the whole log and the term of the disk of `who`.
+  // Returns whether the disk of `other` has the entire log and the term of the disk of `who`.
   bool holds_log_of(MemberKey other, MemberKey who) const;
-  // Ends all checks: a majority is about to be rolled back, so Raft's guarantees no longer hold.
+  // Turns off all checks. This is used before a majority is rolled back, which voids Raft's
+  // guarantees.
   void suspend() { suspended_ = true; }
   bool suspended() const { return suspended_; }
 
-  // After every input of a core.
+  // Called after a core has processed an input.
   void after_input(MemberKey who, const consensus::Core& core);
-  // What it wants to be durable, and what it gives out for applying.
+  // Called when a core requests a durable write, and when it releases committed entries to be
+  // applied.
   void on_persist(MemberKey who, const consensus::Core& core, const consensus::Persist& persist);
   void on_committed(MemberKey who, const consensus::Core& core,
                     const std::vector<consensus::Entry>& entries);
-  // A message leaves the node.
+  // Called for each message that a node sends.
   void on_send(MemberKey who, const consensus::Message& message);
   void on_applied(MemberKey who, const record::Counters& counters);
-  // A node that knows of damage tells the others its state hash.
+  // Called when a node whose scrub has found damage reports its state hash. That hash must differ
+  // from the correct one.
   void on_damaged_report(MemberKey who, consensus::Index index, const Hash128& hash) const;
-  // Whether another node was seen with the same state at the same index.
+  // Returns whether another node has had the same state at the same log index.
   bool is_known_state(const record::Counters& counters) const;
   void on_compacted(MemberKey who, consensus::Index first, consensus::Index durable_applied);
 
-  // The highest index that any core has called committed: what a read that starts now must see.
+  // Returns the highest index that any core has reported as committed. A linearizable read that
+  // starts at this moment must include it.
   consensus::Index committed() const { return committed_.size(); }
   void on_read(consensus::Index committed_at_start, consensus::Index applied) const;
 
@@ -67,17 +74,18 @@ class Invariants {
   NodeId last_leader() const {
     return leaders_.empty() ? NodeId{} : leaders_.rbegin()->second.first;
   }
-  // The last committed membership, and where.
+  // Returns the last committed membership.
   const consensus::Membership& membership() const;
 
  private:
+  // A summary of one log entry.
   struct Place {
     consensus::Term term = 0;
     Hash128 hash{};
     bool membership = false;
     bool operator==(const Place&) const = default;
   };
-  // A log as places, from base + 1 on.
+  // A shadow copy of a log. `places[0]` is the entry with the index `base` + 1.
   struct Shadow {
     consensus::Index base = 0;
     consensus::Term base_term = 0;
@@ -89,18 +97,20 @@ class Invariants {
     void apply(const consensus::Persist& persist);
   };
   struct Node {
-    Shadow believed;  // as the core has decided
-    Shadow durable;   // as the disk has confirmed
+    Shadow believed;  // The log as the core has requested it to be written.
+    Shadow durable;   // The log as the disk has confirmed it.
     std::optional<Shadow> in_flight;
     consensus::CoreRole role = consensus::CoreRole::follower;
     consensus::Term term = 0;
     consensus::Index commit_at_election = 0;
-    bool rolled_back = false;           // since it last opened its log
-    consensus::MembershipPtr appended;  // the last one that it put into its log as a leader
+    bool rolled_back = false;  // The disk has been rolled back since the node last opened its log.
+    // The last membership that this node has appended to its log as the leader.
+    consensus::MembershipPtr appended;
   };
   struct Committed {
     Place place;
-    consensus::Term commit_term = 0;  // no earlier than the term in which it was committed
+    // An upper bound for the term in which the entry was committed.
+    consensus::Term commit_term = 0;
   };
 
   static Place place_of(const consensus::Entry& entry);
@@ -132,11 +142,13 @@ class Invariants {
     Hash128 hash{};
     consensus::Term term_before = 0;
   };
-  std::map<std::pair<consensus::Index, consensus::Term>, Made> made_;  // every entry that ever was
-  std::vector<Committed> committed_;                                   // [i] is index i + 1
+  // Every entry that has ever been created, by index and term.
+  std::map<std::pair<consensus::Index, consensus::Term>, Made> made_;
+  std::vector<Committed> committed_;  // Element i is the entry with the index i + 1.
   std::vector<std::pair<consensus::Index, consensus::MembershipPtr>>
-      memberships_;                                                  // committed ones
-  std::map<consensus::Index, std::pair<Hash128, HlcStamp>> states_;  // after applying up to here
+      memberships_;  // The committed memberships with their log indexes.
+  // The state hash and the clock after applying each index.
+  std::map<consensus::Index, std::pair<Hash128, HlcStamp>> states_;
 };
 
 }  // namespace mainstay::harness

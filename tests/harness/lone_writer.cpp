@@ -1,6 +1,7 @@
-// The end of some seeds: one client writes as fast as it can, so that the leader defers the entries
-// of some followers. Then a follower in the quorum slows down, hangs or dies. No write may wait
-// much longer than the deferral, and no other voter may fall behind.
+// The final phase of some simulator runs, which tests deferred replication. One client writes as
+// fast as it can, so that the leader defers sending entries to some followers. A follower in the
+// quorum then slows down, hangs or dies. No write may wait much longer than the deferral time, and
+// no other voter may fall behind.
 #include <algorithm>
 
 #include "runtime/record/state_machine.hpp"
@@ -24,7 +25,7 @@ void make_fast(NodeSettings& settings) {
 }  // namespace
 
 void Simulation::serve_lone_writer() {
-  run_for(2'500 * sim_ms);  // The last faults and retries end.
+  run_for(2'500 * sim_ms);  // Wait until the last faults and retries have ended.
   network_.set_faults({.delay_min = 100, .delay_max = 300});
   for (auto& [id, node] : nodes_) make_fast(node->settings());
   run_for(200 * sim_ms);
@@ -50,7 +51,8 @@ void Simulation::serve_lone_writer() {
   write_alone(*entrance, voters);
 }
 
-// Writes for the time in which the healthy nodes must apply all that is committed now.
+// Writes for `lone_lag_max`. Within that time, the healthy nodes must apply every entry that was
+// committed at the start.
 void Simulation::write_alone(SimNode& entrance, const std::vector<SimNode*>& healthy) {
   const consensus::Index committed = invariants_.committed();
   for (const SimTime end = scheduler_.now() + lone_lag_max; scheduler_.now() < end;) {

@@ -1,4 +1,5 @@
-// A log in memory, for cores without a disk: what write() was given is durable.
+// A Raft log in memory, for tests that run a core without a disk. Data counts as durable as soon as
+// write() returns.
 #pragma once
 
 #include <vector>
@@ -31,7 +32,7 @@ class MemoryLog final : public consensus::LogReader {
     if (persist.hard_state) hard_state_ = *persist.hard_state;
   }
 
-  // Forgets entries up to and including `to`.
+  // Discards the entries up to and including `to`.
   void compact(consensus::Index to) {
     ASSERT(to >= start_ && to <= last_index());
     for (; start_ < to; ++start_) {

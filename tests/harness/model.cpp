@@ -26,7 +26,7 @@ json::Value parsed(std::string_view text) {
   return std::move(*value);
 }
 
-// "12.5" in units of 10^-scale.
+// Converts a decimal such as "12.5" to an integer in units of 10^-scale.
 std::int64_t units_of(std::string_view text, unsigned scale) {
   const bool negative = !text.empty() && text.front() == '-';
   if (negative) text.remove_prefix(1);
@@ -104,7 +104,7 @@ Model::Collection collection_of(std::string_view text) {
   return collection;
 }
 
-// RFC 7396, as it is written there.
+// Applies a JSON merge patch. The code follows the pseudocode in RFC 7396.
 json::Value patched(json::Value target, const json::Value& patch) {
   if (!patch.is(json::Type::object)) return patch;
   if (!target.is(json::Type::object)) target = json::Value::object();
@@ -133,7 +133,7 @@ bool fits_schema(const Model::Collection& collection, const std::string& value) 
 
 }  // namespace
 
-// --- looking ---
+// --- queries ---
 
 const Model::Version* Model::at(const Key& key, Revision revision) const {
   const auto found = records_.find(key);
@@ -224,7 +224,7 @@ std::uint64_t Model::live_in(const std::string& collection) const {
   return count;
 }
 
-// --- an entry ---
+// --- applying a log entry ---
 
 void Model::apply(const consensus::Entry& entry) {
   ASSERT(entry.index == index() + 1);
@@ -232,7 +232,7 @@ void Model::apply(const consensus::Entry& entry) {
   if (entry.kind == consensus::EntryKind::version) {
     const auto change = wire::decode_version_change(entry.payload.view());
     ASSERT(change.has_value());
-    expire();  // by the rules of the version before
+    expire();  // Expiry still follows the rules of the previous cluster version.
     if (change->from == version_) version_ = change->to;
     return;
   }
@@ -419,7 +419,8 @@ void Model::post(const Action& action, Work& work) {
   write(action, std::string{action.value.view()}, false, work);
 }
 
-// Blamed is the last action that took from the first balance that is too low.
+// Rejects the command if it lowers a balance below the ledger's limit. The rejection names the last
+// action that lowered the first such balance.
 void Model::guard(const Work& work) const {
   for (const Key& key : work.touched) {
     const std::int64_t units = work.balances.at(key);
@@ -462,7 +463,7 @@ Revision Model::keep(const Command& command, Work&& work) {
   for (const record::Change& change : commit.changes) added_ += change.previous != 0 ? 2 : 1;
   for (auto& [key, version] : work.records) {
     auto& versions = records_[key];
-    // Behind a tombstone that has gone nothing was there to become an old version.
+    // An expired tombstone no longer exists in the store, so it does not become an old version.
     if (!versions.empty() && !gone_.contains({key, versions.back().revision}))
       versions.back().superseded = index();
     versions.push_back(std::move(version));
@@ -479,10 +480,10 @@ Revision Model::keep(const Command& command, Work&& work) {
   return commits_.size();
 }
 
-// --- forgetting ---
+// --- expiry ---
 
-// What is due leaves in order and a little at a time: at least so many rows as the entry has added,
-// twice.
+// Expires the rows that are due, in order, and only a limited number per log entry. The limit is at
+// least twice the number of rows that the entry has added.
 void Model::expire() {
   const Budget rows = version_ >= 4 && added_ != 0 ? 32 : 256;
   const Budget step =
@@ -543,12 +544,13 @@ void Model::expire(const record::Expiry& expiry, Budget& budget) {
   }
 }
 
-// Not if it was written again since then.
+// Expires the tombstone, unless the record has been written again since.
 void Model::forget_tombstone(const Key& key, Revision revision) {
   if (records_.at(key).back().revision == revision) gone_.insert({key, revision});
 }
 
-// Oldest first; false: some are left.
+// Expires the record's old versions up to `until`, oldest first. Returns false if the budget ran
+// out before the last one.
 bool Model::forget_history(const Key& key, Revision until, Budget& budget) {
   for (Version& version : records_.at(key)) {
     if (version.revision > until) break;

@@ -1,7 +1,8 @@
-// What the record state machine must do, worked out a second time and as plainly as possible: whole
-// histories in ordered maps, nothing shared with runtime/record but its types. Fed with the
-// committed entries in order; what the nodes answer and hold is compared with it. Covers what the
-// workload asks for, which includes no large values.
+// The simulator's reference model of the record state machine. It is an independent and
+// deliberately simple implementation, which keeps complete histories in ordered maps. It shares
+// only types with runtime/record. The simulator applies the committed entries to it in order, and
+// compares the nodes' responses and records with it. The model covers only the features that the
+// simulated clients use, so it does not handle large values.
 #pragma once
 
 #include <cstdint>
@@ -25,27 +26,27 @@ class Model {
  public:
   explicit Model(const record::ApplyOptions& options) : options_{options} {}
 
-  // One version that a record has or had.
+  // A current or former version of a record.
   struct Version {
     record::Revision revision = 0;
     record::Revision created = 0;
     record::Version version = 0;
-    std::uint64_t millis = 0;  // replicated time
+    std::uint64_t millis = 0;  // The replicated time of the write.
     std::string value;
     bool tombstone = false;
-    consensus::Index superseded = 0;  // the entry that made it an old version; 0: none has
-    consensus::Index forgotten = 0;   // the entry that forgot the old version; 0: none has
+    consensus::Index superseded = 0;  // The log entry that replaced this version, or 0.
+    consensus::Index forgotten = 0;   // The log entry that expired this old version, or 0.
 
-    // Whether it is held as an old version when that entry has been applied.
+    // Returns whether the store retains this as an old version after applying the entry `index`.
     bool held_at(consensus::Index index) const {
       return superseded != 0 && superseded <= index && (forgotten == 0 || forgotten > index);
     }
   };
-  // A quantity between two ends, as the workload writes them.
+  // A ledger entry, which moves a quantity from one position to another.
   struct Move {
     std::int64_t units = 0;
     std::map<std::string, std::string> from, to;
-    std::string reverses;  // "": none
+    std::string reverses;  // The ID of the entry that this one reverses, if any.
     bool operator==(const Move&) const = default;
   };
   struct Ledger {
@@ -55,64 +56,71 @@ class Model {
     std::vector<std::map<std::string, std::string>> except;
   };
   struct Collection {
-    std::string declaration;  // canonical
+    std::string declaration;  // The declaration as canonical JSON.
     std::optional<Ledger> ledger;
-    std::map<std::string, std::string> indexes;  // pointer by name
-    std::optional<std::int64_t> minimum;         // the schema's, of member "n"
+    std::map<std::string, std::string> indexes;  // Maps each index name to its JSON pointer.
+    std::optional<std::int64_t> minimum;         // The schema's minimum for the field "n".
     std::uint64_t records_max = 0;
     std::uint64_t value_bytes_max = 0;
     std::uint64_t history_ms = 0;
-    consensus::Index index_dropped_at = 0;  // the entry that last dropped an index
+    consensus::Index index_dropped_at = 0;  // The last log entry that dropped an index.
   };
   struct Commit {
     std::uint64_t millis = 0;
     std::string operation;
     std::vector<record::Change> changes;
   };
-  using Key = std::pair<std::string, std::string>;             // collection, key
-  using Outcomes = std::vector<std::vector<record::Outcome>>;  // by batch, by command
+  using Key = std::pair<std::string, std::string>;  // The collection and the key.
+  // Indexed by batch and then by command.
+  using Outcomes = std::vector<std::vector<record::Outcome>>;
 
-  // The entry behind index().
+  // Applies the next log entry, whose index must be index() + 1.
   void apply(const consensus::Entry& entry);
 
   consensus::Index index() const { return outcomes_.size(); }
-  // What the commands of an applied entry were answered, without texts.
+  // Returns the outcomes of an applied entry's commands, without error messages.
   const Outcomes& outcomes(consensus::Index index) const { return outcomes_[index - 1]; }
   record::Revision revision() const { return commits_.size(); }
-  // The last revision that the timeline no longer shows when the entry has been applied.
+  // Returns the last revision that has expired from the timeline of commits after applying the
+  // entry `index`.
   record::Revision floor(consensus::Index index) const {
     return index == 0 ? 0 : floors_[index - 1];
   }
   const Commit& commit(record::Revision revision) const { return commits_[revision - 1]; }
 
-  // Whether the entry left old versions for the next ones to forget that were due with it.
+  // Returns whether the entry ran out of its expiry budget, and left due old versions for later
+  // entries.
   bool forgot_in_part(consensus::Index index) const { return forgot_in_part_.contains(index); }
 
-  // As of a revision; null if the record did not exist then. Tombstones are returned.
+  // Returns the record's version at `revision`, which may be a tombstone. The result is null if the
+  // record did not exist then.
   const Version* at(const Key& key, record::Revision revision) const;
-  // The old version of exactly this revision, if it is held when the entry has been applied.
+  // Returns the old version with exactly this revision, if it is retained after applying the entry
+  // `index`.
   const Version* held(const Key& key, record::Revision revision, consensus::Index index) const;
   const std::map<Key, std::vector<Version>>& records() const { return records_; }
   std::int64_t balance_at(const std::string& collection, const std::string& position,
                           record::Revision revision) const;
-  // Positions of a ledger that ever moved, as bytes that order like the store's.
+  // Returns every position of the ledger that has ever had a posting. The encoded positions sort as
+  // they do in the store.
   std::vector<std::string> positions(const std::string& collection) const;
   const std::map<std::string, Collection>& collections() const { return collections_; }
   const std::map<std::string, record::Outcome>& operations() const { return operations_; }
 
   static Move parse_move(const Ledger& ledger, std::string_view text);
-  // Whether any entry has dropped an index and then removed its collection.
+  // Returns whether any entry has dropped an index and then removed its collection.
   bool removed_after_index_drop() const { return removed_after_index_drop_; }
 
  private:
-  // What a command would do; nothing of it counts until it is done.
+  // The pending changes of one command. They take effect only if the entire command succeeds.
   struct Work {
     std::map<Key, Version> records;
     std::vector<record::Change> changes;
-    std::map<Key, std::int64_t> balances;  // collection, position
-    std::vector<Key> touched;              // the same in the order of the entries
+    std::map<Key, std::int64_t> balances;  // Keyed by collection and position.
+    std::vector<Key> touched;              // The keys of `balances`, in the order of the postings.
+    // For each balance, the position of the last action that lowered it.
     std::map<Key, std::uint32_t> lowered_by;
-    std::set<Key> reversed;  // entries that the command reverses
+    std::set<Key> reversed;  // The ledger entries that the command reverses.
     std::map<std::string, std::optional<Collection>> collections;
     std::vector<record::ActionResult> results;
   };
@@ -135,7 +143,7 @@ class Model {
   void write(const record::Action& action, std::string value, bool tombstone, Work& work);
   void guard(const Work& work) const;
   record::Revision keep(const record::Command& command, Work&& work);
-  // Rows that may still leave with the entry.
+  // The number of rows that may still expire during the current log entry.
   using Budget = std::uint64_t;
   void expire();
   void age(const Commit& commit, record::Revision revision, Budget& budget);
@@ -150,14 +158,16 @@ class Model {
   std::uint64_t live_in(const std::string& collection) const;
 
   record::ApplyOptions options_;
-  std::uint64_t millis_ = 0;  // replicated time
+  std::uint64_t millis_ = 0;  // The replicated time.
   record::ClusterVersion version_ = 1;
   bool removed_after_index_drop_ = false;
-  std::uint64_t added_ = 0;  // rows of the entry that will have to leave
+  // The number of rows that the current entry has added and that will expire later.
+  std::uint64_t added_ = 0;
   record::Revision floor_ = 0;
-  std::vector<record::Revision> floors_;             // by entry
-  std::map<Key, std::vector<Version>> records_;      // every version ever, oldest first
-  std::set<std::pair<Key, record::Revision>> gone_;  // tombstones that have expired
+  std::vector<record::Revision> floors_;  // The value of `floor_` after each log entry.
+  // Every version that has ever existed, oldest first.
+  std::map<Key, std::vector<Version>> records_;
+  std::set<std::pair<Key, record::Revision>> gone_;  // The tombstones that have expired.
   std::map<Key, std::vector<std::pair<record::Revision, std::int64_t>>> balances_;
   std::set<Key> reversed_;
   std::map<std::string, Collection> collections_;
@@ -166,7 +176,7 @@ class Model {
   std::map<std::string, Hash128> hashes_;
   std::set<consensus::Index> forgot_in_part_;
   using Due = std::tuple<std::uint64_t, record::Expiry::Kind, Key, record::Revision>;
-  std::set<Due> due_;  // what does not leave with the timeline, in order
+  std::set<Due> due_;  // The rows that expire separately from their commit, ordered by due time.
   std::vector<Outcomes> outcomes_;
 };
 

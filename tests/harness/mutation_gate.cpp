@@ -1,6 +1,7 @@
-// The main of a mutation gate (`./check --mutants`, mainstay_mutation_gate() in CMake): the tests
-// that are linked with it, once for each planted bug of a list, each time in a process of its own.
-// Every bug must make some test fail, and without one all must pass.
+// The main function of a mutation test (`./check --mutants`, or mainstay_mutation_gate() in CMake).
+// It runs the tests that are linked with it once for each mutant (deliberate bug) in a list, each
+// time in a separate process. Every mutant must make a test fail, and all tests must pass without a
+// mutant.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -27,11 +28,12 @@ constexpr Mutant mutants[] = {
 #undef X
 };
 
-// Of processor time, and of waiting: a loaded machine must not look like a caught bug.
+// The limits on CPU time and wall time for one run. The wall time limit is generous, so that a
+// timeout on a loaded machine is not mistaken for a detected mutant.
 constexpr unsigned seconds_max = 120;
 constexpr unsigned wall_seconds_max = 20 * seconds_max;
 
-// The last line of a failure is the test's own message, if it has one.
+// Returns the last line of the first failure, which is the test's own message if it has one.
 std::string reason_of(const testing::TestResult& result) {
   for (int part = 0; part < result.total_part_count(); ++part) {
     if (!result.GetTestPartResult(part).failed()) continue;
@@ -52,7 +54,8 @@ std::string failed_test() {
   return "";
 }
 
-// The test that fails, or how else the process ends; "": all is well.
+// Runs the tests with `mutant` in a child process. Returns the failed test, or a note that the
+// process ended abnormally. The result is empty if all tests pass.
 std::string caught_by(const char* mutant) {
   int name[2] = {};
   if (pipe(name) != 0) return "no pipe";
@@ -65,7 +68,7 @@ std::string caught_by(const char* mutant) {
     dup2(nowhere, STDOUT_FILENO);
     dup2(nowhere, STDERR_FILENO);
     mainstay::active_mutant = mutant;
-    testing::FLAGS_gtest_fail_fast = true;  // one is enough
+    testing::FLAGS_gtest_fail_fast = true;  // One failed test is enough.
     const int result = RUN_ALL_TESTS();
     const std::string failed = failed_test();
     std::_Exit(write(name[1], failed.data(), failed.size()) < 0 ? EXIT_FAILURE : result);

@@ -17,7 +17,7 @@ namespace {
 using placement::Placement;
 namespace hub = integration::hub;
 
-// A counterpart that has one order to give.
+// The state of a fake external system that offers one order.
 struct Counterpart {
   int alive = 0;
   int made = 0;
@@ -88,7 +88,7 @@ class AdapterHostTest : public testing::ActorTest {
         {&backend, &clock, &random, &registry, false});
   }
 
-  // As its files say it now.
+  // Adds an adapter definition, as if it had been loaded from the definition files.
   void define(const std::string& name, const std::string& hash = "1") {
     const auto mapping = integration::Mapping::parse(json::parse(R"({"mapping":"m","version":1,
           "records":[{"collection":"things","key":"/id","value":{"id":"/id"}}]})")
@@ -102,7 +102,7 @@ class AdapterHostTest : public testing::ActorTest {
     definitions.usable.push_back(std::move(definition));
   }
   void start() { host = spawn<service_host::ServiceHost>(parts); }
-  // Actors and the cluster have one time.
+  // Advances the actors' clock and the fake cluster's clock together.
   void pass(Millis time) {
     for (Millis passed{0}; passed < time; passed += Millis{50}) {
       clock.passed += Millis{50};
@@ -182,14 +182,15 @@ TEST_F(AdapterHostTest, HeartbeatsAreShownAtEveryNodeAndGrowOldWhenTheAdapterIsG
   };
   EXPECT_GE(sample(), 0);
   EXPECT_LE(sample(), 2.5);
-  // Nothing goes on there.
+  // The adapter is assigned to another node, which sends no heartbeats.
   run_it_elsewhere();
   pass(Millis{60'000});
   EXPECT_GE(sample(), 57);
 }
 
 TEST_F(AdapterHostTest, RowsOfPathsAreThereBeforeAnyWorkerWorks) {
-  definitions.kinds = std::make_shared<integration::AdapterKinds>();  // nothing can be made
+  // Without any adapter kinds, no adapter can be created.
+  definitions.kinds = std::make_shared<integration::AdapterKinds>();
   start();
   pass(Millis{1'500});
   const auto value = integration::find_value(*backend.state, hub::paths, "erp/source");

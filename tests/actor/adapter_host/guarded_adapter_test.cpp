@@ -8,7 +8,8 @@
 namespace mainstay::adapter_host {
 namespace {
 
-// Assumes that every document has a customer that is a string.
+// An adapter that throws exceptions. For example, it assumes that every document has a customer
+// that is a string.
 class Trusting final : public integration::Adapter, public integration::FindsKeys {
  public:
   Result<bool> has_key(const integration::Effect&) override { return true; }

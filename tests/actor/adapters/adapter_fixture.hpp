@@ -1,5 +1,5 @@
-// What the tests of adapters on folders share: a directory of their own, and the part of the kit
-// that commits messages with positions.
+// Fixtures for the adapter tests. FolderTest gives each test a temporary directory. Inbox imitates
+// the part of the integration hub that commits messages with their read position.
 #pragma once
 
 #include <chrono>
@@ -26,7 +26,7 @@ inline json::Value json_of(std::string_view text) {
   return value ? *value : json::Value{};
 }
 
-// The settings in config/examples/adapters/<file>.
+// Returns the table `settings` of config/examples/adapters/<file> as JSON.
 inline json::Value example_settings(const std::string& file) {
   std::ostringstream text;
   const toml::table table = toml::parse_file("config/examples/adapters/" + file);
@@ -48,7 +48,7 @@ class FolderTest : public ::testing::Test {
     std::filesystem::create_directories((root_ / path).parent_path());
     std::ofstream{root_ / path, std::ios::binary} << content;
   }
-  // With a modification time that is so many hours before a fixed moment.
+  // Writes a file whose modification time is `hours` before a fixed point in time.
   void write_aged(const std::string& path, std::string_view content, int hours) const {
     static const auto moment = std::filesystem::file_time_type::clock::now();
     write(path, content);
@@ -77,11 +77,12 @@ class FolderTest : public ::testing::Test {
   std::filesystem::path root_;
 };
 
-// Commits as the kit does: messages and position together, each (id, version) once.
+// Commits pages as the hub does. The messages and the read position are stored together, and each
+// pair of ID and version is accepted only once.
 struct Inbox {
   std::string position;
-  std::map<std::string, std::string> taken;  // "id version" -> body
-  std::vector<std::string> order;            // of the ids
+  std::map<std::string, std::string> taken;  // Maps "<id> <version>" to the message's body.
+  std::vector<std::string> order;            // The IDs in the order in which they were accepted.
   std::size_t duplicates = 0;
 
   void commit(const integration::Page& page) {
@@ -93,7 +94,7 @@ struct Inbox {
     }
     position = page.position;
   }
-  // Until nothing comes any more.
+  // Fetches, commits and acknowledges pages until the adapter has no more messages.
   void drain(integration::Adapter& adapter, std::size_t messages_max = 100) {
     for (;;) {
       const auto page = adapter.fetch(position, messages_max);

@@ -7,7 +7,8 @@
 
 namespace mainstay::adapters {
 
-// `definition` starts in config/examples/adapters, and `file` is in the same directory.
+// `definition` is a path relative to config/examples/adapters. The mapping `file` is in the same
+// directory as the definition.
 inline Result<integration::Mapped> example_export(const std::string& definition,
                                                   const std::string& file,
                                                   const std::string& collection,

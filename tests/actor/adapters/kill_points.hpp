@@ -1,5 +1,5 @@
-// Work that is killed at every point where the world could notice: before and after each of its
-// system calls.
+// Supports crash tests that kill a piece of work before or after any of its system calls. These are
+// the only points at which the work can have an externally visible result.
 #pragma once
 
 #include <csignal>
@@ -12,8 +12,8 @@
 
 namespace mainstay::adapters {
 
-// Runs `work` in a child process that gets SIGKILL at its `point`-th beginning or end of a system
-// call. False: it was through before.
+// Runs `work` in a child process, and kills it with SIGKILL at its `point`-th entry to or exit from
+// a system call. Returns false if `work` finished before that point.
 inline bool run_killed_at(std::size_t point, const std::function<void()>& work) {
   const pid_t child = ::fork();
   if (child == 0) {

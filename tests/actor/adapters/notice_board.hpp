@@ -1,4 +1,4 @@
-// Keeps an adapter's notices as the hub would.
+// Stores the notices that an adapter reports to the operator, as the integration hub would.
 #pragma once
 
 #include <set>
@@ -35,7 +35,7 @@ struct NoticeBoard {
     });
   }
 
-  std::set<std::string> all;  // "<kind> <document>"
+  std::set<std::string> all;  // Each element has the form "<kind> <document>".
 };
 
 }  // namespace mainstay::adapters

@@ -9,7 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The admin actor of node 1 between a test's requests and the replicas they go to.
+// Runs the admin actor of node 1, and records the requests that it sends to the local replica and
+// to other nodes.
 class AdminTest : public testing::ActorTest {
  protected:
   AdminTest() {
@@ -167,7 +168,7 @@ TEST_F(AdminTest, ANodeIsDrainedByItselfWhoeverLeads) {
           "node 3 drains: it cannot become the leader, and it serves requests until you stop it"});
 }
 
-// A leader of release 0.5.0 does not know the request, and would end the link.
+// A leader that runs release 0.5.0 does not understand this request, and would close the link.
 TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
   constexpr auto set_version = wire::AdminRequest::Kind::set_version;
   members.emplace_back().id = NodeId{2};
@@ -186,7 +187,7 @@ TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
   EXPECT_EQ(remote.size(), 1u);
 }
 
-// The view of this node may not show yet that the version has just been raised.
+// The cluster version may just have been raised, and this node's view may not show that yet.
 TEST_F(AdminTest, TheLeaderDecidesWhetherTheClusterAlreadyHasAVersion) {
   members.emplace_back().id = NodeId{2};
   linked[NodeId{2}] = 2;

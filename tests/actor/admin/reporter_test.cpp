@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The reporter of node 1, with a link to node 2.
+// Runs the reporter actor of node 1, which has a link to node 2.
 class ReporterTest : public testing::ActorTest {
  protected:
   ReporterTest() {

@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The gateway between a test's requests and what it asks of replica and peers.
+// Runs the gateway actor, and records the messages that it sends to the replica and to other nodes.
 class GatewayTest : public testing::ActorTest {
  protected:
   GatewayTest() {
@@ -42,7 +42,8 @@ class GatewayTest : public testing::ActorTest {
     settle();
   }
 
-  // A feed that waits for something new, or a session read.
+  // Submits a request that waits for a later revision. It is a change feed if `feed` is set, and a
+  // session read otherwise.
   void wait(record::Revision after, bool feed, std::chrono::milliseconds within = 10s) {
     ASSERT_TRUE(feed ? admission->enter_feed() : admission->enter(0));
     inbox->push(RevisionRequest{
@@ -53,7 +54,7 @@ class GatewayTest : public testing::ActorTest {
     settle();
   }
 
-  // A linearizable read.
+  // Submits a linearizable read.
   void read(std::chrono::milliseconds within = 10s) {
     ASSERT_TRUE(admission->enter(0));
     inbox->push(ReadRequest{now(), now() + within, [this](Result<void> result) {
@@ -63,7 +64,8 @@ class GatewayTest : public testing::ActorTest {
     settle();
   }
 
-  // What the applier does: the shared state first, then the event.
+  // Publishes a revision as the applier does, which updates the shared state before it sends the
+  // event.
   void show(record::Revision revision) {
     storage->revision = revision;
     tell(gateway, storage::OwnOutcomes{revision, 3, {}, false});
@@ -75,7 +77,8 @@ class GatewayTest : public testing::ActorTest {
     settle();
   }
 
-  // What the replica published; its LeaderChanged went to a gateway that is gone.
+  // Changes the leader in the replica's published view without sending LeaderChanged. This happens
+  // if that message went to a gateway that has since been restarted.
   void show_leader(std::uint64_t node, std::uint64_t term) {
     replica::View shown;
     shown.status.leader = NodeId{node};
@@ -148,7 +151,7 @@ TEST_F(GatewayTest, ALeaderOfWhichNoMessageToldIsSeenWhenItWakesUp) {
   write("a");
   EXPECT_TRUE(sent.empty());
   show_leader(2, 3);
-  tell(gateway, InboxFilled{});  // the node sends it once the gateway is in its place
+  tell(gateway, InboxFilled{});  // The node sends this message after it has started the gateway.
   settle();
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].first, NodeId{2});
@@ -237,7 +240,8 @@ TEST_F(GatewayTest, ReadsWaitForAReadPointAndForTheApply) {
   EXPECT_EQ(admission->requests(), 0u);
 }
 
-// The applier starts after the gateway, and tells nobody what it found.
+// The applier starts after the gateway, and sends no event for the applied index that it loads at
+// startup.
 TEST_F(GatewayTest, ReadsNeedNoNewEntryAfterAStart) {
   lead(2, 3);
   read();
@@ -281,7 +285,7 @@ TEST_F(GatewayTest, ABusyNodeWakesItsFeedsOncePerInterval) {
 }
 
 TEST_F(GatewayTest, WhatWasAppliedWhileAWaiterWasOnItsWayIsNotMissed) {
-  storage->revision = 5;  // the event came before the request
+  storage->revision = 5;  // The applier's event arrived before the request.
   wait(4, true);
   EXPECT_EQ(outcomes, std::vector<std::string>{"5"});
 }

@@ -19,7 +19,7 @@ class StillClock final : public sys::Clock {
   MonotonicTime now{Millis{1}};
 };
 
-// The backend in front of an inbox that nobody empties.
+// Runs a NodeBackend without a gateway, so submitted requests stay in the inbox.
 class NodeBackendTest : public ::testing::Test {
  protected:
   NodeBackendTest() {
@@ -73,7 +73,8 @@ class NodeBackendTest : public ::testing::Test {
     return record::single({kind, collection, "key", Bytes{std::string{"{}"}}});
   }
 
-  // An entry of the log, past the gate: as a release before it did, and as other nodes may.
+  // Applies a command directly as a log entry, without the backend's checks. An earlier release or
+  // another node could have proposed such an entry.
   void apply(record::Command command) {
     const record::Batch batch{NodeId{1}, BootId{7}, ++applied, {std::move(command)}};
     consensus::Entry entry;
@@ -106,7 +107,8 @@ class NodeBackendTest : public ::testing::Test {
       std::make_shared<replica::Published<std::vector<kit::ChildStatus>>>();
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   const MonotonicTime deadline{Millis{100}};
-  // Of version 2, of which version 1 can hold nothing.
+  // A record format for cluster version 2. It reports every record as impossible to represent in
+  // version 1.
   const std::array<record::RecordForm, 1> forms{
       {{[](record::Record&, NodeId) {}, [](record::Record&) { return true; }}}};
   int administered = 0;
@@ -280,8 +282,9 @@ TEST_F(NodeBackendTest, WaitingCommandsCountWithEverythingTheyHold) {
   EXPECT_LT(admission->bytes(), 2500u);
 }
 
-// A pattern from before such were refused: what it would cost the apply step never gets into the
-// log, whoever writes, and what is allowed counts by its cost.
+// The collection has an expensive pattern, which was declared before such patterns were rejected. A
+// write that would take too long to validate must never enter the log. An accepted write counts
+// against the admission limit by its validation cost.
 TEST_F(NodeBackendTest, AWriteThatWouldHoldUpTheApplyStepIsNotProposed) {
   declare("notes", R"({"schema":{"pattern":"[a-z]{1,500} [0-9]"}})");
   record::Command command = command_of(record::ActionKind::put, "notes");
@@ -298,7 +301,7 @@ TEST_F(NodeBackendTest, AWriteThatWouldHoldUpTheApplyStepIsNotProposed) {
   EXPECT_EQ(submit(command), "busy") << "a short time is what may wait";
 }
 
-// An earlier release has carried it out: its repetition gets the first answer.
+// An earlier release has already applied the write. Its retry must get the original response.
 TEST_F(NodeBackendTest, WhatWasCarriedOutOnceIsProposedWhateverItWouldCost) {
   declare("notes", R"({"schema":{"not":{"pattern":"[a-z]{1,500}!"}}})");
   record::Command command = command_of(record::ActionKind::put, "notes");
@@ -485,7 +488,8 @@ TEST_F(NodeBackendTest, ReadinessSaysWhyASnapshotDoesNotFit) {
                                         &api::Check::detail, ::testing::HasSubstr("25 MiB"))));
 }
 
-// A released list is marked instead of freed, so that a late read shows without a sanitizer.
+// The deleter marks a released list instead of freeing it, so that the test detects a use after
+// release without a sanitizer.
 TEST_F(NodeBackendTest, TheListOfServicesCanBeReplacedWhileItIsRead) {
   using Statuses = std::vector<kit::ChildStatus>;
   Statuses list(20'000);

@@ -1,4 +1,5 @@
-// The fixture of all actor tests: one thread, virtual time, nothing runs until the test says so.
+// The fixture of all actor tests. The actors run on one thread in virtual time, and only when the
+// test calls a function such as settle() or run_for().
 //
 //   class GatewayTest : public mainstay::testing::ActorTest {};
 //   TEST_F(GatewayTest, answers_busy_at_the_bound) {
@@ -10,8 +11,9 @@
 //     const auto status = ask<LinkStatus>(gateway, GetLinkStatus{});
 //   }
 //
-// Actors under test must not be detached and must take time from kit::now_of(*this). A test that
-// leaves an actor alive fails, unless the fixture spawned it: those it ends itself.
+// Actors under test must not be detached, and must read the time from kit::now_of(*this). The
+// fixture terminates the actors that it has spawned. If any other actor is still alive at the end,
+// the test fails.
 #pragma once
 
 #include <chrono>
@@ -35,7 +37,7 @@ class ActorTest : public ::testing::Test {
  public:
   caf::actor_system& system() { return system_; }
 
-  // Any actor class; ended by the fixture after the test.
+  // Spawns an actor of any class. The fixture terminates it after the test.
   template <class Actor, class... Args>
   auto spawn(Args&&... args) {
     return keep(system_.spawn<Actor>(std::forward<Args>(args)...));
@@ -51,10 +53,11 @@ class ActorTest : public ::testing::Test {
     caf::anon_send(to, std::move(message));
   }
 
-  // Delivers everything that is queued, at the present moment.
+  // Delivers all queued messages without advancing the time.
   void settle() { scheduler_.run(); }
 
-  // Advances time in steps small enough for timers that start timers.
+  // Advances the virtual time in small steps, so that a timer that another timer sets also fires on
+  // time.
   void run_for(std::chrono::milliseconds time, std::chrono::milliseconds step = 1ms) {
     settle();
     for (; time > 0ms; time -= step) {
@@ -67,7 +70,8 @@ class ActorTest : public ::testing::Test {
     return std::chrono::time_point_cast<std::chrono::nanoseconds>(scheduler_.clock().now());
   }
 
-  // Asks and returns the answer; an error answer fails the test and gives a default value.
+  // Sends a request and returns the response. An error response fails the test and yields a default
+  // value.
   template <class Answer, class Handle, class Message>
   Answer ask(const Handle& whom, Message question) {
     Answer answer{};
@@ -85,7 +89,7 @@ class ActorTest : public ::testing::Test {
     settle();
   }
 
-  // Why `actor` ended; fails the test if it still lives.
+  // Returns the exit reason of `actor`. The test fails if the actor is still alive.
   template <class Handle>
   std::string end_of(const Handle& actor) {
     std::string reason = "still alive";
@@ -115,7 +119,7 @@ class ActorTest : public ::testing::Test {
   void TearDown() override {
     for (auto& actor : spawned_) caf::anon_send_exit(actor, caf::exit_reason::kill);
     spawned_.clear();
-    // Children that supervisors stop with grace may need their deadlines to pass.
+    // A supervisor may wait for a child's shutdown deadline, so the time must advance here.
     for (int step = 0; step < 100 && system_.registry().running() > resting_; ++step)
       run_for(100ms);
     settle();
@@ -129,11 +133,12 @@ class ActorTest : public ::testing::Test {
       dynamic_cast<caf::scheduler::test_coordinator&>(system_.scheduler());
   caf::scoped_actor self_{system_};
   std::vector<caf::actor> spawned_;
+  // The number of actors that were running before the test began.
   std::size_t resting_ = 0;
 };
 
-// Collects messages of the given types; others are logged as errors. Requests of these types get no
-// answer.
+// An actor that collects messages of the given types for the test. It logs other messages as
+// errors, and does not respond to requests.
 template <class... Messages>
 class Inbox {
  public:
@@ -150,7 +155,7 @@ class Inbox {
 
   const caf::actor& handle() const { return handle_; }
 
-  // All of this type since the last call.
+  // Returns the messages of this type that have arrived since the last call.
   template <class Message>
   std::vector<Message> take() {
     test_.settle();

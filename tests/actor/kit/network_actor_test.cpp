@@ -15,7 +15,7 @@
 
 namespace mainstay::kit {
 
-// Asks an actor on which thread it is.
+// A request for the thread on which an actor runs.
 struct WhereAreYou {};
 struct AskYourNeighbour {
   caf::actor neighbour;
@@ -133,7 +133,8 @@ TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
   EXPECT_EQ(later.came.use_count(), 1);
 }
 
-// CAF waits for its actors before it stops the network: none may be left behind there.
+// CAF waits for all actors to exit before it stops the network thread. An actor that stayed alive
+// on that thread would make the test hang.
 TEST(NetworkActor, ends_with_its_system_while_it_is_spoken_to) {
   for (int life = 0; life < 30; ++life) {
     ActorSystemConfig config{options(true)};

@@ -63,7 +63,8 @@ TEST_F(NetworkLoopTest, work_without_an_end_lets_turns_end_and_sockets_be_served
   busy_ = false;
 }
 
-// The last job of a system ends BASP's broker, while the clock's thread may be waking the loop.
+// At shutdown, the last job on the loop stops the broker of CAF's network protocol (BASP). The
+// clock's thread may post to the loop at the same time.
 TEST_F(NetworkLoopTest, the_last_job_runs_whoever_else_posts_meanwhile) {
   for (int round = 0; round < 1000; ++round) {
     NetworkLoop loop{&system_};

@@ -6,7 +6,7 @@
 
 namespace mainstay::kit {
 
-// What the test tells a child to do.
+// Messages that make a child crash or exit normally.
 struct Crash {};
 struct End {};
 
@@ -25,7 +25,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using namespace std::chrono_literals;
 
-// What happened to the children, in order: "+a" started, "-a" ended.
+// The starts and exits of the children, in order. "+a" means that child a started, and "-a" that it
+// exited.
 using Story = std::shared_ptr<std::vector<std::string>>;
 
 class Worker final : public caf::event_based_actor {
@@ -46,7 +47,7 @@ class Worker final : public caf::event_based_actor {
   const Story story_;
 };
 
-// Nothing reaches it while it is stuck.
+// An actor that drops all messages while `is_stuck` is true.
 class Stuck final : public caf::event_based_actor {
  public:
   Stuck(caf::actor_config& config, const bool& is_stuck)
@@ -135,7 +136,8 @@ TEST_F(SupervisorTest,
   auto supervisor =
       supervise({worker("a"), worker("b", true), worker("c", true)}, RestartStrategy::rest_for_one);
   story();
-  do_to(supervisor, "b", Crash{});  // c is stubborn: stopping until its deadline
+  // Child c ignores exit messages, so the supervisor waits until c's stop deadline.
+  do_to(supervisor, "b", Crash{});
   EXPECT_THAT(story(), ElementsAre("-b"));
   do_to(supervisor, "a", Crash{});
   run_for(5s);
@@ -178,7 +180,8 @@ TEST_F(SupervisorTest, a_critical_child_takes_everything_down_at_once) {
   auto supervisor = supervise({critical, worker("b", true)});
   story();
   do_to(supervisor, "storage", Crash{});
-  EXPECT_THAT(story(), ElementsAre("-storage", "-b"));  // b is stubborn: killed, not asked
+  // Child b ignores exit messages, so its exit shows that it was killed.
+  EXPECT_THAT(story(), ElementsAre("-storage", "-b"));
   EXPECT_THAT(end_of(supervisor), HasSubstr("the critical actor storage failed"));
 }
 

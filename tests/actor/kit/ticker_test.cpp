@@ -65,7 +65,8 @@ TEST(Ticker, ticks_an_actor_and_never_queues_a_second_tick_behind_a_first) {
     hold = false;
     while (ticks < 3 && sys::system_clock().monotonic() < deadline) std::this_thread::yield();
     EXPECT_GE(ticks, 3);
-    EXPECT_GT(periods, ticks);  // the held-up periods came as one tick
+    // The periods that passed while the receiver was blocked arrived as one tick.
+    EXPECT_GT(periods, ticks);
     const auto lateness = ticker.take_lateness();
     EXPECT_GE(lateness.ticks, 3u);
     EXPECT_GT(lateness.skipped, 0u);

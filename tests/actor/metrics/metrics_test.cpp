@@ -10,7 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The metrics actor between links and two supervisors that say what the test wants.
+// Runs the metrics actor with fakes for the peer link actor and two supervisors. The test sets
+// their responses.
 class MetricsActorTest : public testing::ActorTest {
  protected:
   MetricsActorTest() {
@@ -80,7 +81,8 @@ TEST_F(MetricsActorTest, RefusalsAndRestartsAreAddedUpThroughRestartsOfThoseThat
   EXPECT_EQ(refused(), 5);
   run_for(3000ms);
   EXPECT_EQ(refused(), 5) << "the same five";
-  status.refused[stranger] = 1;  // it was restarted and counts from zero
+  // The link actor has restarted, so its counter began again at zero.
+  status.refused[stranger] = 1;
   run_for(1000ms);
   EXPECT_EQ(refused(), 6);
   EXPECT_EQ(actor_restarts(metrics.registry, "gateway").value(), 2);

@@ -30,7 +30,7 @@ peer_link::PeerUp up(std::uint64_t id, std::uint64_t incarnation, ClusterId clus
   return event;
 }
 
-// The steward of one node over a real data directory.
+// Runs one node's bootstrap actor (`Steward`) on a real data directory.
 class StewardTest : public testing::ActorTest {
  protected:
   StewardTest() {
@@ -69,7 +69,8 @@ class StewardTest : public testing::ActorTest {
     settle();
   }
 
-  // What the replica shows of a group that this node is in.
+  // Publishes a replica view in which this node is a member of a group with these members and this
+  // leader.
   void show(std::vector<consensus::Member> members, std::uint64_t leader) {
     replica::View shown;
     shown.published = now();
@@ -161,7 +162,7 @@ TEST_F(StewardTest, AnEmptyNodeJoinsAClusterThatExists) {
   ASSERT_EQ(formed.size(), 1u);
   EXPECT_EQ(formed[0], cluster);
   EXPECT_TRUE(store->initial_state().membership.members.empty());
-  // Its replica runs, and is no member.
+  // The node's replica is running, but is not a member of the group yet.
   replica::View stranger;
   stranger.published = now();
   view->set(std::make_shared<const replica::View>(stranger));
@@ -180,7 +181,8 @@ TEST_F(StewardTest, AFormedNodeRepeatsItsOfferToTheSameLifeOnly) {
   settle();
   EXPECT_EQ(receivers_of<wire::FormationOffer>().size(), 1u);
   sent.clear();
-  tell(steward, up(2, 77));  // it lost its disk
+  // Node 2 reconnects with another incarnation, because it has lost its disk.
+  tell(steward, up(2, 77));
   run_for(1s);
   EXPECT_TRUE(receivers_of<wire::FormationOffer>().empty());
 }
@@ -208,7 +210,8 @@ TEST_F(StewardTest, LinksFollowTheMembership) {
   EXPECT_EQ(linked[0].address, "node4:1");
 }
 
-// It was down while node 4 came, which leads now: only that one could tell it so through the log.
+// Node 4 joined and became the leader while this node was down. This node could learn of node 4
+// through the log only from node 4 itself, so it uses the membership that its peers report.
 TEST_F(StewardTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow) {
   start(1, 3);
   tell(steward, up(2, 22));
@@ -316,7 +319,8 @@ TEST_F(StewardTest, AQuarantinedNodeStartsOver) {
 
 TEST_F(StewardTest, WithoutItsMarkAQuarantinedNodeStaysAsItIs) {
   start(1, 1);
-  std::filesystem::remove_all(directory);  // nothing can be written there
+  // Without the directory, the quarantine marker cannot be written.
+  std::filesystem::remove_all(directory);
   tell(steward, replica::Quarantined{"differs"});
   settle();
   EXPECT_TRUE(restarts.empty());

@@ -1,4 +1,4 @@
-// Certificates for link tests, made once a test program.
+// TLS certificates for the peer link tests. They are generated once per test program.
 #pragma once
 
 #include <filesystem>
@@ -18,8 +18,8 @@ inline tls::Files files_of(const std::filesystem::path& directory, NodeId node) 
                     tls::node_key_file(directory, node)};
 }
 
-// plant: nodes 1 to 3 of cluster "plant". foreign: the same names by another authority. expired: an
-// authority's node 1 whose time is over.
+// Creates two certificate authorities, "plant" and "foreign". Each signs certificates for nodes 1
+// to 3 of the cluster "plant". The authority "plant" also signs an expired certificate for node 7.
 class Certificates {
  public:
   Certificates() {
@@ -31,7 +31,7 @@ class Certificates {
         EXPECT_TRUE(
             tls::make_node_certificate(at(name), {"plant", NodeId{id}}, {"127.0.0.1"}, now));
     }
-    // Node 7: signed by the plant's authority, but its time is over.
+    // This certificate was issued 400 days ago and has expired.
     EXPECT_TRUE(tls::make_node_certificate(at("plant"), {"plant", NodeId{7}}, {}, now - 24h * 400));
   }
 

@@ -11,7 +11,8 @@ TEST(ClockOffset, IsNothingBeforeTheFirstReport) {
 
 TEST(ClockOffset, TheReportThatTravelledShortestCounts) {
   ClockOffset offset;
-  offset.report(1'400, 1'000);  // 500 ahead, 100 on the way
+  // The peer's clock is 500 ms ahead, and the report took 100 ms to arrive.
+  offset.report(1'400, 1'000);
   offset.report(2'498, 2'000);
   offset.report(3'200, 3'000);
   EXPECT_EQ(offset.millis(), 498);

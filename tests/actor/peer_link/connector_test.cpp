@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A connector and what it reported.
+// A Connector that listens on a loopback port, together with the events that it has reported.
 class Door {
  public:
   explicit Door(const tls::Files& files, NodeId node, ConnectorLimits limits = {}) {
@@ -47,7 +47,7 @@ class Door {
   void set_alarm(MonotonicTime at) { connector_->set_alarm(at); }
   std::string address() const { return "127.0.0.1:" + std::to_string(connector_->port()); }
 
-  // Waits until `condition` holds over what was reported; false after a long time.
+  // Waits until `condition` is true of the reported events. Returns false after 20 seconds.
   template <class Condition>
   bool wait_for(Condition condition) {
     std::unique_lock lock{mutex_};
@@ -76,14 +76,14 @@ SocketAddress socket_address(const std::string& address) {
   return numeric_addresses(*split_address(address)).front();
 }
 
-// A plain TCP client that knows no TLS.
+// Opens a plain TCP connection, without TLS.
 UniqueFd plain_client(const Door& door) {
   auto socket = begin_connect(socket_address(door.address()));
   EXPECT_TRUE(socket);
   return std::move(*socket);
 }
 
-// This process can open no file as long as it lives.
+// While an instance exists, this process cannot open any more file descriptors.
 class NoFilesLeft {
  public:
   NoFilesLeft() {
@@ -200,7 +200,8 @@ TEST(Connector, a_dial_to_a_silent_host_fails_at_the_deadline) {
   ConnectorLimits limits;
   limits.handshake_ms = 200ms;
   Door one{certificates().files("plant", NodeId{1}), NodeId{1}, limits};
-  const auto silent = listen_on("127.0.0.1:0");  // accepts in the kernel only
+  // The kernel completes connections to this socket, but nothing accepts them.
+  const auto silent = listen_on("127.0.0.1:0");
   ASSERT_TRUE(silent);
   one.dial(NodeId{2}, "127.0.0.1:" + std::to_string(port_of(silent->get())));
   ASSERT_TRUE(one.wait_for([&] { return !one.failed.empty(); }));
@@ -212,7 +213,8 @@ TEST(Connector, a_silent_address_leaves_time_for_the_next_one) {
   limits.handshake_ms = 1000ms;
   Door one{certificates().files("plant", NodeId{1}), NodeId{1}, limits};
   Door two{certificates().files("plant", NodeId{2}), NodeId{2}};
-  const auto silent = listen_on("127.0.0.1:0");  // accepts in the kernel only
+  // The kernel completes connections to this socket, but nothing accepts them.
+  const auto silent = listen_on("127.0.0.1:0");
   ASSERT_TRUE(silent);
   const std::string first = "127.0.0.1:" + std::to_string(port_of(silent->get()));
   one.dial(NodeId{2}, std::vector{socket_address(first), socket_address(two.address())});

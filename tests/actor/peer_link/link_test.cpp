@@ -20,10 +20,10 @@ TEST(Flow, sends_until_its_limit_and_again_when_the_peer_has_taken_half) {
 TEST(Flow, ignores_totals_that_cannot_be) {
   Flow flow{1000};
   EXPECT_TRUE(flow.send(500));
-  flow.taken(501);  // more than was sent
+  flow.taken(501);  // This total is more than was sent.
   EXPECT_EQ(flow.credit.used(), 500u);
   flow.taken(300);
-  flow.taken(200);  // going back
+  flow.taken(200);  // This total is lower than the previous one.
   EXPECT_EQ(flow.credit.used(), 200u);
 }
 

@@ -1,5 +1,6 @@
-// A node with nothing but Links, for tests over real sockets. Waiting is for events, with a long
-// deadline that only a failure reaches.
+// A test node that runs only the peer link actor (Links), for tests over real sockets. The tests
+// wait for events instead of sleeping. Their deadline is so long that only a failing test reaches
+// it.
 #pragma once
 
 #include <atomic>
@@ -22,17 +23,17 @@ using namespace std::chrono_literals;
 
 inline constexpr auto patience = 30s;
 
-// What a subscriber was told.
+// The events and frames that a subscriber of Links has received.
 struct Seen {
   std::vector<PeerUp> ups;
   std::vector<PeerDown> downs;
   std::vector<bool> congestions;
-  std::vector<std::uint64_t> indexes;  // of StateHashReports
-  std::size_t bytes = 0;               // in SnapshotChunks
+  std::vector<std::uint64_t> indexes;  // The index of each StateHashReport.
+  std::size_t bytes = 0;               // The total size of the data in all SnapshotChunk frames.
   std::size_t goodbyes = 0;
 };
 
-// Collects events on an actor, for the test's thread to wait for.
+// Collects events in an actor, so that the test's thread can wait for them.
 class Events {
  public:
   caf::actor spawn(caf::actor_system& system) {
@@ -114,7 +115,7 @@ class TestNode {
   TestNode& operator=(const TestNode&) = delete;
 
   void restart_links() {
-    config.listen = address();  // the same port again
+    config.listen = address();  // Reuse the same port.
     stop_links();
     start_links();
   }
@@ -144,7 +145,7 @@ class TestNode {
     caf::anon_send(links, SendFrame{to, {}, first_group, std::move(chunk)});
   }
 
-  // Every connection that this node has accepted dies at both ends, as by a network fault.
+  // Cuts both ends of every connection that this node has accepted, as a network fault would.
   void cut_accepted() {
     const std::uint16_t port = status().port;
     for (int fd = 3; fd < 1024; ++fd)
@@ -200,7 +201,8 @@ class TestNode {
   caf::actor subscriber_;
 };
 
-// Lists each in the other and waits until both have seen `ups` links come up.
+// Makes the two nodes peers of each other. Waits until `a` has received `ups` PeerUp events, and
+// `b` at least one.
 inline void connect(TestNode& a, TestNode& b, std::size_t ups = 1) {
   b.set_peers({&a});
   a.set_peers({&b});
@@ -208,7 +210,7 @@ inline void connect(TestNode& a, TestNode& b, std::size_t ups = 1) {
   EXPECT_TRUE(b.events.wait_for([](const Seen& seen) { return !seen.ups.empty(); }));
 }
 
-// A TCP client that knows no TLS, connected.
+// Returns a plain TCP connection to the node, without TLS.
 inline UniqueFd plain_client(TestNode& node) {
   const auto where = split_address(node.address());
   auto socket = begin_connect(numeric_addresses(*where).front());

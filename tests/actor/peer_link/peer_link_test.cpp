@@ -1,5 +1,5 @@
-// Links over real TLS and BASP: several actor systems in this process, talking through the
-// loopback.
+// Tests the peer links over real TLS and CAF's network protocol (BASP). Several actor systems run
+// in this process, and connect through the loopback interface.
 #include "actors/peer_link/peer_link.hpp"
 
 #include <future>
@@ -127,7 +127,8 @@ TEST(Links, a_node_that_is_no_peer_is_refused_until_it_is_listed) {
   EXPECT_TRUE(two.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
 }
 
-// No timer ends a dial on a busy machine, and none makes another.
+// Sets long timeouts, so that a connection attempt neither times out nor is repeated on a busy
+// machine.
 void dial_once(LinksConfig& config) {
   config.backoff_ms_min = config.backoff_ms_max = 1h;
   config.hello_ms = patience;
@@ -214,7 +215,7 @@ TEST(Links, an_empty_node_is_taken_and_told_when_the_other_is_formed) {
   EXPECT_TRUE(two.events.ups().back().hello.formed);
   EXPECT_EQ(two.events.ups().back().cluster, cluster);
   EXPECT_EQ(two.events.ups().back().boot, one.config.boot);
-  // Becoming part of another cluster ends the link.
+  // The link closes when node 2 joins another cluster.
   caf::anon_send(two.links, SetCluster{ClusterId{{6, 6}}});
   EXPECT_TRUE(two.events.wait_for([](const Seen& seen) { return seen.downs.size() == 1; }));
 }
@@ -272,7 +273,8 @@ TEST(Links, a_receiver_that_does_not_take_frames_holds_the_sender_to_its_credit)
   constexpr std::size_t credit = 1'000'000;
   constexpr std::size_t piece = 100'000;
   TestNode one{NodeId{1}, [](LinksConfig& config) { config.credit_bytes = credit; }};
-  // The reader gives credit back by its own, far larger, measure: in effect never.
+  // The receiver returns credit after a fraction of its own `credit_bytes`. With this large value,
+  // it never sends a credit update by itself.
   TestNode two{NodeId{2}, [](LinksConfig& config) { config.credit_bytes = 1000 * credit; }};
   connect(one, two);
   for (int i = 0; i < 50; ++i) one.send_bytes(NodeId{2}, piece);
@@ -282,7 +284,8 @@ TEST(Links, a_receiver_that_does_not_take_frames_holds_the_sender_to_its_credit)
   EXPECT_LE(report.bytes_in_flight, credit);
   EXPECT_GE(report.dropped_congested, 40u);
   EXPECT_LE(report.bytes_sent, credit);
-  // Its own frames tell what it has taken: the sender may go on.
+  // Each frame from the receiver reports how many bytes it has consumed, so the sender can
+  // continue.
   ASSERT_TRUE(two.events.wait_for([](const Seen& seen) { return seen.bytes >= 9 * piece; }));
   two.send_report(NodeId{1}, 1);
   EXPECT_TRUE(one.events.wait_for([](const Seen& seen) { return !seen.congestions.back(); }));
@@ -296,7 +299,7 @@ TEST(Links, credit_returns_by_itself_when_traffic_goes_one_way) {
   connect(one, two);
   constexpr std::size_t piece = credit / 40;
   std::size_t sent = 0;
-  for (int i = 0; i < 120; ++i) {  // three times the credit in all
+  for (int i = 0; i < 120; ++i) {  // In total, this sends three times the credit.
     one.send_bytes(NodeId{2}, piece);
     sent += piece;
     ASSERT_TRUE(two.events.wait_for([sent](const Seen& seen) { return seen.bytes >= sent; })) << i;
@@ -306,7 +309,7 @@ TEST(Links, credit_returns_by_itself_when_traffic_goes_one_way) {
 
 TEST(Links, a_peer_that_never_introduces_itself_is_given_up_and_tried_again) {
   TestNode one{NodeId{1}};
-  // Speaks TLS and then nothing more: what a stopped process looks like.
+  // This peer completes the TLS handshake and then sends nothing, like a stopped process.
   auto contexts = tls::ContextSource::open(Certificates::shared().files("plant", NodeId{2}),
                                            {"plant", NodeId{2}});
   ASSERT_TRUE(contexts);
@@ -325,7 +328,8 @@ TEST(Links, a_peer_that_never_introduces_itself_is_given_up_and_tried_again) {
   events.alarm = [] {};
   Connector hung{std::move(*listener), std::move(*contexts), {}, events};
   caf::anon_send(one.links, SetPeers{{{NodeId{2}, "127.0.0.1:" + std::to_string(port)}}, {}});
-  // It never introduces itself: each try ends at the Hello deadline and another follows.
+  // The peer never sends its Hello. Each attempt ends at the Hello deadline, and node 1 then tries
+  // again.
   EXPECT_TRUE(one.wait_until([&] {
     const std::lock_guard lock{mutex};
     return kept.size() >= 2;
@@ -333,7 +337,7 @@ TEST(Links, a_peer_that_never_introduces_itself_is_given_up_and_tried_again) {
   EXPECT_TRUE(one.events.ups().empty());
 }
 
-// True when the other end closed or cut the connection; gives up after a long time.
+// Waits until the other end closes or resets the connection. Returns false on timeout.
 bool ends(const Connection& connection) {
   std::array<char, 4096> buffer{};
   const auto deadline = sys::system_clock().monotonic() + patience;
@@ -348,7 +352,7 @@ bool ends(const Connection& connection) {
 }
 
 TEST(Links, a_peer_that_dials_again_over_a_dead_connection_replaces_it) {
-  // Node 2 takes long to notice by itself that the first connection is dead.
+  // With this long timeout, node 2 does not detect by itself that the first connection is dead.
   TestNode two{NodeId{2}, [](LinksConfig& config) { config.hello_ms = 60'000ms; }};
   caf::anon_send(two.links, SetPeers{{{NodeId{1}, "127.0.0.1:1"}}, {}});
   auto contexts = tls::ContextSource::open(Certificates::shared().files("plant", NodeId{1}),
@@ -377,7 +381,7 @@ TEST(Links, a_peer_that_dials_again_over_a_dead_connection_replaces_it) {
         two.wait_until([&] { return two.status().links.at(0).state == LinkState::joining; }));
   }
   EXPECT_TRUE(ends(*made[0]));
-  // The second one was handed to BASP, which speaks first.
+  // Node 2 has passed the second connection to BASP, which sends the first bytes.
   std::array<char, 4096> buffer{};
   EXPECT_TRUE(two.wait_until(
       [&] { return made[1]->stream->read(buffer.data(), buffer.size()).count > 0; }));
@@ -411,8 +415,8 @@ TEST(Links, a_peer_that_falls_silent_is_down_after_the_heartbeat_timeout_and_com
   TestNode one{NodeId{1}, {}, quick};
   TestNode two{NodeId{2}, {}, quick};
   connect(one, two);
-  // Node 2's network thread stands still, as in a stopped process: nothing is closed, nothing
-  // answers.
+  // Block node 2's network thread, as if the process were stopped. Its connections stay open, but
+  // it does not respond.
   std::promise<void> go_on;
   two.system->middleman().backend().post([&go_on] { go_on.get_future().wait_for(patience); });
   ASSERT_TRUE(one.events.wait_for([](const Seen& seen) { return seen.downs.size() == 1; }));
@@ -426,7 +430,7 @@ TEST(Links, frames_without_a_receiver_or_to_a_link_that_is_down_are_counted) {
   TestNode one{NodeId{1}};
   TestNode two{NodeId{2}};
   one.set_peers({&two});
-  one.send_report(NodeId{2}, 1);  // node 2 does not list node 1: never up
+  one.send_report(NodeId{2}, 1);  // Node 2 does not list node 1 as a peer, so the link is not up.
   EXPECT_TRUE(one.wait_until([&] { return one.status().links.at(0).dropped_down == 1; }));
   two.set_peers({&one});
   ASSERT_TRUE(one.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
@@ -458,8 +462,8 @@ TEST(Links, a_frame_with_the_wrong_token_is_not_heard) {
   TestNode one{NodeId{1}};
   TestNode two{NodeId{2}};
   connect(one, two);
-  // Someone inside a peer's process who sends to Links past the link, with everything right but the
-  // token.
+  // Simulates code in a peer's process that sends directly to the Links actor, bypassing the link.
+  // The frame is valid except for the link's token.
   wire::Frame frame;
   frame.from = NodeId{1};
   frame.from_incarnation = one.config.incarnation;

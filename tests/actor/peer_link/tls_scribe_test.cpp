@@ -1,2 +1,3 @@
-// tls_scribe.cpp: nothing to test alone. It only lives under a BASP broker; peer_link_test.cpp
-// drives it through real connections, including its bounds on frames and on output.
+// This file has no tests, because the code in tls_scribe.cpp can only run under a broker of CAF's
+// network protocol (BASP). peer_link_test.cpp tests that code through real connections, including
+// its limits on frame size and buffered output.

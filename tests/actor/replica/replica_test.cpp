@@ -23,7 +23,7 @@ class StillClock final : public sys::Clock {
   MonotonicTime now{Millis{1}};
 };
 
-// The replica actor of a node alone, with a storage that answers at once.
+// Runs the replica actor of a single-node cluster, with fake storage that responds immediately.
 class ReplicaTest : public testing::ActorTest {
  protected:
   explicit ReplicaTest(bool own_ticker = false) {
@@ -79,7 +79,8 @@ class ReplicaTest : public testing::ActorTest {
   std::size_t reads = 0;
   int drains = 0, done = 0;
   NodeId leader;
-  std::vector<bool> announced;  // whether the view showed a drain at each change
+  // For each change, whether the view showed that the node was draining.
+  std::vector<bool> announced;
   std::vector<wire::ProposeReply> answers;
   std::vector<std::pair<NodeId, wire::Body>> sent;
 };
@@ -156,7 +157,8 @@ TEST_F(ReplicaTest, APeersBatchIsAnsweredToIt) {
 
 TEST_F(ReplicaTest, WhatIsNoBatchNeverEntersTheLog) {
   tell(replica, frame(2, wire::ProposeRequest{7, Bytes{std::string("nonsense")}}));
-  tell(replica, frame(2, wire::ProposeRequest{8, batch_of(3)}));  // of another node
+  // The batch's origin is not the sending node.
+  tell(replica, frame(2, wire::ProposeRequest{8, batch_of(3)}));
   settle();
   ASSERT_EQ(sent.size(), 2u);
   for (const auto& [to, body] : sent)
@@ -168,7 +170,7 @@ TEST_F(ReplicaTest, ALeaderWithoutDiskSpaceTakesNoInserts) {
   tell(replica, kit::Tick{});
   tell(replica, ProposeBatch{1, batch_of(1)});
   tell(replica, ProposeBatch{2, batch_of(1, record::ActionKind::remove)});
-  tell(replica, frame(2, wire::ProposeRequest{3, batch_of(2)}));  // a put
+  tell(replica, frame(2, wire::ProposeRequest{3, batch_of(2)}));  // This batch contains a put.
   settle();
   ASSERT_EQ(answers.size(), 2u);
   EXPECT_EQ(answers[0].refused, Errc::storage_full);
@@ -198,7 +200,8 @@ TEST_F(ReplicaTest, AFailedAssertLeavesTheLastInputsForTheSimulator) {
   ASSERT_TRUE(bytes);
   const auto recording = consensus::decode_recording(*bytes);
   ASSERT_TRUE(recording) << recording.error().message;
-  // The number of voters that it reaches, all the ticks until it led, and the fatal proposal.
+  // The recording holds the number of reachable voters, every tick until the node became the
+  // leader, and the proposal that caused the exception.
   EXPECT_EQ(recording->inputs.at(0).kind, consensus::Input::Kind::reach);
   EXPECT_EQ(recording->inputs.at(1).kind, consensus::Input::Kind::tick);
   const auto is_proposal = [](const auto& input) {

@@ -1,11 +1,11 @@
-// A host that is woken by events, as in a node.
+// Tests a service host that is woken by events, as it is in a real node.
 #include "actors/peer_link/peer_link_api.hpp"
 #include "tests/actor/service_host/host_fixture.hpp"
 
 namespace mainstay::service_host {
 namespace {
 
-// Node 2 leads and runs the service.
+// In this fixture, node 2 is the leader and runs the service.
 class HostEventsTest : public ServiceHostTest {
  protected:
   void start_as_follower(const std::string& kind) {

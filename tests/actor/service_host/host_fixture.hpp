@@ -1,4 +1,4 @@
-// A host with one service, on a fake cluster and in virtual time.
+// A test fixture that runs a ServiceHost with one service, on a fake cluster and in virtual time.
 #pragma once
 
 #include <stdexcept>
@@ -13,21 +13,24 @@
 
 namespace mainstay::service_host {
 
-// What the test sees of the services, and tells them.
+// State that the test shares with the service instances. It records their activity and controls
+// their behavior.
 struct Seen {
   service::Self* self = nullptr;
   int alive = 0;
   int made = 0;
-  std::vector<std::string> changes;  // "start", or keys
+  // The keys of the changed records. "start" marks a batch that has `from_start` set.
+  std::vector<std::string> changes;
   bool throws = false;
   bool has_bad_timer = false;
-  bool submits = false;  // It writes with submit(), and throws if that fails.
+  bool submits = false;  // If set, the service writes with submit(), and throws if the write fails.
   Result<record::Outcome> finished;
   std::vector<service::Submitted> submitted;
   std::vector<service::Reached> reached;
 };
 
-// Counts every order once: tally/all = {"n": …}.
+// A service that counts each change of an order exactly once. It stores the count as {"n": …} in
+// the record tally/all.
 class Tally {
  public:
   Tally(service::Self& self, Seen& seen) : self_{self}, seen_{seen} {
@@ -101,7 +104,7 @@ class ServiceHostTest : public testing::ActorTest {
     parts.services = services_of([this] { return definitions; }, std::move(hosted));
   }
 
-  // As its file says it now.
+  // Replaces the service's definition, as if it had been loaded from its file.
   void define(bool everywhere = false, const std::string& hash = "1") {
     Definition definition;
     definition.name = "tally";
@@ -124,7 +127,7 @@ class ServiceHostTest : public testing::ActorTest {
     definitions = std::move(next);
   }
   void start() { host = spawn<ServiceHost>(parts); }
-  // Actors and the cluster have one time.
+  // Advances the actors' clock and the fake cluster's clock together.
   void pass(Millis time) {
     for (Millis passed{0}; passed < time; passed += Millis{50}) {
       clock.passed += Millis{50};

@@ -1,5 +1,5 @@
-// Tests the sandbox, and through it what a service experiences: dead letters, rejected writes and
-// timers.
+// Tests the sandbox that runs a service in tests. Through the sandbox, it also tests how a service
+// handles dead letters, rejected writes and timers.
 #include "actors/service_host/sandbox.hpp"
 
 #include <gmock/gmock.h>
@@ -17,8 +17,9 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-// Copies each order's customer to `names`, and deletes the copy with the order. The setting `how`
-// says how it writes. If a record `fixes/null` exists, it accepts null.
+// A service that copies each order's customer to the collection `names`, and deletes the copy when
+// the order is deleted. The setting `how` selects the way in which it writes. It accepts a null
+// customer only if the record `fixes/null` exists.
 class Copier {
  public:
   explicit Copier(Self& self) : self_{self}, how_{json::text_of(self.settings(), "how")} {}
@@ -206,7 +207,7 @@ TEST_F(SandboxTest, AServiceThatNeverFinishesIsStuck) {
   EXPECT_THAT(sandbox.problem(), HasSubstr("has not called finish()"));
 }
 
-// Sends the key of each order to another system, which may be down.
+// A service that sends the key of each order to an external system, which may be down.
 class Sender {
  public:
   struct Remote {
@@ -262,7 +263,7 @@ TEST_F(SandboxTest, ATemporaryFailureOfTheFirstScanDoesNotUseUpTheRestartBudget)
   EXPECT_EQ(sandbox.problem(), "");
 }
 
-// Posts a ledger entry for each timer that expires.
+// A service that posts a ledger entry for each timer that expires.
 class Alarm {
  public:
   explicit Alarm(Self& self) : self_{self} {}

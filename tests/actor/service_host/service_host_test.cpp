@@ -179,7 +179,7 @@ TEST_F(ServiceHostTest, WhoeverWasReplacedCannotFinish) {
   start();
   pass(Millis{1'500});
   backend.cluster_view.role = "follower";
-  // Another tenure began, and the host has not seen it yet.
+  // Another epoch begins on node 2, but this host has not noticed it yet.
   placement::Placement row = placed();
   row.epoch += 1;
   row.node = 2;
@@ -295,7 +295,8 @@ TEST_F(ServiceHostTest, OneThatRunsEverywhereIsStuckOnANodeWithoutALeader) {
   EXPECT_THAT(registry.text(), HasSubstr(R"(mainstay_service_stuck{service="tally"} 0)"));
 }
 
-// The service runs on each node, and crashed this one before it had ever been released.
+// The service runs on every node. A crash note records that it has crashed this node. The service
+// has never been released from quarantine before.
 class CrashedServiceTest : public ServiceHostTest {
  protected:
   CrashedServiceTest() {
@@ -322,11 +323,13 @@ TEST_F(CrashedServiceTest, DoesNotStartUntilItIsReleased) {
   EXPECT_THAT(registry.text(), HasSubstr(R"(mainstay_service_quarantined{service="tally"} 1)"));
   EXPECT_THAT(registry.text(), HasSubstr(R"(mainstay_service_down{service="tally"} 1)"));
   EXPECT_EQ(seen.made, 0);
-  place(placement::quarantined(placed(), ""));  // as a leader of release 0.5 rewrites it
+  // A leader that runs release 0.5 drops the quarantine when it rewrites the row.
+  place(placement::quarantined(placed(), ""));
   pass(Millis{500});
   placement::Placement row = placed();
   EXPECT_THAT(row.quarantine, HasSubstr("SIGSEGV"));
-  row.paused = false;  // as a node of release 0.5 resumes it
+  // A node that runs release 0.5 resumes the service by clearing only this flag.
+  row.paused = false;
   place(row);
   pass(Millis{500});
   EXPECT_EQ(seen.alive, 1);
@@ -344,7 +347,8 @@ TEST_F(CrashedServiceTest, ACrashFromBeforeTheLastReleaseIsForgotten) {
   EXPECT_EQ(seen.alive, 1);
 }
 
-// One that runs elsewhere.
+// A service that runs on another node, and would need the log from the index `from` if it moved
+// here.
 struct Standby final : Service {
   explicit Standby(std::uint64_t from) : Service{"vault", "vault", "1"}, from{from} {}
   kit::SupervisorSpec supervise(const Tenure&) const override { return {}; }

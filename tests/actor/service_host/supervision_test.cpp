@@ -1,4 +1,4 @@
-// What a host does about children, views, timers, failures and hangs.
+// Tests how a service host handles child actors, read views, timers, failures and hangs.
 #include <algorithm>
 
 #include <gmock/gmock.h>
@@ -43,7 +43,8 @@ class SupervisionTest : public ServiceHostTest {
 
 TEST_F(SupervisionTest, ChildrenAreShownAndFencedAndEndWithTheirService) {
   run_service();
-  seen.self->context(nullptr);  // The context of its last message no longer exists.
+  // Clear the context of the service's last message, which no longer exists.
+  seen.self->context(nullptr);
   const caf::actor child = seen.self->spawn([] { return caf::behavior{[](int) {}}; });
   supervision_of(*seen.self).show_worker({4711});
   cluster::Cluster& lent = seen.self->cluster();
@@ -133,7 +134,8 @@ TEST_F(SupervisionTest, EachShardRunsAndFollowsThePauseOfTheFirst) {
   EXPECT_EQ(seen.alive, 0);
 }
 
-// An adapter whose worker receives nothing while it hangs.
+// A service that imitates an adapter whose worker hangs. The worker receives no messages during the
+// hang.
 struct Hanging final : Service {
   struct Deaf final : caf::event_based_actor {
     Deaf(caf::actor_config& config, const bool* flag) : event_based_actor{config}, hangs{flag} {}
@@ -147,7 +149,8 @@ struct Hanging final : Service {
       return {[](int) {}};
     }
     const bool* hangs;
-    std::vector<caf::mailbox_element_ptr> unread;  // As in a mailbox, they keep their senders.
+    // These messages keep references to their senders, as they would in a mailbox.
+    std::vector<caf::mailbox_element_ptr> unread;
   };
 
   Hanging() : Service{"tally", "tally", "1"} {}

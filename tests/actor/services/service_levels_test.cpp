@@ -11,7 +11,8 @@ namespace {
 namespace levels = cluster::service_levels;
 using std::chrono::seconds;
 
-// The fixture gives each service what backups need of the outside.
+// Adds the constructor that the fixture expects. The fixture passes an Outside to every service,
+// but only the backup services need it.
 class Noting : public ServiceLevels {
  public:
   Noting(service::Self& self, const Outside& /*outside*/) : ServiceLevels{self} {}
@@ -31,7 +32,8 @@ class ServiceLevelsTest : public ServiceTest {
                       });
     return spans;
   }
-  // Between the only two spans there are.
+  // Checks that exactly two spans were recorded, and that the gap between them is within these
+  // bounds.
   void expect_gap(seconds least, seconds most) {
     const auto spans = noted();
     ASSERT_EQ(spans.size(), 2U);

@@ -54,7 +54,7 @@ class ApplierTest : public StorageTest {
     settle();
   }
 
-  // The snapshot of another node, of entry 40: staged, and the log has switched to it.
+  // Stages another node's snapshot at entry 40, and switches the log to it.
   consensus::SnapshotMeta stage_another_nodes() {
     TestStore maker{2};
     std::vector<consensus::Entry> entries;
@@ -73,7 +73,7 @@ class ApplierTest : public StorageTest {
     return made;
   }
 
-  // Made by a copier of the test.
+  // Acts as the snapshot copier. It waits for the applier's request, makes the copy and reports it.
   void make_the_copy(testing::Inbox<CopySnapshot, PruneSnapshots>& copies) {
     run_for(200ms);
     ASSERT_EQ(copies.take<CopySnapshot>().size(), 1u);
@@ -90,7 +90,7 @@ class ApplierTest : public StorageTest {
     run_for(500ms);
   }
 
-  // A node that keeps a hundred entries, and has forgotten the first hundred.
+  // Starts a node that keeps 100 log entries and has already discarded the first 100.
   void start_with_cut_log() {
     start(100);
     log_and_apply(1, 200);
@@ -171,7 +171,7 @@ TEST_F(ApplierTest, ItSyncsAtItsNodesMomentOfTheWallClock) {
   };
   EXPECT_EQ(next_sync(), 1075);
   EXPECT_EQ(next_sync(), 1175);
-  wall_at_start += 20ms;  // the clock is set
+  wall_at_start += 20ms;  // The wall clock jumps forward.
   wall += 20ms;
   EXPECT_EQ(next_sync(), 1295);
   EXPECT_EQ(next_sync(), 1375);
@@ -180,7 +180,7 @@ TEST_F(ApplierTest, ItSyncsAtItsNodesMomentOfTheWallClock) {
 TEST_F(ApplierTest, OutcomesOfOthersAreNotOurs) {
   start();
   log_and_apply(1, 1, 2, 7);
-  log_and_apply(2, 2, 1, 8);  // an earlier boot of this node
+  log_and_apply(2, 2, 1, 8);  // This entry is from an earlier boot of this node.
   for (const OwnOutcomes& event : outcomes) EXPECT_TRUE(event.outcomes.empty());
   EXPECT_EQ(shared->applied, 2u);
 }
@@ -298,7 +298,7 @@ TEST_F(ApplierTest, AStartWithAnUnknownUpgradePlanOrdersNoCopy) {
   EXPECT_EQ(shared->rollback_point, RollbackPoint::missing);
 }
 
-// The snapshot and the log after it undo what the release applies.
+// A rollback needs the snapshot and the log after it to undo what the upgraded release has applied.
 TEST_F(ApplierTest, AnUpgradeKeepsASnapshotAndTheLogAfterItUntilItEnds) {
   start_with_cut_log();
   plan_upgrade();
@@ -360,7 +360,7 @@ TEST_F(ApplierTest, ADowngradeCutsTheLogAndReplacesTheSnapshotOnceAllIsConverted
   EXPECT_EQ(store->needed_version(), 1U);
 }
 
-// A copier of the test: it answers when the test says so.
+// The test acts as the snapshot copier, so it controls when the copy finishes.
 TEST_F(ApplierTest, ApplyingGoesOnDuringACopyAndTheSnapshotHasTheMembershipOfItsEntry) {
   testing::Inbox<CopySnapshot, PruneSnapshots> slow{*this};
   copier = slow.handle();
@@ -438,7 +438,8 @@ TEST_F(ApplierTest, ASnapshotThatIsLostIsMadeAgainWhenSomebodyNeedsIt) {
   EXPECT_EQ(store->log().snapshot().index, 160u);
 }
 
-// The log of a node that installed a snapshot begins behind it, and the snapshot's file is gone.
+// After a node has installed a snapshot, its log begins after that snapshot, and it no longer has
+// the snapshot's file.
 TEST_F(ApplierTest, ALeaderMakesTheSnapshotThatAMemberCannotDoWithout) {
   start();
   tell(applier, InstallSnapshot{stage_another_nodes()});
@@ -461,7 +462,8 @@ TEST_F(ApplierTest, AReaderWhoStaysDelaysAnInstallationAndDoesNotEndTheProcess) 
   auto view = store->records().read();
   std::thread reader{[&] {
     const auto deadline = std::chrono::steady_clock::now() + 10s;
-    // Whoever comes during an attempt waits for its end: goes when two have been in vain.
+    // A read that starts during an attempt to install the snapshot blocks until the attempt ends.
+    // Release the view after two attempts have failed.
     for (int attempts = 0; attempts < 2 && std::chrono::steady_clock::now() < deadline;) {
       const auto began = std::chrono::steady_clock::now();
       const auto other = store->records().read();
@@ -484,7 +486,7 @@ TEST_F(ApplierTest, AShortLogIsLeftAlone) {
   EXPECT_EQ(store->log().first_index(), 1u);
 }
 
-// It would lead whoever takes it over nowhere.
+// A node that installed a snapshot without a membership would not know the members of its cluster.
 TEST_F(ApplierTest, WithoutAMembershipThereIsNoSnapshot) {
   start(100, 512ULL << 20, NodeId{1}, {});
   shared->snapshot_wanted = true;

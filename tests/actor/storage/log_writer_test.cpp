@@ -30,7 +30,7 @@ TEST_F(LogWriterTest, TheNextWaitForTheNextCommit) {
 }
 
 TEST_F(LogWriterTest, AFailedWriteIsFatal) {
-  // A gap: the log refuses it.
+  // The entry would leave a gap, so the log rejects it.
   tell(writer, persist_of(1, {put_entry(9, NodeId{1}, BootId{7})}));
   settle();
   EXPECT_EQ(failures.size(), 1u);

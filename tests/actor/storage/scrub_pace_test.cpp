@@ -5,7 +5,8 @@
 namespace mainstay::storage {
 namespace {
 
-// Of a hundred milliseconds of work, while the node applies so many entries in each.
+// Returns how long the scrubber pauses during 100 ms of work, while the node applies `entries` log
+// entries per millisecond of that work.
 Millis rested(std::uint64_t entries) {
   MonotonicTime now{};
   ScrubPace pace{now, 0};

@@ -18,13 +18,13 @@ class ScrubberTest : public StorageTest {
     spawn<Scrubber>(every, *store, metrics, shared, listeners);
   }
 
-  // The message that the scrubber sent to itself holds it until it is due.
+  // The scrubber's delayed message to itself keeps the actor alive until that message is due.
   void TearDown() override {
     StorageTest::TearDown();
     run_for(every_, 1min);
   }
 
-  // How many scrubs there have been after so much more time.
+  // Advances the time, and returns the total number of finished scrubs.
   std::size_t scrubs_after(Millis time) {
     run_for(time, 1s);
     return scrubs.size();

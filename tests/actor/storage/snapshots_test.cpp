@@ -12,12 +12,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Node 1 holds a snapshot, node 2 fetches it; `lose` says which frames get lost between them.
+// Node 1 has a snapshot, and node 2 fetches it. The predicate `lose` selects the frames that are
+// dropped between them.
 class SnapshotsTest : public StorageTest {
  protected:
   SnapshotsTest() {
     std::vector<consensus::Entry> entries;
-    // More than one window of chunks.
+    // The snapshot must be larger than one window of chunks.
     for (consensus::Index i = 1; i <= 8000; ++i)
       entries.push_back(put_entry(i, NodeId{1}, BootId{7}));
     const auto result = store->records().apply(entries);
@@ -37,7 +38,7 @@ class SnapshotsTest : public StorageTest {
     start_target(1024 * limits::mib);
   }
 
-  // The message that the scrubber sent to itself holds it until it is due.
+  // The scrubber's delayed message to itself keeps the actor alive until that message is due.
   void TearDown() override {
     StorageTest::TearDown();
     run_for(61s);
@@ -59,7 +60,7 @@ class SnapshotsTest : public StorageTest {
     tell(to, peer_link::FrameReceived{std::move(frame)});
   }
 
-  // Node 2 is offered rows that are at least as new as entry 100.
+  // Makes node 2 fetch a stream of rows that are at least as recent as entry 100.
   void pull_rows() {
     std::vector<consensus::Entry> entries;
     for (consensus::Index i = store->log().last_index() + 1; i <= 8000; ++i)
@@ -91,7 +92,7 @@ TEST_F(SnapshotsTest, FetchesStagesAndVerifies) {
   EXPECT_TRUE(other->records().scrub());
 }
 
-// On a disk where two old ones leave no room for the one that is fetched, it would never come.
+// If two old snapshots left no disk space for the incoming one, the transfer could never succeed.
 TEST_F(SnapshotsTest, OldOnesMakeRoomForTheOneThatIsFetched) {
   for (consensus::Index i = 1; i <= 3; ++i) {
     const std::vector<consensus::Entry> entry{put_entry(i, NodeId{1}, BootId{7})};
@@ -128,7 +129,8 @@ TEST_F(SnapshotsTest, WhatTheLogHasLedPastIsFetchedNoFurtherAndLeavesNothing) {
   EXPECT_FALSE(pulled[0].ok);
 }
 
-// Each of its pieces arrives as it was read: only the whole shows that it is not what was promised.
+// Every chunk is transferred exactly as it was read from the damaged file. Only the checksum of the
+// entire snapshot reveals the damage.
 TEST_F(SnapshotsTest, ADamagedFileIsNotOfferedForEver) {
   std::fstream file{store.snapshots().at(0), std::ios::binary | std::ios::in | std::ios::out};
   file.seekp(static_cast<std::streamoff>(snapshot.bytes / 2));
@@ -143,7 +145,8 @@ TEST_F(SnapshotsTest, ADamagedFileIsNotOfferedForEver) {
   EXPECT_EQ(lost, std::vector<std::string>{snapshot.id});
 }
 
-// A member can have other reasons: it was restarted, or its own disk is the bad one.
+// A repeated fetch does not prove that the file is damaged. The fetching node may have restarted,
+// or its own disk may be faulty.
 TEST_F(SnapshotsTest, AWholeFileStaysOfferedToWhoeverFetchesItAgain) {
   for (int times = 0; times < 2; ++times) {
     tell(target, PullSnapshot{snapshot, NodeId{1}});
@@ -200,7 +203,8 @@ TEST_F(SnapshotsTest, ASourceThatIsGoneIsGivenUp) {
   run_for(3s);
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
-  // What was staged counts when it is there again.
+  // When the source is reachable again, the transfer resumes after the bytes that are already
+  // staged.
   const std::uint64_t staged = other->records().staged_bytes(snapshot.id);
   EXPECT_GT(staged, 0u);
   lose = nullptr;
@@ -220,7 +224,7 @@ TEST_F(SnapshotsTest, AnUnknownSnapshotIsRefused) {
 }
 
 TEST_F(SnapshotsTest, ADiskThatFailsIsFatal) {
-  // A directory in the place of the file that is to be written: open() fails, for root as well.
+  // A directory with the name of the target file makes open() fail, even for root.
   std::filesystem::create_directory(other.path() / "snapshots" / (snapshot.id + ".part"));
   tell(target, PullSnapshot{snapshot, NodeId{1}});
   settle();

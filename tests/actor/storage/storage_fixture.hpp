@@ -1,4 +1,5 @@
-// Storage actors over a real store in a temporary directory, on the deterministic scheduler.
+// A test fixture for the storage actors. They use a real store in a temporary directory, and run on
+// the deterministic scheduler.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +25,8 @@ inline consensus::Membership one_member() {
   return {{member}};
 }
 
-// One node's directory, formed, removed at the end.
+// The store of one node in a temporary directory. The constructor initializes it as a single-node
+// cluster, and the destructor removes it.
 class TestStore {
  public:
   explicit TestStore(std::uint64_t node, std::uint64_t view_wait_ms = limits::view_wait_ms_max)
@@ -51,7 +53,7 @@ class TestStore {
     std::filesystem::remove_all(directory_);
   }
   const std::filesystem::path& path() const { return directory_; }
-  // Files of snapshots made here.
+  // Returns the paths of the snapshot files that this store has made.
   std::vector<std::filesystem::path> snapshots() const {
     std::vector<std::filesystem::path> found;
     std::error_code none_yet;
@@ -64,7 +66,8 @@ class TestStore {
     for (const std::filesystem::path& file : snapshots()) bytes += std::filesystem::file_size(file);
     return bytes;
   }
-  // As large as the disk is, besides its reserve; only snapshots take of it.
+  // The size of the simulated disk, excluding the reserved free space. Only snapshots use up this
+  // space.
   std::uint64_t disk_bytes = 1ULL << 40;
 
   store::NodeStore& operator*() { return *node_; }
@@ -77,13 +80,14 @@ class TestStore {
   std::unique_ptr<store::NodeStore> node_;
 };
 
-// An entry that puts one record; its batch comes from `origin` with the entry's index as sequence.
+// Returns a log entry that writes one record. Its batch comes from `origin`, and has the entry's
+// index as its sequence number.
 inline consensus::Entry put_entry(consensus::Index index, NodeId origin, BootId boot) {
   record::Batch batch;
   batch.origin = origin;
   batch.origin_boot = boot;
   batch.sequence = index;
-  // A collection that needs no declaration.
+  // The audit collection is used because it needs no declaration.
   record::Command command =
       record::single({record::ActionKind::put, record::system_collection::audit,
                       "k" + std::to_string(index), Bytes{std::string(200, '7')}});
@@ -125,13 +129,14 @@ class StorageTest : public testing::ActorTest {
   metrics::NodeMetrics metrics{"test"};
   std::shared_ptr<SharedState> shared = std::make_shared<SharedState>();
   std::shared_ptr<Listeners> listeners = std::make_shared<Listeners>();
-  caf::actor applier;  // where snapshots that were copied go
+  caf::actor applier;  // The receiver of SnapshotCopied and SnapshotLost events.
   std::vector<std::uint64_t> persisted;
   std::vector<AppliedUpTo> applied;
   std::vector<OwnOutcomes> outcomes;
   std::vector<SnapshotPulled> pulled;
-  std::vector<std::string> checks;  // "": of what was installed
-  std::vector<bool> scrubs;         // whole?
+  // The ID in each CheckSnapshot request. An empty ID refers to the installed records.
+  std::vector<std::string> checks;
+  std::vector<bool> scrubs;  // For each scrub, whether the data was intact.
   std::vector<std::string> failures;
 };
 

@@ -11,7 +11,7 @@ constexpr Millis length{1'000};
 
 class ProberTest : public ::testing::Test {
  protected:
-  // What it says of the first whole window.
+  // Runs the prober until its first complete measurement window ends, and returns that window.
   std::optional<upgrade::Window> measure() {
     for (int call = 0; call < 2; ++call) {
       EXPECT_FALSE(prober.probe(length, "0.5.1"));

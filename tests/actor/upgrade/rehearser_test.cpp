@@ -14,7 +14,7 @@ class RehearserTest : public store::StoreTest, protected upgrade::InstalledRelea
     run({store::batch_entry(1, 1, {store::put("op-1", "A", "1")}), store::check_entry(2, 1)});
   }
 
-  // Of a release whose daemon is this script.
+  // Installs a release whose daemon is `script`, runs the rehearsal, and returns its outcome.
   Result<std::uint64_t> outcome_of(const std::string& script) {
     install("0.5.2", script);
     const Rehearser rehearser{*node_, storage, *installation, "0.5.2"};
@@ -24,7 +24,8 @@ class RehearserTest : public store::StoreTest, protected upgrade::InstalledRelea
     return *rehearser.outcome();
   }
 
-  // As at the start of an upgrade on a node that has discarded the beginning of its log.
+  // Takes a snapshot and discards the log up to it. A node with a compacted log is in this state at
+  // the start of an upgrade.
   void cut_log_at_a_snapshot() {
     ASSERT_TRUE(log().set_snapshot(records().make_snapshot(store::members({1, 2, 3})).value()));
     ASSERT_TRUE(records().sync());

@@ -12,7 +12,8 @@
 namespace mainstay::upgrader {
 namespace {
 
-// Node 2 has moved, node 1 moves last; they share their records.
+// Node 2 has been upgraded, and node 1 will be upgraded last. In this fixture, both read the same
+// records.
 class ShadowReaderTest : public ::testing::Test {
  protected:
   ShadowReaderTest() {
@@ -34,7 +35,7 @@ class ShadowReaderTest : public ::testing::Test {
     clock.passed += Millis{1'000};
     return last.ask(plan).value();
   }
-  // Until the question is of the order.
+  // Repeats ask() until the shadow read selects a revision of the test's order.
   void ask_of_the_order() {
     const auto is_of_it = [this] {
       const auto revision = json::number_at(row("shadow"), "revision");

@@ -14,7 +14,8 @@ namespace {
 
 using upgrade::State;
 
-// Node 1 runs release 0.5.1, has 0.5.2 beside it, and leads itself and node 2.
+// Node 1 runs release 0.5.1 and also has 0.5.2 installed. It is the leader of a cluster with node
+// 2.
 class UpgraderTest : public testing::ActorTest, protected upgrade::InstalledReleases {
  protected:
   UpgraderTest() {
@@ -140,7 +141,7 @@ TEST_F(UpgraderTest, TriesTheReleaseThatThePlanNames) {
   EXPECT_EQ(upgrade::host_of(row(upgrade::node_key(1))).value().ready_since, 0U);
 }
 
-// Else it would be away together with the node that goes back.
+// If this node restarted anyway, it would be down at the same time as the node that rolls back.
 TEST_F(UpgraderTest, StaysWhenTheUpgradeIsTakenBackAtTheLastMoment) {
   backend.on_submit = [this] {
     if (std::exchange(plan.moved, 0) == 0) return;
@@ -153,7 +154,7 @@ TEST_F(UpgraderTest, StaysWhenTheUpgradeIsTakenBackAtTheLastMoment) {
   EXPECT_EQ(installation->choice().trial, "");
 }
 
-// As long as the node replays its log.
+// While the node replays its log, the plan that it reads may be outdated.
 TEST_F(UpgraderTest, DoesNotObeyAPlanOfThePast) {
   backend.hold_barriers = true;
   begin(State::moving, 1);
@@ -206,7 +207,8 @@ TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {
   plan.since = sys::millis_of(clock.wall());
   put(upgrade::node_key(2), to_value(upgrade::Host{.node = 2, .release = "0.5.2"}));
   begin(State::moving, 1);
-  pass(upgrade::trial_ready_max + Millis{10'000});  // It may also wait for its links.
+  // The extra time allows for the node to wait for its peer links.
+  pass(upgrade::trial_ready_max + Millis{10'000});
   EXPECT_EQ(shown().state, State::moving);
   pass(Millis{2'000});
   EXPECT_EQ(shown().why, "node 2 is no longer ready");

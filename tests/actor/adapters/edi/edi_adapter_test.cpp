@@ -81,7 +81,7 @@ TEST_F(EdiAdapterTest, EveryGroupIsAcknowledgedOnceItIsCommitted) {
   EXPECT_THAT(names("out"), IsEmpty());
   ASSERT_TRUE(adapter_->acknowledge(page.position));
   ASSERT_THAT(names("out"), SizeIs(1));
-  // The other side reads it as the receipt for what it sent.
+  // The partner's adapter reads the 997 as the acknowledgement of the order that the partner sent.
   write("partner/in/997.edi", read("out/" + names("out")[0]));
   auto theirs = context(R"({"arrival":"rename"})");
   theirs.settings.set("directory", json::Value::string((root_ / "partner").string()));
@@ -355,7 +355,7 @@ TEST_F(EdiAdapterTest, BytesAreWhatUnbNames) {
   EXPECT_THAT(refused.detail, HasSubstr("Ł"));
 }
 
-// Counts in memory, and sometimes cannot.
+// Assigns control numbers in memory. While `away` is set, it fails as if the cluster had no quorum.
 class LabNumbers final : public integration::Numbers {
  public:
   Result<void> begin(const std::string&) override { return {}; }
@@ -387,10 +387,11 @@ TEST_F(EdiAdapterTest, ControlNumbersAreCountedUp) {
   bad.set("foo", json::Value::string("x"));
   EXPECT_EQ(counting()->apply({"c", "shipment", "s", bad}).verdict, Verdict::refused);
   EXPECT_EQ(sent("d"), "000000003") << "what is refused takes no number";
-  // The partner took the file, and nobody knows of it: once more under the same number.
+  // The partner has taken the file, but the hub has no record of the delivery. The retry must use
+  // the same control number.
   std::filesystem::remove(root_ / "out/a.edi");
   EXPECT_EQ(sent("a"), "000000001");
-  // Acknowledgements to the same partner are counted with them.
+  // Acknowledgements use the same series of numbers as the other interchanges to that partner.
   write("in/a.edi", edi::order_850());
   const auto source = counting();
   inbox_.drain(*source);
@@ -401,7 +402,8 @@ TEST_F(EdiAdapterTest, ControlNumbersAreCountedUp) {
 
 TEST_F(EdiAdapterTest, WhatAnEarlierReleaseSentIsRecognised) {
   const Effect effect{"shipment/S-1/1", "shipment", "S-1", shipment()};
-  const auto before = adapter_->apply(effect);  // nobody counts: a hash, as it was then
+  // Without a counter, the control number is a hash, as it was in earlier releases.
+  const auto before = adapter_->apply(effect);
   LabNumbers numbers;
   dynamic_cast<integration::Numbered&>(*adapter_).take_numbers(numbers);
   const auto after = adapter_->apply(effect);

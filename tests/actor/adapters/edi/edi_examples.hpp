@@ -1,5 +1,5 @@
-// The definitions in config/examples/adapters/edi at work: what a file of a partner becomes, and
-// what a record becomes for him.
+// A fixture that runs the adapter definitions in config/examples/adapters/edi. It converts a
+// partner's file to records, and a record to the interchanges that the partner receives.
 #pragma once
 
 #include <memory>
@@ -23,7 +23,8 @@ class EdiExamples : public FolderTest {
     return text.str();
   }
 
-  // The records that a file means to a definition, a line each; or why its mapping refuses it.
+  // Imports the content `file` with the definition `name`. Returns one line for each record, or the
+  // error message if the mapping rejects a message.
   std::string records_of(const std::string& name, const std::string& file) {
     const Definition definition = open(name);
     std::filesystem::remove_all(root_ / "in");
@@ -31,7 +32,8 @@ class EdiExamples : public FolderTest {
     const auto page = definition.adapter->fetch("", 10).value();
     std::string records;
     for (const auto& message : page.messages) {
-      if (message.type == "AK9" || message.type == "UCI") continue;  // See rejections_test.cpp.
+      // rejections_test.cpp covers these types.
+      if (message.type == "AK9" || message.type == "UCI") continue;
       const auto documents = definition.adapter->decode(message);
       const auto type = definition.table.at_path("source.types")[message.type].value<std::string>();
       EXPECT_TRUE(documents && type) << message.type << to_string(documents.error());
@@ -51,7 +53,7 @@ class EdiExamples : public FolderTest {
     return records;
   }
 
-  // The interchanges that a record's change becomes, by the exports of a definition.
+  // Returns the interchanges that the exports of the definition `name` send when `record` changes.
   std::string sent_for(const std::string& name, const std::string& collection,
                        const std::string& record) {
     const Definition definition = open(name);

@@ -1,5 +1,6 @@
-// The definitions in config/examples/adapters/edi with what partners send and what we do: every
-// message becomes its records, every effect an interchange that can be read.
+// Tests the definitions in config/examples/adapters/edi in both directions. Every sample message
+// must produce the expected records, and every outbound operation must produce a readable
+// interchange.
 #include "tests/actor/adapters/edi/edi_examples.hpp"
 
 #include <set>
@@ -16,7 +17,7 @@ using EdiExamplesTest = EdiExamples;
 struct Sample {
   const char* definition;
   const char* file;
-  std::vector<std::string> says;  // in this order
+  std::vector<std::string> says;  // The substrings that the result must contain, in this order.
 };
 
 TEST_F(EdiExamplesTest, WhatPartnersSendBecomesItsRecords) {

@@ -1,5 +1,5 @@
-// Forms of the usual sets that partners send beside the ones in the samples: other structures,
-// qualifiers and codes. None of them may be misread.
+// Tests variants of the common EDI transaction sets, with other structures, qualifiers and codes
+// than the sample files have. The mappings must not misread any of them.
 #include <algorithm>
 
 #include <gmock/gmock.h>
@@ -15,7 +15,7 @@ using testing::HasSubstr;
 struct Form {
   std::string type;
   std::string segments;
-  std::vector<std::string> says;  // in this order
+  std::vector<std::string> says;  // The substrings that the result must contain, in this order.
 };
 
 class EdiFormsTest : public EdiExamples {
@@ -46,20 +46,21 @@ class EdiFormsTest : public EdiExamples {
 
 TEST_F(EdiFormsTest, OrdersOfACustomer) {
   const Form forms[] = {
-      // Each release of a blanket order is an order, and the blanket order itself is none yet.
+      // Each release of a blanket order becomes an order. The blanket order itself is only a draft.
       {"850",
        "BEG*00*RL*508517*1001*20261128~PO1*1*48*EA*3*PE*MG*R5~",
        {R"(orders/edi/508517#1001 {"order":"508517#1001","status":"confirmed")"}},
       {"860", "BCH*01*RL*508517*1001**20261128~", {R"(508517#1001","status":"cancelled")"}},
       {"850", "BEG*00*BE*PO-1**20261128~PO1*1*9*EA***VN*A~", {R"("status":"draft")"}},
-      // The bill goes to one, the goods to a person without a number.
+      // A drop shipment. The buyer is a shop, but the goods go to a person who has no location
+      // code.
       {"850",
        "BEG*00*DS*PO-1**20261128~CUR*BY*USD~N1*BY*Shop*92*0001~N1*ST*J. Doe~N3*1 Main St~"
        "N4*Springfield*IL*62701~PO1*1*2*EA***VN*A~DTM*002*20261210~",
        {R"("currency":"USD","ship_to":null,"lines":[)",
         R"("requested":"2026-12-10"}],"extension":{"ship_to":)"
         R"({"name":"J. Doe","streets":[{"street":"1 Main St"}])"}},
-      // What a replacement does not say any more is gone.
+      // A replacement order clears the fields that it omits.
       {"850",
        "BEG*05*SA*PO-1**20261128~N1*ST*Shop*92*7~PO1*1*2*EA***VN*A~",
        {R"("requested":null,"currency":null,"ship_to":"7")", R"("extension":{"ship_to":null})"}},
@@ -68,7 +69,7 @@ TEST_F(EdiFormsTest, OrdersOfACustomer) {
        {R"("destinations":[{"location":"S1","qualifier":"92","quantity":"2","unit":"EA"})", "S2",
         R"("S3","qualifier":"92","quantity":"4")"}},
       {"860", "BCH*04*SA*PO-1***20261128~POC*1*QD*5**EA~SDQ*EA*92*S1*5~", {R"("location":"S1")"}},
-      // A price for a dozen is none for one.
+      // A price per dozen must not be taken as the unit price.
       {"850",
        "BEG*00*SA*PO-1**20261128~PO1*1*2*EA*24*PD*VN*A~PO1*2*2*PR*24*HP*VN*B~",
        {R"("unit":"EA","extension":{"price":"24","price_basis":"PD"}})",
@@ -90,7 +91,8 @@ TEST_F(EdiFormsTest, OrdersOfACustomer) {
 TEST_F(EdiFormsTest, NoticesOfASupplier) {
   const std::string order = "PRF*PO-1~";
   const Form forms[] = {
-      // An order twice, once for each shop; packages around orders; pallets instead of packages.
+      // The next three notices have the same order once for each shop, orders nested in packages,
+      // and pallets instead of packages.
       {"856",
        "BSN*00*A1*20261204*1345~HL*1**S~HL*2*1*O~" + order + "N1*BY*X*92*1~HL*3*2*P~MAN*GM*P1~" +
            "HL*4*3*I~LIN**BP*A~SN1**4*EA~HL*5*1*O~" + order + "N1*BY*X*92*2~HL*6*5*P~MAN*GM*P2~" +
@@ -107,7 +109,7 @@ TEST_F(EdiFormsTest, NoticesOfASupplier) {
        "BSN*00*A1*20261204*1345~HL*1**S~HL*2*1*O~" + order +
            "HL*3*2*T~MAN*GM*T1~HL*4*3*I~LIN**BP*A~SN1**4*EA~",
        {R"({"package":"T1"})"}},
-      // No orders but those of the items.
+      // The notice has no order level. Only its items name their orders.
       {"856",
        "BSN*00*A1*20261204*1345~HL*1**S~HL*2*1*I~LIN**BP*A*PO*PO-7~SN1**4*PC~HL*3*1*I~LIN**BP*B~"
        "SN1**1*PC~PRF*PO-8~",
@@ -136,7 +138,8 @@ TEST_F(EdiFormsTest, ReportsOfAWarehouse) {
        "W17*F*20261205*R-3*PO-1~W07*60*CA**VN*A***L-7~N9*LI*10~",
        {R"("order_line":"10","item":"A","lot":"L-7","unit":"CS","received":"60")"}},
       {"944", "W17*X*20261205*R-3*PO-1~W07*1*CA**VN*A~", {"reports has no row 'X'"}},
-      // What is on hold alone is no stock; a time with seconds.
+      // An item that has only a quantity on hold does not count as stock. The time includes
+      // seconds.
       {"846",
        "BIA*00*DD*R1*20261203*000530~LIN**SK*A~QTY*QH*20*EA~LIN**SK*B~QTY*QH*2*EA~QTY*17*7*EA~",
        {"stock_observations/edi/R1/2 ", R"("quantity":"7")", "2026-12-02T23:05:30"}},
@@ -147,7 +150,8 @@ TEST_F(EdiFormsTest, ReportsOfAWarehouse) {
 
 TEST_F(EdiFormsTest, Edifact) {
   const std::pair<std::string, Form> forms[] = {
-      // A period, a GTIN of later directories, a price by weight, the parts of a display.
+      // This order has a delivery period, a GTIN qualifier from later EDIFACT directories,
+      // sub-lines for the parts of a display, and a price by weight.
       {"partner-sftp",
        {"ORDERS",
         "BGM+220+1+9'DTM+137:202611281015:203'DTM+2:20261203-20261205:718'FTX+DEL+++Gate 3'"
@@ -180,7 +184,8 @@ TEST_F(EdiFormsTest, Edifact) {
        {"RECADV",
         "BGM+632+W1+9'DTM+50:202612101015:203'CPS+1'LIN+1++A:IN'QTY+48:9'GIN+BX+L1'",
         {R"("received_at":"2026-12-10T09:15:00Z")", R"("lot":"L1")"}}},
-      // A total with its parts, and an item at two places.
+      // The first item has a total that is followed by its parts. The second item is at two
+      // locations.
       {"warehouse-edifact",
        {"INVRPT",
         "BGM+35+I1+9'DTM+137:20261201:102'DTM+366:20261130:102'NAD+GY+W1::9'NAD+SU+S1::9'"
@@ -227,7 +232,8 @@ TEST_F(EdiFormsTest, ACustomerHearsHisOwnNumbers) {
   EXPECT_THAT(sent, HasSubstr("W12*PR*5*4**EA**VN*A~\nN9*LI*10~"));
 }
 
-// The warehouse gives back what it was told: so the hub counts what left for the right line.
+// The warehouse echoes the references of the shipping order. The hub needs them to credit the
+// shipped quantity to the right order line.
 TEST_F(EdiFormsTest, AShippingOrderComesBackWithItsOrder) {
   const std::string sent = sent_for("warehouse", "shipments", R"({"shipment":"S-1","order":"SO-1",
     "customer_reference":"PO-1","status":"requested","lines":[{"line":"1","order_line":"10",
@@ -264,7 +270,7 @@ TEST_F(EdiFormsTest, StockIsReportedToACustomer) {
   const std::string edifact = sent_for("partner-sftp", "stock_reports", report);
   EXPECT_THAT(edifact, HasSubstr("BGM+35+ST-1+9'\nDTM+137:202612030700:203'\n"));
   EXPECT_THAT(edifact, HasSubstr("LIN+2000++ITEM-2000:SA'\nQTY+145:5:CS'\nGIN+BX+L1'\n"));
-  // A customer reads them as we read those of a warehouse.
+  // The report can be read back with the definition that imports a warehouse's stock reports.
   const std::string read =
       records_of("warehouse-edifact", edi::with(edifact, "5412345000013", "5412345000020"));
   EXPECT_EQ(std::count(read.begin(), read.end(), '\n'), count);

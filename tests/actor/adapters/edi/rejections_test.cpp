@@ -1,4 +1,4 @@
-// Rejections in both directions, with the adapter in a hub.
+// Tests EDI rejections in both directions, with the adapter running in the integration hub.
 #include <gmock/gmock.h>
 
 #include "actors/adapters/edi/edi_adapter.hpp"
@@ -30,7 +30,7 @@ class RejectionsTest : public FolderTest {
            "*PARTNER*WAREHOUSE*20261128*0715*2*X*004010~ST*" + set + "*0001~" + segments + "SE*" +
            std::to_string(std::ranges::count(segments, '~') + 2) + "*0001~GE*1*2~IEA*1*000000002~";
   }
-  // Returns the open dead letters afterwards.
+  // Runs the hub's source worker until it is idle, and returns the open dead letters.
   std::map<std::string, integration::LetterRow> run() {
     integration::Source source{hub_.definition, hub_.tenure, *adapter_, hub_.cluster, hub_.random};
     while (source.step().value() == integration::Step::worked) continue;

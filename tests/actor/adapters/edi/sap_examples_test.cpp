@@ -1,4 +1,5 @@
-// The example for SAP: IDocs as XML files become records, and what left becomes an IDoc.
+// Tests the example definition for SAP. IDocs in XML files become records, and a completed shipment
+// becomes an IDoc.
 #include <gmock/gmock.h>
 
 #include "actors/adapters/file/file_adapter.hpp"
@@ -92,7 +93,7 @@ TEST_F(SapExamplesTest, ADeliveryAndMaterials) {
   EXPECT_THAT(items, HasSubstr("items/erp/RM-2 "));
 }
 
-// SAP fills dates that are not there with zeros, and knows units that nobody else does.
+// SAP fills missing dates with zeros, and uses units of measure that are not standard.
 TEST_F(SapExamplesTest, FillersAreNothing) {
   const std::string delivery = records_in(
       "DELVRY_1.xml",

@@ -41,7 +41,7 @@ TEST(Csv, RowsOfOneOrderAreOneMessage) {
 
 TEST(Csv, AFailureOfTheSecondPassYieldsNoIncompleteGroup) {
   const CsvForm form = form_of(by_order).csv;
-  // Long enough for the table to be open before its source fails.
+  // The input is long enough that the table opens successfully before the read fails.
   const auto cut_failing = [&form](std::string rows) {
     for (int i = 0; i < 20'000; ++i) rows += "B," + std::string(100, 'x') + "\n";
     int passes = 0;
@@ -83,7 +83,8 @@ TEST(Csv, OrderNumbersThatASpreadsheetHasShortenedAreNoOrders) {
           "line 2: '4,01E+12' looks like a long number that lost digits in a spreadsheet")));
 }
 
-// What was read in another way before must not be taken for known.
+// The flag `gathered` gives the message another version. The hub therefore does not skip it as a
+// duplicate of a message that was grouped differently in an earlier read.
 TEST(Csv, AMessageOfScatteredRowsIsMarked) {
   const auto text = std::make_shared<const std::string>("no,sku\nA,1\nB,1\nA,2\nC,1\n,2\n");
   auto parts = cut(text, form_of(by_order)).value();
@@ -164,7 +165,8 @@ TEST(Csv, OneBadRowIsToldAlone) {
       << "a comma separates nothing here";
 }
 
-// The end of an upload that went on after the file had been taken.
+// A file without a header row can be the rest of an upload that continued after the adapter had
+// taken the first part.
 TEST(Csv, ARowWithoutHeaderIsNotTakenForOne) {
   for (const char* split : {"row", "file"}) {
     const FileForm form = form_of(R"({"format":"csv"})", split);
@@ -200,7 +202,8 @@ RC_GTEST_PROP(Csv, WhatIsWrittenIsRead, ()) {
   json::Value document = json::Value::object();
   for (const std::string& column : form.csv.columns)
     document.set(column, json::Value::string(*field));
-  document.set("a", json::Value::string("x" + *field));  // a row without any text is none
+  // The prefix is needed because the reader skips a row that is entirely empty.
+  document.set("a", json::Value::string("x" + *field));
   const std::string text = write_file(document, form).value();
   RC_ASSERT(messages_of(text, form) == std::vector{"1: " + json::to_text(document)});
 }

@@ -1,4 +1,4 @@
-// Files whose documents may be missing, incomplete or delivered twice.
+// Tests files whose documents may be missing, incomplete or delivered twice.
 #include <gmock/gmock.h>
 
 #include "actors/adapters/file/csv.hpp"

@@ -110,7 +110,8 @@ TEST_F(FileAdapterTest, ContentThatReturnsToAnEarlierStateIsNews) {
   EXPECT_THAT(names("in"), IsEmpty());
 }
 
-// What the first release took under this identity is not taken again, and is no conflict.
+// The ID and the version must stay as the first release computed them. Otherwise the hub would
+// import the same file again or report a conflict.
 TEST_F(FileAdapterTest, APlainFileHasTheIdentityItAlwaysHad) {
   write("in/orders.csv", "no,text\r\n\"A\", x\r\n");
   const auto page = adapter_->fetch("", 10).value();
@@ -120,7 +121,8 @@ TEST_F(FileAdapterTest, APlainFileHasTheIdentityItAlwaysHad) {
   EXPECT_EQ(page.messages[0].body, "no,text\n\"A\", x\n");
 }
 
-// A release that made other messages of a file may have begun it: those that are known do no harm.
+// An earlier release may have stored a position inside the file, but may have split the file into
+// different messages. Reading from the start is safe, because the hub skips known messages.
 TEST_F(FileAdapterTest, AFileThatAnEarlierReleaseBeganIsReadFromItsBeginning) {
   write("in/orders.csv", "no\n1\n2\n3\n");
   std::string position = adapter_->fetch("", 2).value().position;
@@ -244,7 +246,7 @@ TEST_F(FileAdapterTest, AStalledUploadWaitsUntilItIsClosed) {
   EXPECT_EQ(messages_after(Millis{600'000}), 2u);
 }
 
-// The process ends while the upload pauses.
+// The adapter restarts while the upload is paused.
 TEST_F(FileAdapterTest, AnotherProcessSeesThatAnUploadWentOn) {
   constexpr std::string_view settled = R"({"settle":"0ms",
     "in":[{"type":"order","pattern":"*.csv","format":"csv"}]})";
@@ -345,7 +347,7 @@ TEST_F(FileAdapterTest, AFileInAnotherCharacterSetIsALetterInUtf8) {
   EXPECT_THAT(page.messages[0].body, HasSubstr("no\nM\xef\xbf\xbdller\n"));
 }
 
-// Two that become the same one after the other.
+// Both invalid names are changed to the same valid name, so the files are read one after the other.
 TEST_F(FileAdapterTest, AFileWhoseNameIsNotUtf8GetsAnother) {
   write("in/orders\xe4.csv", "no\n1\n");
   write("in/orders\xf6.csv", "no\n2\n");
@@ -382,7 +384,8 @@ TEST_F(FileAdapterTest, ADirectoryThatIsAwayIsNoLoss) {
   EXPECT_EQ(page.error().code, Errc::unavailable);
 }
 
-// It goes between two pages, and something else has its name: its files are not bad for that.
+// Between two pages, a plain file replaces the input directory. The adapter must not treat the
+// directory's files as bad because of that.
 TEST_F(FileAdapterTest, ADirectoryThatGoesBetweenTwoPagesParksNothing) {
   write("in/orders1.csv", "no\n1\n");
   write("in/orders2.csv", "no\n2\n");
@@ -470,7 +473,8 @@ TEST_F(FileAdapterTest, ObservesTheNewestExport) {
   EXPECT_FALSE(adapter_->observe("nothing", ""));
 }
 
-// Else all that is here would be sent there again.
+// A missing export must not be read as an empty one. Otherwise reconciliation would send all
+// records to the external system again.
 TEST_F(FileAdapterTest, ACounterpartThatExportedNothingDoesNotHoldNothing) {
   write("levels/1.csv.part", "sku\nS1\n");
   EXPECT_EQ(adapter_->observe("stock", "").error().code, Errc::unavailable);

@@ -1,5 +1,5 @@
-// The adapter is killed at every system call it makes: nothing is lost, nothing is half, nothing
-// comes twice.
+// Kills the file adapter at each of its system calls. No data may be lost, partly written or
+// duplicated.
 #include "actors/adapters/file/file_adapter.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
 #include "tests/actor/adapters/kill_points.hpp"
@@ -57,7 +57,7 @@ TEST_F(FileKillTest, EveryRowIsTakenOnceWhereverFetchAndAcknowledgeAreKilled) {
     write("in/c.csv", "no\n5\n");
     Inbox inbox;
     inbox.commit(make()->fetch("", 2).value());
-    // The child goes on from what is committed; what it would commit dies with it.
+    // The child continues from the committed position. Its own progress is lost when it is killed.
     const std::string position = inbox.position;
     const bool killed = run_killed_at(point, [&] {
       const auto adapter = make();

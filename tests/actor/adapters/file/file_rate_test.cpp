@@ -1,5 +1,5 @@
-// How many orders a second of processor time pass through: what others do on the machine says
-// nothing about that. Prints the rates.
+// Measures and prints how many orders the file adapter handles per second of CPU time. CPU time is
+// used so that other load on the machine does not affect the result.
 #include <chrono>
 #include <ctime>
 
@@ -14,7 +14,7 @@ constexpr std::uint64_t rate_min = 2'000;
 
 class FileRateTest : public FolderTest {
  protected:
-  // Everything from fetch to archive.
+  // Measures all steps from fetching the files to archiving them.
   void measure(std::string_view settings, std::size_t orders, const char* what) {
     const auto adapter = std::move(make_file_adapter(context(settings)).value());
     std::string position;
@@ -68,7 +68,7 @@ TEST_F(FileRateTest, Effects) {
     ASSERT_EQ(adapter->apply({"shipment/" + std::to_string(i), "shipment", "s", document}).verdict,
               integration::Verdict::done);
   const std::chrono::duration<double> took = sys::system_clock().monotonic() - begin;
-  // The disk's sync decides; no promise.
+  // This rate depends on the disk's sync latency, so the test only prints it.
   std::printf("effects, each synced: %.0f files/s\n", effects / took.count());
 }
 

@@ -33,7 +33,8 @@ TEST(Encodings, WithoutAWordTextIsNotGuessed) {
             R"(1: {"no":"1","name":"深圳"})");
 }
 
-// So that what was misread is not taken for known when it is read again.
+// The flag `as_set` changes the message's version. If the file was misread before, the hub
+// therefore does not skip the correct reading as a duplicate.
 TEST(Encodings, ATextInAnotherOneThanWasSetIsMarked) {
   const FileForm form = form_of(R"({"format":"csv","encoding":"windows-1252"})");
   EXPECT_TRUE(text_of_file("a\n\xFC\n", form)->as_set);

@@ -1,5 +1,5 @@
-// Tables as plants lay them out. Each is read as CSV and as a workbook, by the adapter and the
-// import.
+// Tests table layouts that are common in factories. Both the file adapter and the import command
+// read each table, as CSV and as a workbook.
 #include <algorithm>
 #include <sstream>
 
@@ -35,7 +35,8 @@ workbook::TestBook book_of(const std::string& csv, const Texts& merged = {}) {
   return {{sheet}};
 }
 
-// A result has "sku=qty " for each record, and "!reason " for each rejection.
+// In the result strings of this fixture, each record appears as "<sku>=<quantity> " and each
+// rejection as "!<reason> ".
 class LayoutsTest : public FolderTest {
  protected:
   Result<tool::ImportSource> source_of(const std::string& bytes) {

@@ -1,4 +1,5 @@
-// What the tests of formats share: a form from its settings, and the messages of a text.
+// Helpers for the tests of file formats. They build a FileForm from settings, and split a text into
+// messages.
 #pragma once
 
 #include <string>
@@ -11,7 +12,8 @@
 
 namespace mainstay::adapters {
 
-// `split`: each row is a message.
+// Builds a FileForm from the JSON `settings`. If `split` is "file", the entire file is one message.
+// Otherwise each row is a message.
 inline FileForm form_of(std::string_view settings, std::string_view split = "row") {
   const json::Value table = json::parse(settings).value();
   Settings taken{table};
@@ -21,7 +23,8 @@ inline FileForm form_of(std::string_view settings, std::string_view split = "row
   return form;
 }
 
-// "number: document" of each message, or "error: …" alone.
+// Returns "<number>: <document>" for each message. If the file cannot be split, returns a single
+// "error: <reason>".
 inline std::vector<std::string> messages_of(std::string_view content, const FileForm& form) {
   const auto file = text_of_file(content, form);
   if (!file) return {"error: " + file.error().message};

@@ -1,4 +1,4 @@
-// A clock that only the test moves.
+// A clock for tests, which advances only when the test changes `now`.
 #pragma once
 
 #include "runtime/sys/clock.hpp"

@@ -16,7 +16,7 @@ using workbook::TestSheet;
 
 class XlsxTest : public FolderTest {
  protected:
-  // The document of each message, or why it is a dead letter.
+  // Returns each message's document, or the reason why the message becomes a dead letter.
   std::vector<std::string> documents(const TestSheet& sheet, const std::string& settings) {
     write("in/a.xlsx", TestBook{{sheet}}.bytes());
     adapter_ = make_file_adapter(context(R"({"arrival":"rename","in":[{"type":"order",
@@ -39,7 +39,8 @@ class XlsxTest : public FolderTest {
   }
 
   const std::string grouped_ = R"("split":"row","group_by":["no"])";
-  std::string rules_;  // Of the mapping's record, if there is a mapping.
+  // The rules for the mapping's record. If this is empty, the adapter gets no mapping.
+  std::string rules_;
   std::unique_ptr<integration::Adapter> adapter_;
   std::vector<integration::RawMessage> messages_;
 };

@@ -7,7 +7,8 @@
 namespace mainstay::adapters {
 namespace {
 
-// "<a2 …" for each that opens, with its attributes; "a>" for each that closes.
+// Describes the tags in `text`. An opening tag `a` with two attributes appears as "<a2 ", and its
+// closing tag as "a> ".
 std::string tags_of(std::string_view text) {
   XmlTags tags{text};
   std::string all;

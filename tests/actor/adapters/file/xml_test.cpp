@@ -64,7 +64,7 @@ TEST(Xml, ATextThatIsDefinedElsewhereIsNotTakenForItsName) {
               ElementsAre(R"(1: {"o":"R&D & A&x;"})"));
 }
 
-// A parser in C ends the text at a zero.
+// A null character would end the text early in a parser that uses C strings.
 TEST(Xml, ANumberThatIsNoCharacterIsRefused) {
   const FileForm form = form_of(R"({"format":"xml"})", "file");
   for (const char* number : {"#0", "#x00", "#xD800", "#x110000", "#99999999999"})

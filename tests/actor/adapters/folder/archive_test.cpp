@@ -26,7 +26,7 @@ class ArchiveTest : public FolderTest {
   FolderEntry entry(const std::string& name) {
     return {name, 0, folder_.look("in/" + name).value()};
   }
-  // Its version; then it is in the archive.
+  // Delivers a file and moves it to the archive. Returns the file's version.
   std::string take(Archive& archive, const std::string& name, const std::string& content) {
     write("in/" + name, content);
     const FolderEntry file = entry(name);
@@ -34,7 +34,8 @@ class ArchiveTest : public FolderTest {
     EXPECT_TRUE(archive.put(name, file.stamp, version, ""));
     return version;
   }
-  // The same, later by the file system's clock, which has coarse steps. Returns the archived name.
+  // Like take(), but ensures that the archived file gets a later timestamp than the previous one,
+  // although the file system's clock is coarse. Returns the file's name in the archive.
   std::string take_later(const std::string& name, const std::string& content) {
     std::string archived = archive_name(name, take(archive_, name, content));
     const std::string path = "archive/" + archived;
@@ -69,7 +70,7 @@ TEST_F(ArchiveTest, WhatWasTakenLastAndComesOnceMoreIsARepetition) {
   EXPECT_EQ(take(archive_, "other.csv", "free"), content_hash("free"));
 }
 
-// Another node goes on.
+// Each additional Archive object acts as another node that takes over without any state in memory.
 TEST_F(ArchiveTest, TheArchiveAloneTellsWhatWasLast) {
   take_later("lots.csv", "free");
   take_later("lots.csv", "blocked");
@@ -108,7 +109,8 @@ TEST_F(ArchiveTest, AFileThatIsWrittenToInTheArchiveGoesBack) {
   EXPECT_EQ(read("in/a.csv"), "half and the rest");
 }
 
-// As by SFTP: no listing has the stamp that a look gives.
+// Imitates an SFTP folder, whose listings do not have the stamps that `look()` returns. The archive
+// must therefore read a file to check it. Reads time out while `is_away` is set.
 struct FarFolder final : LocalFolder {
   using LocalFolder::LocalFolder;
   std::optional<std::filesystem::path> local_path(const std::string&) const override {

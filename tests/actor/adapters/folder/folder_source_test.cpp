@@ -13,7 +13,8 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-// Like an SFTP server: files of one size have one stamp, and a rename takes whatever has the name.
+// Imitates an SFTP server. Files of the same size have the same stamp, and a rename does not check
+// whether the file has changed.
 struct CoarseFolder final : LocalFolder {
   using LocalFolder::LocalFolder;
   Result<std::vector<FolderEntry>> list(const std::string& directory) override {
@@ -57,7 +58,7 @@ class FolderSourceTest : public FolderTest {
         });
     is_acknowledged_ = false;
   }
-  // As the hub does it, which acknowledges only a position that has changed.
+  // Fetches and commits one page. Like the hub, it acknowledges a position only if it has changed.
   void step(bool acknowledges = true) {
     if (!source_) restart();
     if (!is_acknowledged_) is_acknowledged_ = source_->acknowledge(position_).has_value();

@@ -28,7 +28,7 @@ struct BegunSeries final : integration::Numbers {
 
 class GuardedFolderTest : public FolderTest {
  protected:
-  // As a worker makes it, on any node.
+  // Creates the folder as an adapter's worker would on any node.
   std::unique_ptr<GuardedFolder> make() {
     auto folder = std::make_unique<GuardedFolder>(
         std::make_unique<LocalFolder>(root_ / "share"), std::vector<std::string>{"in", "out", ""},

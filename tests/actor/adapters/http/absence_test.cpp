@@ -6,7 +6,8 @@
 namespace mainstay::adapters {
 namespace {
 
-// The system has the operation "old". It loses every other one, and the gateway responds with 502.
+// The fake external system has applied only the outbound operation "old". It loses all other
+// operations, and the gateway in front of it responds to them with 502.
 class AbsenceTest : public HttpAdapterTest {
  protected:
   static integration::Effect operation(const char* key) {
@@ -122,7 +123,8 @@ TEST_F(HttpAdapterTest, AnEchoOfTheDocumentIsNoSignOfFailure) {
   EXPECT_EQ(result.receipt.find("mainstay_warning"), nullptr);
 }
 
-// The warehouse removes each job at once. The second call fails.
+// The warehouse system deletes each job immediately, so a later lookup cannot find it. The second
+// POST fails.
 TEST_F(HttpAdapterTest, WhereJobsAreRemovedOnlyADeclinedCallIsRepeated) {
   struct Hub : integration::LaneTest {
     void TestBody() override {}

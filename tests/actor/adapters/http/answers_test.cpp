@@ -52,7 +52,8 @@ TEST(Answers, APlainNoIsHeardWithoutSettings) {
     EXPECT_EQ(judged(200, body, {}).verdict, Verdict::done) << body;
 }
 
-// Of a login, of maintenance: whoever sends it may have done it all or nothing.
+// An HTML page, such as a login or maintenance page, does not show whether the operation was
+// applied.
 TEST(Answers, APageForPeopleIsNoAnswer) {
   for (const char* page : {"<!DOCTYPE html><title>Sign in</title>", "\n<HTML><body>"}) {
     EXPECT_EQ(judged(200, page, {}).verdict, Verdict::unknown);
@@ -75,7 +76,7 @@ http::Headers fields(std::initializer_list<std::pair<const char*, const char*>> 
   return headers;
 }
 
-// The three forms of RFC 9110, 5.6.7.
+// RFC 9110, section 5.6.7, defines the three date formats.
 TEST(Answers, RetryAfterIsSecondsOrADate) {
   EXPECT_EQ(retry_after(fields({}), asked_at), std::nullopt);
   EXPECT_EQ(retry_after(fields({{"Retry-After", "120"}}), asked_at), Millis{120'000});
@@ -84,7 +85,8 @@ TEST(Answers, RetryAfterIsSecondsOrADate) {
     EXPECT_EQ(retry_after(fields({{"Retry-After", date}}), asked_at), Millis{60'000}) << date;
   EXPECT_EQ(retry_after(fields({{"Retry-After", "Sun, 06 Nov 1994 08:00:00 GMT"}}), asked_at),
             Millis{0});
-  // By the clock of who says it, which may be wrong.
+  // The delay is computed from the response's own Date header, because the server's clock may be
+  // wrong.
   EXPECT_EQ(retry_after(fields({{"Retry-After", "Sun, 06 Nov 1994 08:50:37 GMT"},
                                 {"Date", "Sun, 06 Nov 1994 08:50:07 GMT"}}),
                         asked_at),

@@ -11,7 +11,8 @@ using testing::HasSubstr;
 
 class DetailsTest : public HttpAdapterTest {
  protected:
-  // The first item as its mapping gets it, or why it becomes a dead letter.
+  // Returns the first item as the mapping would receive it, or the reason why it becomes a dead
+  // letter.
   std::string first_item(const std::string& poll) {
     const auto adapter = make(erp_, R"("poll":[{"type":"order","path":"/orders",)" + poll + "}]");
     const auto page = adapter->fetch("", 10);
@@ -21,7 +22,8 @@ class DetailsTest : public HttpAdapterTest {
     return documents ? json::to_text(documents->front()) : documents.error().message;
   }
 
-  std::map<std::string, std::string> bodies_;  // By target. A number is a status.
+  // The response body for each request target. A number is sent as the HTTP status instead.
+  std::map<std::string, std::string> bodies_;
   std::string version_;
   Counterpart erp_{[this](const http::Request& request) {
     const auto at = bodies_.find(request.target.substr(4));

@@ -7,7 +7,8 @@ namespace {
 
 using Says = Further::Says;
 
-// Of an answer with two items, which stand where "[]" does.
+// Calls further_items() for a response with two items. The "[]" in `body` marks the position of the
+// item list.
 Further of(const std::string& body) {
   const http::Reply reply{.status = 200, .headers = {}, .body = body};
   const std::size_t from = body.find("[]");

@@ -138,12 +138,12 @@ TEST_F(HttpAdapterTest, APageIsCutWithoutLosingItsRest) {
   const auto adapter = make(settings);
   const auto first = adapter->fetch("", 2).value();
   EXPECT_TRUE(first.more);
-  // The same once more, because it was not committed.
+  // The adapter returns the same page again, because its position was not committed.
   EXPECT_EQ(adapter->fetch("", 2).value().messages[0].id, "1");
   inbox_.commit(adapter->fetch("", 2).value());
   inbox_.commit(adapter->fetch(inbox_.position, 2).value());
   EXPECT_THAT(inbox_.order, ElementsAre("1", "2", "3", "4"));
-  // Another object begins the page again; nothing is lost.
+  // Another adapter instance reads the page again from its start, so no message is lost.
   const auto other = make(settings);
   for (int i = 0; i < 3; ++i) inbox_.commit(other->fetch(inbox_.position, 2).value());
   EXPECT_THAT(inbox_.order, ElementsAre("1", "2", "3", "4", "5"));
@@ -233,7 +233,8 @@ TEST_F(HttpAdapterTest, StatusesAreVerdicts) {
   }
 }
 
-// The server behind a proxy that says so may have done all of it.
+// A 5xx response may come from a proxy whose upstream server has applied the operation. The verdict
+// is therefore `unknown`.
 TEST_F(HttpAdapterTest, WhoAsksToComeAgainIsLeftAloneAndLookedUpAfterwards) {
   for (const auto& [status, verdict] :
        {std::pair{429, Verdict::transient}, {500, Verdict::unknown}, {503, Verdict::unknown}}) {
@@ -276,7 +277,7 @@ TEST_F(HttpAdapterTest, WhatWasNotSentDidNotHappenAndWhatWasMayHave) {
   EXPECT_EQ(make(out_settings(url))->apply(shipment()).verdict, Verdict::transient);
   Counterpart silent{[](const http::Request&) { return http::Response{.status = 0}; }};
   EXPECT_EQ(make(out_settings(silent.url()))->apply(shipment()).verdict, Verdict::unknown);
-  // Credentials that cannot be read: nothing was sent.
+  // If the credentials cannot be read, no request is sent, so a retry is safe.
   EXPECT_EQ(
       make(out_settings(silent.url(), R"(,"token_file":"missing")"))->apply(shipment()).verdict,
       Verdict::transient);
@@ -312,7 +313,7 @@ TEST_F(HttpAdapterTest, ABodyMaySayThatThereIsNothing) {
   body = R"({"code":500,"msg":"broken"})";
   EXPECT_EQ(adapter->lookup(shipment()).error().code, Errc::unavailable);
   EXPECT_FALSE(adapter->fetch("", 10));
-  // Without a pointer to an array, an empty answer is none, too.
+  // Even if no JSON pointer to the result list is configured, an empty array means "not found".
   const auto plain = make(R"({"url":")" + erp.url() + R"(","out":[{"type":"shipment",
     "path":"/s","lookup":"/s?ref={key}"}]})");
   body = "[]";
@@ -379,7 +380,8 @@ TEST_F(HttpAdapterTest, TheExampleIsGood) {
   EXPECT_TRUE(made) << to_string(made.error());
 }
 
-// {"value": []} says no, and would read as yes.
+// The response {"value": []} means "not found". Without the setting `lookup_items`, it could be
+// mistaken for the found record, so the lookup fails instead.
 TEST_F(HttpAdapterTest, ALookThatFindsAnEmptyListWantsToKnowWhereItStands) {
   std::string answer;
   Counterpart erp{[&answer](const http::Request&) { return http::json_response(200, answer); }};

@@ -40,7 +40,7 @@ class SessionTest : public HttpAdapterTest {
   }
 
   std::atomic<int> logins_ = 0;
-  std::atomic<int> valid_ = 1;  // the number of the session that is good
+  std::atomic<int> valid_ = 1;  // The number of the only session that the server accepts.
   std::atomic<bool> refuses_ = false;
   std::atomic<bool> lost_by_status_ = false;
   Counterpart erp_{[this](const http::Request& request) { return answer(request); }};
@@ -59,7 +59,7 @@ TEST_F(SessionTest, IsBegunWithTheFirstCallAndRenewedWhenItIsLost) {
     EXPECT_EQ(adapter->apply(order()).verdict, Verdict::done);
     EXPECT_EQ(logins_, valid_);
   }
-  // One that does not last: nothing happened.
+  // The server rejects even a fresh session. The operation was not applied, so it can be retried.
   valid_ = 99;
   EXPECT_EQ(adapter->apply(order()).verdict, Verdict::transient);
 }
@@ -104,7 +104,8 @@ TEST_F(SessionTest, ATokenMayHaveAHeaderOfItsOwn) {
   EXPECT_EQ(header(erp.last(), "X-Api-Key"), "hush");
 }
 
-// Those who have no word for a session that has ended send the login's page, or lead there.
+// Some servers do not report an expired session with 401. They send the login page or redirect to
+// it.
 TEST_F(SessionTest, MayEndInTheMiddleOfAListWithoutAWord) {
   for (const int status : {200, 302, 403, 419}) {
     std::atomic<int> logins = 0;
@@ -127,7 +128,8 @@ TEST_F(SessionTest, MayEndInTheMiddleOfAListWithoutAWord) {
       inbox_.commit(*page);
     }
     EXPECT_THAT(inbox_.order, ElementsAre("1", "2")) << status;
-    // It is forbidden in a new session, too: no login for each question.
+    // The request is also rejected in a fresh session. The adapter must not log in again for every
+    // request.
     for (int i = 0; i < 5; ++i) EXPECT_FALSE(adapter->fetch("", 10));
     EXPECT_EQ(logins, 3) << status;
   }

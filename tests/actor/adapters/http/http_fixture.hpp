@@ -1,4 +1,5 @@
-// A counterpart over HTTP that answers as the test says, and adapters that call it.
+// A fake external system with an HTTP API, whose responses the test defines, and a fixture that
+// creates HTTP adapters for it.
 #pragma once
 
 #include <atomic>
@@ -21,7 +22,7 @@ inline std::string header(const http::Request& request, std::string_view name) {
   return std::string{request.headers.find(name).value_or("")};
 }
 
-// The decoded value of a query parameter; empty if it is absent.
+// Returns the decoded value of a query parameter, or an empty string if it is absent.
 inline std::string query_value(const http::Request& request, std::string_view name) {
   const std::size_t mark = request.target.find('?');
   if (mark == std::string::npos) return {};
@@ -31,7 +32,8 @@ inline std::string query_value(const http::Request& request, std::string_view na
   return {};
 }
 
-// A counterpart: answers as the test says, and remembers what it was asked.
+// A fake external system on a loopback port. It responds by calling the test's function, and
+// records every request. If that function returns the status 0, no response is sent.
 class Counterpart {
  public:
   using Answer = std::function<http::Response(const http::Request&)>;
@@ -47,7 +49,7 @@ class Counterpart {
                                 asked_.push_back(std::move(request));
                               }
                               if (response.status == 0) {
-                                held_.push_back(responder);  // never answered
+                                held_.push_back(responder);  // The client never gets a response.
                                 return;
                               }
                               responder.answer(std::move(response));
@@ -70,7 +72,7 @@ class Counterpart {
   Answer answer_;
   std::mutex mutex_;
   std::vector<http::Request> asked_;
-  std::vector<http::Responder> held_;  // on the server's thread only
+  std::vector<http::Responder> held_;  // Only the server's thread uses this.
   std::unique_ptr<http::Server> server_;
 };
 
@@ -86,6 +88,7 @@ class HttpAdapterTest : public FolderTest {
     EXPECT_TRUE(made) << to_string(made.error());
     return made ? std::move(*made) : nullptr;
   }
+  // Returns the configuration error for these settings, or "accepted" if they are valid.
   std::string told(const std::string& settings) const {
     integration::AdapterContext context;
     context.directory = root_.string();
@@ -93,12 +96,13 @@ class HttpAdapterTest : public FolderTest {
     const auto made = make_http_adapter(context);
     return made ? std::string{"accepted"} : made.error().message;
   }
-  // An adapter for this server, with further settings.
+  // Creates an adapter for `server`. `more` holds additional JSON fields for the settings.
   std::unique_ptr<integration::Adapter> make(const Counterpart& server,
                                              const std::string& more) const {
     return make(R"({"url":")" + server.url() + "\"," + more + "}");
   }
-  // Reads one whole pass into inbox_. Returns the error that ended it, or nothing.
+  // Reads all pages of one poll into `inbox_`. Returns the error message, or an empty string on
+  // success.
   std::string read_pass(integration::Adapter& adapter) {
     for (int i = 0; i < 100; ++i) {
       const auto page = adapter.fetch(inbox_.position, 100);

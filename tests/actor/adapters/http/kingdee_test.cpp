@@ -1,5 +1,5 @@
-// The shipped example for 金蝶云星空 (Kingdee Cloud) against a stand-in that answers as public
-// descriptions of its WebAPI say. No real one was there.
+// Tests the example definition for Kingdee Cloud (金蝶云星空) against a fake server. The fake
+// follows public descriptions of the WebAPI, and has not been compared with a real installation.
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -18,7 +18,8 @@ using testing::HasSubstr;
 using testing::SizeIs;
 
 const std::string number_in_use =
-    "\xe8\xbf\x9d\xe5\x8f\x8d\xe5\xad\x97\xe6\xae\xb5\xe5\x94\xaf\xe4\xb8\x80\xe6\x80\xa7";  // 唯一
+    // The UTF-8 bytes spell 违反字段唯一性, which means "violates field uniqueness".
+    "\xe8\xbf\x9d\xe5\x8f\x8d\xe5\xad\x97\xe6\xae\xb5\xe5\x94\xaf\xe4\xb8\x80\xe6\x80\xa7";
 
 class K3Cloud {
  public:
@@ -48,8 +49,9 @@ class K3Cloud {
     rows_.push_back(std::move(row));
   }
 
-  std::size_t rows_at_once = 5;                   // whatever Limit says
-  std::map<std::string, std::string> deliveries;  // number -> state
+  // The most rows in one response, regardless of the request's Limit.
+  std::size_t rows_at_once = 5;
+  std::map<std::string, std::string> deliveries;  // Maps each delivery number to its state.
   int logins = 0;
 
  private:
@@ -139,7 +141,7 @@ class KingdeeTest : public HttpAdapterTest {
     std::ifstream file{"tests/system/examples/samples/kingdee/" + name};
     return {std::istreambuf_iterator<char>{file}, {}};
   }
-  // Orders of three lines each.
+  // Adds `count` orders with three lines each.
   void add_orders(int count) {
     const Value row = *json::find(json_of(sample("kingdee_order.json")), "/rows/0");
     for (int order = 1; order <= count; ++order)
@@ -213,7 +215,8 @@ TEST_F(KingdeeTest, ADeliveryIsSavedSubmittedAndApprovedOnce) {
     EXPECT_EQ(erp->apply(effect).verdict, Verdict::done) << made.type;
     EXPECT_EQ(k3_.deliveries["S-17"], states[i]);
     EXPECT_TRUE(erp->lookup(effect).value()) << made.type;
-    // Its answer was lost, say: it is looked for, not saved again.
+    // A retry, as after a lost response, reports a conflict. The hub then looks the delivery up
+    // instead of saving it again.
     if (i == 0) {
       EXPECT_EQ(erp->apply(effect).verdict, Verdict::conflict);
     }

@@ -11,7 +11,8 @@ using testing::HasSubstr;
 
 class OperationTest : public HttpAdapterTest {
  protected:
-  // What a lookup with these settings makes of this response.
+  // Runs a lookup with the settings `lookup` against a server that returns `response`. Returns
+  // "applied", "absent" or "unknown".
   std::string outcome(const std::string& lookup, const std::string& response) const {
     Counterpart erp{
         [&response](const http::Request&) { return http::json_response(200, response); }};
@@ -184,7 +185,7 @@ TEST_F(OperationTest, AReadFindsTheOneObjectToChange) {
   }
 }
 
-// Each reading is a minute later than the one before.
+// A clock that advances by one minute each time it is read.
 class RacingClock final : public sys::Clock {
  public:
   MonotonicTime monotonic() const override {

@@ -13,7 +13,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::SizeIs;
 
-// Stands still until it is moved.
+// A clock that changes only when the test calls advance().
 class StillClock final : public sys::Clock {
  public:
   MonotonicTime monotonic() const override { return MonotonicTime{} + Millis{millis_}; }
@@ -24,11 +24,11 @@ class StillClock final : public sys::Clock {
   std::atomic<std::int64_t> millis_{1'795'000'000'000};
 };
 
-// A shop with numbered rows, which it gives ten at a time.
+// A fake shop API that returns numbered rows in pages of ten.
 class Shop {
  public:
   enum class Says : std::uint8_t { link, nothing, cursor } says = Says::nothing;
-  std::string last = "2026-12-01T10:00:00Z";  // when the newest row changed
+  std::string last = "2026-12-01T10:00:00Z";  // The time of the latest change to a row.
 
   void put(int first, int last_row) {
     for (int i = first; i <= last_row; ++i) rows_.push_back(i);
@@ -72,7 +72,8 @@ class PagesTest : public HttpAdapterTest {
     return make(R"({"url":")" + shop.url() + R"(","poll":[{"type":"order","path":"/orders")" +
                 more + "}]}");
   }
-  // Until all pages are through once: without `since`, everything comes again with the next poll.
+  // Reads all pages once, and then stops. Without the setting `since`, the next poll would return
+  // every row again.
   static void read_all(integration::Adapter& adapter, Inbox& inbox, std::size_t at_once = 100) {
     for (int i = 0; i < 100; ++i) {
       const auto page = adapter.fetch(inbox.position, at_once);
@@ -109,7 +110,7 @@ TEST_F(PagesTest, PagesAreAskedForByNumberOffsetOrCursor) {
   }
 }
 
-// A row that is deleted from what was read moves all others by one.
+// Deleting a row from a page that was already read shifts all later rows by one position.
 TEST_F(PagesTest, RowsThatMoveWhileTheyAreReadAreNotLost) {
   shop_.put(1, 25);
   const auto adapter = polling(erp_, R"(,"paging":"offset")");
@@ -120,7 +121,7 @@ TEST_F(PagesTest, RowsThatMoveWhileTheyAreReadAreNotLost) {
               HasSubstr("the order of the rows changed"));
   read_all(*adapter, inbox_);
   EXPECT_EQ(inbox_.order.size(), 25U);
-  // One that comes in between moves them the other way.
+  // Inserting a row shifts the later rows in the other direction.
   inbox_.commit(adapter->fetch(inbox_.position, 100).value());
   shop_.rows().insert(shop_.rows().begin(), 99);
   read_all(*adapter, inbox_);
@@ -159,7 +160,7 @@ TEST_F(PagesTest, ALinkThatLeadsBackIsTroubleThatStays) {
     EXPECT_THAT(adapter->fetch(inbox_.position, 10).error().message,
                 HasSubstr("a page that was already read"));
   EXPECT_EQ(asked, 3);
-  id = 2;  // what is new is taken nevertheless
+  id = 2;  // The adapter still accepts an unseen item on the repeated page.
   const auto news = adapter->fetch(inbox_.position, 10);
   ASSERT_TRUE(news) << news.error().message;
   inbox_.commit(*news);
@@ -183,7 +184,7 @@ TEST_F(PagesTest, ACircleOfSeveralPagesIsFound) {
   EXPECT_TRUE(found);
 }
 
-// What changes while many pages are read may stand on one that was read before.
+// A row on a page that was already read may change while the later pages are being read.
 TEST_F(PagesTest, TheNextQuestionGoesBackByTheTimeThePagesTook) {
   StillClock clock;
   shop_.says = Shop::Says::link;
@@ -207,9 +208,10 @@ TEST_F(PagesTest, TheNextQuestionGoesBackByTheTimeThePagesTook) {
   EXPECT_EQ(erp_.last().target, "/api/orders?since=2026-12-01T09%3A49%3A00Z");
 }
 
-// One that changes goes to the end of such a list and moves all others.
+// In a list that is sorted by change time, a changed row moves to the end and shifts the other
+// rows.
 TEST_F(PagesTest, AListSortedByChangeIsAskedForByTime) {
-  std::vector<std::pair<std::string, int>> rows;  // time and id
+  std::vector<std::pair<std::string, int>> rows;  // The change time and the ID of each row.
   for (int i = 10; i < 40; ++i) rows.emplace_back("2026-12-01T10:" + std::to_string(i) + ":00Z", i);
   Counterpart erp{[&](const http::Request& request) {
     const auto query =
@@ -250,7 +252,7 @@ TEST_F(PagesTest, AQuestionMayStandInABodyAndRowsGetNames) {
   EXPECT_EQ(erp.last().body.view(),
             R"({"fields":"name,number,quantity","start":0,"filter":"changed >= '0' and x"})");
   EXPECT_EQ(inbox_.taken.begin()->second, R"({"name":"A","number":"1","quantity":5})");
-  // A value cannot end the text that it stands in.
+  // A quote in a value is escaped, so that it cannot end the string literal in the filter.
   static_cast<void>(adapter->fetch(inbox_.position, 10));
   EXPECT_THAT(std::string{erp.last().body.view()}, HasSubstr("changed >= 'O''2' and x"));
 }
@@ -262,7 +264,7 @@ TEST_F(PagesTest, ARowWithOtherColumnsIsNotGuessedAt) {
               HasSubstr("a row has 1 column, but the setting 'columns' lists 2"));
 }
 
-// Ten rows at a time: three lines an order, so that every page but the last ends within one.
+// A page has ten rows and an order has three, so a page can end in the middle of an order.
 TEST_F(PagesTest, RowsOfOneThingComeTogetherThoughTheyLieOnTwoPages) {
   std::vector<std::string> rows;
   for (int order = 1; order <= 12; ++order)

@@ -1,4 +1,4 @@
-// The ways in which interfaces page, and how their lists end.
+// Tests the pagination styles of HTTP APIs, and how the adapter detects the end of a list.
 #include <algorithm>
 
 #include "runtime/http/target.hpp"
@@ -10,7 +10,7 @@ namespace {
 using testing::HasSubstr;
 using testing::SizeIs;
 
-// What was asked for, by name.
+// The query parameters of a request, by name.
 class Asked {
  public:
   explicit Asked(const http::Request& request) {
@@ -27,7 +27,7 @@ class Asked {
   std::map<std::string, std::string> all_;
 };
 
-// [{"id":3},{"id":4}]
+// Returns a JSON array of rows. For example, rows(3, 5) is [{"id":3},{"id":4}].
 std::string rows(std::size_t from, std::size_t to) {
   std::string text;
   for (std::size_t id = from; id < to; ++id)
@@ -37,7 +37,8 @@ std::string rows(std::size_t from, std::size_t to) {
 
 class PagingTest : public HttpAdapterTest {
  protected:
-  // All that comes until the list is through, or the trouble that shows before.
+  // Reads the entire list into `inbox_`. Returns the first error message, or an empty string on
+  // success.
   std::string read(const Counterpart::Answer& answer, const std::string& poll) {
     Counterpart erp{answer};
     const auto adapter = make(R"({"url":")" + erp.url() +
@@ -100,7 +101,7 @@ TEST_F(PagingTest, AnEmptyPageIsNotTheLastIfItSaysSo) {
   EXPECT_THAT(inbox_.order, SizeIs(3));
 }
 
-// Behind the last page some give it again.
+// Some APIs return the last page again when the client requests a page after it.
 TEST_F(PagingTest, TheLastPageMayComeAgain) {
   for (const std::size_t pages : {1U, 3U}) {
     for (const bool tells : {true, false}) {
@@ -145,7 +146,8 @@ TEST_F(PagingTest, TheTotalEndsTheListAndIsHeldTo) {
   }
 }
 
-// The counterpart numbers its rows, and then leaves out what the reader may not see.
+// The external system applies the offset first, and then removes the rows that the user may not
+// see.
 TEST_F(PagingTest, AShortPageIsNotTheLast) {
   const auto answer = [](const http::Request& request) {
     const std::size_t from = Asked{request}.number("offset", 0);
@@ -159,7 +161,7 @@ TEST_F(PagingTest, AShortPageIsNotTheLast) {
   EXPECT_THAT(inbox_.order, SizeIs(32));
 }
 
-// Of rows that show their age, say, the content is another one each time.
+// A row's content can differ in every response, for example if the row includes its own age.
 TEST_F(PagingTest, RowsAreKnownByTheirId) {
   std::atomic<int> asked = 0;
   const auto answer = [&asked](const http::Request& request) {
@@ -175,7 +177,7 @@ TEST_F(PagingTest, RowsAreKnownByTheirId) {
   EXPECT_THAT(inbox_.order, SizeIs(25));
 }
 
-// Whoever forgets the setting reads one page for ever.
+// If the operator forgot to configure paging, the adapter would read only the first page forever.
 TEST_F(PagingTest, MoreThanIsReadIsTroubleThatStaysWhileTheDataFlows) {
   std::atomic<int> id = 1;
   const auto answer = [&id](const http::Request&) {
@@ -197,7 +199,8 @@ TEST_F(PagingTest, MoreThanIsReadIsTroubleThatStaysWhileTheDataFlows) {
   EXPECT_THAT(inbox_.order, SizeIs(2)) << "news come all the same";
 }
 
-// The oldest changes first: each question by time brings the next ones.
+// The server returns the oldest changes first, so each request with a later `since` gets the next
+// ones.
 TEST_F(PagingTest, AListThatIsReadByTimeNeedsNoPages) {
   const auto answer = [](const http::Request& request) {
     const bool first = request.target.find("since") == std::string::npos;

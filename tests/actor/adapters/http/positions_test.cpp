@@ -1,4 +1,4 @@
-// What moves a poll's read position, and what must not.
+// Tests which events advance the read position of an HTTP poll, and which must not.
 #include <algorithm>
 #include <numeric>
 
@@ -11,7 +11,7 @@ using testing::Contains;
 using testing::HasSubstr;
 using testing::SizeIs;
 
-// A list with ten items a page, which accepts only offsets that are multiples of ten.
+// Serves a list in pages of ten items. The server accepts only offsets that are multiples of ten.
 class MovingListTest : public HttpAdapterTest {
  protected:
   http::Response answer(const http::Request& request) {
@@ -31,7 +31,7 @@ class MovingListTest : public HttpAdapterTest {
     return http::json_response(200, R"({"value":[)" + items + "]" +
                                         (from + 10 < ids_.size() ? next : R"(,"more":false})"));
   }
-  // Reads one pass. `change` happens after the first page.
+  // Reads a list of `count` items once, and calls `change` after the first page.
   std::string read_while(std::size_t count, const std::string& paging,
                          std::function<void()> change) {
     ids_.resize(count);

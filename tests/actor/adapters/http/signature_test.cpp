@@ -27,7 +27,7 @@ class SignatureTest : public testing::Test {
   SignatureRules rules_;
 };
 
-// The example of the specification (Standard Webhooks 1.0.0, "Signature scheme").
+// The values are from the example in Standard Webhooks 1.0.0, section "Signature scheme".
 TEST_F(SignatureTest, OfIdTimeAndBodyWithAKeyInBase64) {
   rules_.keys = keys_in("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw\n");
   rules_.header = "webhook-signature";

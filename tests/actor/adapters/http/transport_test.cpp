@@ -16,7 +16,8 @@ using testing::HasSubstr;
 
 constexpr Millis transport_patience{60'000};
 
-// Answers the first request on each connection, and closes it on the second without an answer.
+// A server that responds to the first request on each connection. At the second request, it closes
+// the connection without a response.
 class ForgetfulServer {
  public:
   ForgetfulServer() {

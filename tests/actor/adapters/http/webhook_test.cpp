@@ -62,7 +62,7 @@ TEST_F(WebhookTest, IsAnsweredOnceItIsCommitted) {
   EXPECT_EQ(page.messages[0].type, "order");
   EXPECT_EQ(page.messages[0].subject, "A");
   EXPECT_EQ(answer.wait_for(Millis{50}), std::future_status::timeout);
-  // Not acknowledged: it comes again.
+  // The message has not been acknowledged, so the adapter returns it again.
   EXPECT_THAT(adapter_->fetch("", 10).value().messages, SizeIs(1));
   ASSERT_TRUE(adapter_->acknowledge(page.position));
   EXPECT_EQ(answer.get(), 202);
@@ -73,7 +73,8 @@ TEST_F(WebhookTest, IsSentAwayWhenTheCommitTakesTooLong) {
   auto answer = send(call(R"({"id":"A"})", now(), "key"));
   const auto page = fetch_news();
   EXPECT_EQ(answer.get(), 503);
-  // It may be committed nevertheless; what comes again is a duplicate, and is answered.
+  // The message may still be committed after the 503. The sender's retry is then a duplicate, and
+  // gets a success response.
   inbox_.commit(page);
   ASSERT_TRUE(adapter_->acknowledge(page.position));
   answer = send(call(R"({"id":"A"})", now(), "key"));
@@ -157,7 +158,7 @@ TEST_F(WebhookTest, AttributesInHeadersAreDecoded) {
   EXPECT_EQ(page.messages[0].type, "100%");
   ASSERT_TRUE(adapter_->acknowledge(page.position));
   EXPECT_EQ(answer.get(), 202);
-  binary.headers[1].second = "%C0%A0";  // too long a form of a space
+  binary.headers[1].second = "%C0%A0";  // This is an overlong UTF-8 encoding of a space.
   EXPECT_EQ(send(binary).get(), 400);
 }
 
@@ -186,7 +187,8 @@ class SenderTest : public WebhookTest {
     EXPECT_EQ(answer.get(), status);
     return page.messages.empty() ? integration::RawMessage{} : page.messages[0];
   }
-  // openssl dgst -sha256 -hmac hush -binary | base64
+  // A request body and its signature. In base64, the signature equals the output of `openssl dgst
+  // -sha256 -hmac hush -binary | base64`.
   const std::string body_ = R"({"id": 1017})";
   const std::string hex_ = tls::hmac_sha256_hex("hush", body_);
   std::string base64_of_hex() const {
@@ -220,7 +222,8 @@ TEST_F(SenderTest, WooCommerceWithItsPing) {
                  200);
   };
   EXPECT_EQ(delivered("d1").type, "order.updated");
-  // What returns to an earlier state holds again; what is sent twice is the same.
+  // The same body with another delivery ID is accepted, because a record may return to an earlier
+  // state. Only a repeated delivery ID is a duplicate.
   delivered("d2");
   EXPECT_EQ(inbox_.duplicates, 0U);
   delivered("d2");
@@ -255,7 +258,7 @@ TEST_F(SenderTest, StandardWebhooksTellTheirTypeInTheBody) {
   EXPECT_EQ(message.id, "m-1");
 }
 
-// Before they send anything, many want a word of theirs back.
+// Many senders first verify the endpoint with a challenge value, which the receiver must echo.
 TEST_F(SenderTest, WhoAsksWhetherAnybodyListensHearsHisOwnWord) {
   start_for("plain");
   const auto ask = [this](http::Method method, const std::string& target, const std::string& body) {

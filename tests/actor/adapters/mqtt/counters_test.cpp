@@ -1,4 +1,5 @@
-// From the bytes of an edge node to the totals that the hub would store.
+// Tests the entire path from the payloads of a Sparkplug edge node to the counter totals that the
+// hub would store.
 #include "actors/adapters/mqtt/counters.hpp"
 
 #include <sstream>
@@ -41,7 +42,8 @@ Metric instance_of(std::string name, std::vector<Metric> members) {
 }
 
 struct CountersTest : testing::Test {
-  // Starts the adapter from its position, as after a failover. It asks for a rebirth.
+  // Restarts the adapter from its stored position, as after a failover. The adapter then requests a
+  // Sparkplug rebirth from the edge node.
   void restart() {
     const ArrivalPosition saved = parse_arrival_position(position).value();
     host = SparkplugHost{saved.sessions, Millis{1000}};
@@ -83,13 +85,14 @@ struct CountersTest : testing::Test {
     ++bd_seq;
     birth(std::move(metrics));
   }
-  // Release 0.5 keeps the position, but not its extension.
+  // Simulates a rollback to release 0.5 and another upgrade. Release 0.5 keeps the read position
+  // but drops its extension.
   void roll_back_and_upgrade() {
     position = integration::split_position(position).position;
     restart();
   }
 
-  // The highest count of each session, added up.
+  // Returns the sum of the highest count of each session.
   int total() const {
     std::map<std::string, int> sessions;
     for (const auto& message : messages) {
@@ -348,7 +351,8 @@ struct OrderChangeTest : CountersTest {
     if (name == "o" || name == "m") return text_metric(name, value);
     return count_metric(name, static_cast<std::uint32_t>(std::stoul(value)));
   }
-  // Each word is a message, such as "oB,g0" for the order B with no good pieces.
+  // Sends one message for each word of `script`. For example, "oB,g0" reports the order B with 0
+  // good pieces.
   void play(const std::string& script, bool fails_over = false) {
     position.clear();
     messages.clear();
@@ -371,7 +375,7 @@ struct OrderChangeTest : CountersTest {
       say("DDATA", changed);
     }
   }
-  // The highest sum of good and scrap of each order.
+  // Returns, for each order, the highest reported sum of good and scrap pieces.
   std::string credited() const {
     std::map<std::string, int> orders;
     for (const auto& message : messages) {
@@ -488,7 +492,7 @@ TEST_F(OrderChangeTest, ARunningCounterThatReturnsFromZeroIsReported) {
       play(script, fails_over);
       EXPECT_EQ(credited(), expected) << script;
       EXPECT_THAT(letters, IsEmpty()) << script;
-      // A failover may lose the notice, but it must cause no other.
+      // A failover may lose this notice, but must not cause a different one.
       EXPECT_THAT(board.all, testing::Each(std::string{"counter_returned p/e/d A"})) << script;
       if (fails_over) continue;
       EXPECT_THAT(board.all, testing::ElementsAre("counter_returned p/e/d A")) << script;

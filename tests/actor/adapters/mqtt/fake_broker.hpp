@@ -1,5 +1,6 @@
-// An MQTT 3.1.1 broker on loopback for one client at a time, which notes what it hears and says
-// what the test wants. It keeps nothing and distributes nothing.
+// A fake MQTT 3.1.1 broker on a loopback port, which serves one client at a time. It records the
+// packets that it receives, and publishes the messages that the test gives it. It neither stores
+// nor forwards a client's messages.
 #pragma once
 
 #include <chrono>
@@ -25,15 +26,16 @@ struct Published {
   bool retained = false;
 };
 
+// Everything that the broker has received from its clients.
 struct Heard {
-  std::vector<bool> clean_sessions;  // of each connection
+  std::vector<bool> clean_sessions;  // The clean-session flag of each connection.
   std::vector<Published> published;
-  int acknowledged = 0;  // messages of ours
+  int acknowledged = 0;  // The number of the broker's messages that clients have acknowledged.
 };
 
 class FakeBroker {
  public:
-  // `kept`: is told to each client that subscribes.
+  // `kept` is a retained message. The broker sends it to each client that subscribes to its topic.
   explicit FakeBroker(std::optional<Published> kept = std::nullopt) : kept_{std::move(kept)} {
     sockaddr_in address{};
     address.sin_family = AF_INET;
@@ -46,7 +48,7 @@ class FakeBroker {
     port_ = ntohs(address.sin_port);
     thread_ = std::thread{[this] { serve(); }};
   }
-  // The clients must be gone.
+  // All clients must have disconnected.
   ~FakeBroker() {
     ::shutdown(listener_, SHUT_RDWR);
     thread_.join();
@@ -57,12 +59,14 @@ class FakeBroker {
 
   int port() const { return port_; }
 
+  // Publishes a message to the connected client.
   void say(const std::string& topic, const std::string& payload) {
     const std::lock_guard lock{mutex_};
     send(publication({topic, payload}));
   }
 
-  // Whether that is so of what was heard, now or soon.
+  // Waits up to ten seconds until the received packets satisfy the predicate. Returns false on
+  // timeout.
   bool hears(const std::function<bool(const Heard&)>& what) {
     std::unique_lock lock{mutex_};
     return news_.wait_for(lock, std::chrono::seconds{10}, [&] { return what(heard_); });
@@ -86,12 +90,12 @@ class FakeBroker {
     } while (left > 0);
     return head + body;
   }
-  // With QoS 1.
+  // Encodes a PUBLISH packet with QoS 1.
   static std::string publication(const Published& message) {
     return packet(0x32 | (message.retained ? 1 : 0),
                   text(message.topic) + std::string{"\0\1", 2} + message.payload);
   }
-  // Takes a text with its length from the front.
+  // Removes a length-prefixed string from the front of `body` and returns it.
   static std::string take_text(std::string& body) {
     const std::size_t size =
         static_cast<unsigned char>(body.at(0)) * 256U + static_cast<unsigned char>(body.at(1));
@@ -153,7 +157,7 @@ class FakeBroker {
       case 4:  // PUBACK
         ++heard_.acknowledged;
         return;
-      case 8:  // SUBSCRIBE, one filter at a time
+      case 8:  // SUBSCRIBE, which must have only one topic filter
         send(packet(0x90, body.substr(0, 2) + '\1'));
         if (kept_ && body.find(kept_->topic) != std::string::npos) send(publication(*kept_));
         return;

@@ -1,4 +1,5 @@
-// What a broker hears of the adapter. With a real one: tests/system/integration/mosquitto.
+// Tests the packets that the MQTT adapter sends to a fake broker. The tests with a real broker are
+// in tests/system/integration/mosquitto.
 #include "actors/adapters/mqtt/mqtt_adapter.hpp"
 
 #include <algorithm>
@@ -29,7 +30,8 @@ std::unique_ptr<integration::Adapter> adapter_at(const FakeBroker& broker,
   return std::move(*adapter);
 }
 
-// Lets the adapter work until it says something like that; for some seconds at most.
+// Polls the adapter until it has published a message that matches the predicate. Returns false if
+// that does not happen within a few seconds.
 bool comes_to_say(integration::Adapter& adapter, FakeBroker& broker,
                   const std::function<bool(const Published&)>& what) {
   const auto is_said = [&] {
@@ -57,7 +59,8 @@ TEST(MqttAdapter, ReportsAloneMayBeKeptByTheBroker) {
   EXPECT_FALSE(broker.heard().clean_sessions.at(0));
 }
 
-// Nodes believe no host whose time is behind what they heard.
+// Sparkplug edge nodes ignore a host's state message if its timestamp is older than that of the
+// last one they received.
 TEST(MqttAdapter, ItsStateIsLaterThanThatOfAHostWithAFasterClock) {
   FakeBroker broker{
       Published{state_topic, R"({"online":false,"timestamp":9000000000000})", 1, true}};
@@ -73,7 +76,7 @@ TEST(MqttAdapter, TheConnectionIsKeptWhileTheHubCommits) {
   const auto adapter = adapter_at(broker, sparkplug);
   ASSERT_TRUE(adapter->fetch("", 10));
   broker.say("spBv1.0/p/NDATA/e", encode_payload({1, 1, {}}));
-  // Nobody calls the adapter.
+  // The adapter must acknowledge the message without any further call to fetch().
   EXPECT_TRUE(broker.hears([](const Heard& heard) { return heard.acknowledged > 0; }));
 }
 

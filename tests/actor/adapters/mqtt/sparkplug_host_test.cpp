@@ -8,7 +8,8 @@ namespace {
 using Kind = SparkplugEvent::Kind;
 using Events = std::vector<SparkplugEvent>;
 
-// A node "p/e" with a device "d", as it would speak; and the host that hears it.
+// Simulates the Sparkplug edge node "p/e" with its device "d", and passes their messages to a
+// SparkplugHost.
 struct Plant {
   SparkplugHost host{{}, Millis{1000}};
   std::uint64_t bd_seq = 0;
@@ -61,7 +62,7 @@ TEST(SparkplugHost, AGapAsksForARebirthAndTrustsNothingUntilThen) {
   Plant plant;
   plant.nbirth();
   plant.dbirth(0);
-  ++plant.seq;  // lost
+  ++plant.seq;  // Skipping a sequence number simulates a lost message.
   EXPECT_TRUE(plant.ddata(7).empty());
   EXPECT_TRUE(plant.ddata(8).empty());
   EXPECT_EQ(plant.host.gaps(), 1u);
@@ -106,7 +107,8 @@ TEST(SparkplugHost, DeathEndsTheSessionOfItsOwnBirthOnly) {
   EXPECT_EQ(deaths[1].kind, Kind::death);
   EXPECT_TRUE(plant.due().empty()) << "the dead are not asked";
   EXPECT_TRUE(plant.ddata(1).empty());
-  // A node that does not count its connections: after a death, the same number is another session.
+  // Some edge nodes never increment bdSeq. After a death message, the same number must therefore
+  // start another session.
   plant.nbirth();
   EXPECT_NE(to_string(plant.dbirth(0).at(0).session), to_string(deaths[1].session));
 }
@@ -193,7 +195,7 @@ TEST(SparkplugHost, EveryValueOfAMessageIsAState) {
   Plant plant;
   plant.nbirth();
   plant.say("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
-  // The counter starts again with the next order.
+  // The counter restarts at zero with the next order.
   const auto events = plant.say("DDATA", true,
                                 plant.payload({at("Good", 8, 2000), at("Good", 9, 2100),
                                                at("Order", 2, 2200), at("Good", 0, 2200)}));
@@ -233,7 +235,8 @@ TEST(SparkplugHost, ADeathIsNeverOlderThanTheNodesLastMessage) {
   Plant plant;
   plant.nbirth();
   const std::uint64_t born = plant.dbirth(0).at(0).time;
-  plant.time = 900;  // The will was written before the node connected.
+  // The death message is an MQTT last will, so its timestamp is from before the node connected.
+  plant.time = 900;
   EXPECT_EQ(plant.ndeath(0).at(1).time, born);
 }
 

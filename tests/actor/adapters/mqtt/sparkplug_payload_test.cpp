@@ -49,8 +49,9 @@ TEST(SparkplugPayload, ComesBackAsItWas) {
   EXPECT_TRUE(std::holds_alternative<std::monostate>(decoded->metrics[1].raw));
 }
 
-// By hand: time 1; a metric "n" with alias 3, Int32, metadata (which is skipped) and the value -2;
-// sequence number 9.
+// The bytes are written out without the encoder. They hold the timestamp 1, one metric and the
+// sequence number 9. The metric has the name "n", the alias 3, the type Int32, metadata that the
+// decoder skips, and the value -2.
 TEST(SparkplugPayload, ReadsBytesByTheSpecification) {
   const std::string metric =
       "\x0A\x01n\x10\x03\x20\x03" + std::string("\x42\x00", 2) + "\x50\xFE\xFF\xFF\xFF\x0F";
@@ -79,7 +80,8 @@ TEST(SparkplugPayload, ValuesKeepTheirMeaning) {
   EXPECT_EQ(text(std::string{"a"}, DataType::string), "\"a\"");
 }
 
-// A field with a length, which must be below 128. The tag is given as its bytes.
+// Encodes a length-delimited protobuf field. `tag` holds the encoded tag, and `content` must be
+// shorter than 128 bytes.
 std::string wire_field(const std::string& tag, const std::string& content) {
   return tag + static_cast<char>(content.size()) + content;
 }

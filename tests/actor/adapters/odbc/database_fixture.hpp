@@ -1,4 +1,4 @@
-// An odbc adapter that is connected to an embedded database.
+// A test fixture with an odbc adapter that is connected to an embedded database.
 #pragma once
 
 #include <memory>
@@ -40,7 +40,8 @@ class DatabaseTest : public FolderTest {
       return step.starts_with(beginning) ? failure : DriverFailure{};
     };
   }
-  // Runs `work` while every step after the first `steps` fails. Returns whether one failed.
+  // Runs `work` while every database step after the first `steps` fails. Returns whether any step
+  // failed.
   template <class Work>
   bool loses_link_after(int steps, Work work) {
     database_.on_step = [&steps](const std::string&) {

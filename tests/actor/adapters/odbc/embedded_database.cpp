@@ -68,7 +68,8 @@ sqlite3* open_sqlite(const std::string& path) {
   return session;
 }
 
-// Only values may have characters outside ASCII. SQLite converts those.
+// Narrows each character to one byte. That is enough because only parameter values may contain
+// non-ASCII characters, and SQLite converts those itself.
 std::string from_wide(const SQLWCHAR* wide) {
   std::string text;
   for (; *wide != 0; ++wide) text += static_cast<char>(*wide);
@@ -80,7 +81,8 @@ SQLRETURN put_wide(std::string_view text, void* buffer) {
   return SQL_SUCCESS;
 }
 
-// An environment, a connection or a statement.
+// The object that an ODBC handle points to. It represents an environment, a connection or a
+// statement.
 struct Handle {
   struct Argument {
     bool is_binary;
@@ -111,10 +113,11 @@ struct Handle {
   sqlite3_stmt* statement = nullptr;
   DriverFailure failure;
   std::vector<Argument> arguments;
-  std::string batch;  // the statements that have not run yet
+  std::string batch;  // The statements that have not run yet.
   int state = SQLITE_DONE;
   bool has_fetched = false;
-  std::map<int, SQLLEN> bytes_read;  // of each cell of the current row
+  // The number of bytes already read from each cell of the current row.
+  std::map<int, SQLLEN> bytes_read;
 };
 
 Handle& handle_of(SQLHANDLE handle) {

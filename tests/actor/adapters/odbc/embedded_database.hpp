@@ -1,9 +1,13 @@
-// An SQLite database behind the ODBC functions, which replace the driver manager's in this program.
-// It translates each dialect, so it tests the adapter's logic, but not whether a real server
-// accepts the SQL. A procedure is a table that receives the arguments of each call. A type with the
-// prefix "text ", such as "text decimal(9,2)", keeps all digits. The clock shows
-// 2026-01-15T12:00:00, and the narrow columns of SQL Server and Oracle lack the character 中. One
-// thread at a time.
+// A fake ODBC driver for tests, which stores its data in SQLite. Its ODBC functions replace those
+// of the driver manager in the test program. Only one thread may use it at a time.
+//
+// The fake translates each product's SQL dialect to SQLite. It therefore tests the adapter's logic,
+// but not whether a real server accepts the SQL. It has these conventions:
+//
+// - A stored procedure is a table that receives the arguments of each call.
+// - A column type with the prefix "text ", such as "text decimal(9,2)", keeps all digits.
+// - The database's clock always shows 2026-01-15T12:00:00.
+// - The non-Unicode columns of SQL Server and Oracle cannot store the character 中.
 #pragma once
 
 #include <functional>
@@ -16,7 +20,7 @@ struct sqlite3;
 
 namespace mainstay::adapters::odbc {
 
-// At most one may exist, and it must outlive its connections.
+// At most one instance may exist at a time, and it must outlive its connections.
 class EmbeddedDatabase {
  public:
   explicit EmbeddedDatabase(const std::string& file);
@@ -24,16 +28,19 @@ class EmbeddedDatabase {
   EmbeddedDatabase(const EmbeddedDatabase&) = delete;
   EmbeddedDatabase& operator=(const EmbeddedDatabase&) = delete;
 
-  // Runs SQL as the external system. In the result, "|" separates cells and ";" ends each row.
+  // Runs SQL directly, as the external system would. In the result, "|" separates cells and ";"
+  // ends each row.
   std::string run(const std::string& sql);
 
   const std::string path;
   std::string product = "PostgreSQL";
-  std::string last_login;  // the connection string
-  // Regular expressions and their replacements, which apply before the translation.
+  std::string last_login;  // The connection string of the last login.
+  // Regular expressions and their replacements. They are applied to each statement before its
+  // dialect is translated.
   std::map<std::string, std::string> rewrites;
-  // Is called with "connect", before each statement, and with "committed" before the reply to a
-  // commit. A result with an SQLSTATE makes that step fail.
+  // A hook for injecting failures. It is called with "connect" at login, with the text of each
+  // statement before it runs, and with "committed" before the reply to a commit. If the result has
+  // an SQLSTATE, that step fails.
   std::function<DriverFailure(const std::string&)> on_step;
 
  private:

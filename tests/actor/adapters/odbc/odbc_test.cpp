@@ -1,4 +1,4 @@
-// The parts of the odbc adapter that need no database.
+// Tests the parts of the odbc adapter that need no database.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// What the odbc adapter reads from tables that change.
+// Tests how the odbc adapter polls tables that change.
 #include <string>
 #include <utility>
 
@@ -26,7 +26,8 @@ class OdbcPoll : public DatabaseTest {
             const std::string& key = "'id'") {
     start("[[poll]]\ntype = 'o'\ntable = 'orders'\nkey = " + key + "\n" + mode + more);
   }
-  // The IDs of the messages that are new to the hub, read in pages of two.
+  // Reads everything in pages of two, and returns the IDs of the messages that the hub had not seen
+  // before.
   std::string news() {
     inbox_.drain(*adapter_, 2);
     std::string ids;
@@ -170,7 +171,7 @@ TEST_F(OdbcPoll, ReadsAgainWhenARowAppearsBehindTheOverlap) {
   EXPECT_EQ(news(), "o/1 o/2");
   add("(3, 50)");
   EXPECT_EQ(news(), "o/3");
-  add("(4, 0)");  // A placeholder does not mean that the counter was reset.
+  add("(4, 0)");  // The version 0 is a placeholder, and does not mean that the counter was reset.
   EXPECT_EQ(news(), "o/4");
 }
 

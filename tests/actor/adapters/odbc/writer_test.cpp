@@ -1,4 +1,5 @@
-// The odbc adapter writes each operation once and exactly, or not at all.
+// Tests that the odbc adapter writes each outbound operation either once with its exact values, or
+// not at all.
 #include <string>
 
 #include <fmt/format.h>
@@ -40,7 +41,8 @@ class OdbcWrite : public DatabaseTest {
                                     const std::string& document = R"({"n":5})") {
     return {key, "move", "dock", json_of(document)};
   }
-  // The verdict, followed by the receipt or the reason.
+  // Applies an operation. Returns the verdict, followed by the receipt or the reason for the
+  // failure.
   std::string apply(const std::string& key, const std::string& document = R"({"n":5})") {
     const auto result = adapter_->apply(effect(key, document));
     return fmt::format(
@@ -160,7 +162,8 @@ TEST_P(OdbcWriteEach, StoresAValueExactlyOrRefusesIt) {
 
 TEST_P(OdbcWriteEach, WritesLongTextAndRecognizesIt) {
   std::string text;
-  for (int i = 0; i < 5000; ++i) text += "𠀀";  // One of these spans two of the driver's chunks.
+  // One of these characters is split between two of the driver's chunks.
+  for (int i = 0; i < 5000; ++i) text += "𠀀";
   create_cell("text");
   const std::string document = fmt::format(R"({{"n":"{}"}})", text);
   EXPECT_THAT(apply("a", document), done());

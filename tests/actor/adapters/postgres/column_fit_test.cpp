@@ -5,7 +5,7 @@
 namespace mainstay::adapters::postgres {
 namespace {
 
-// What is sent, or why it is not.
+// Returns the text that is sent to a column of this type, or the reason why the value is rejected.
 std::string sent(std::string_view type, std::string_view value) {
   const auto text = exact_text(type, value);
   return text ? *text : text.error().message;

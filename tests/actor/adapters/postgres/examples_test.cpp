@@ -1,4 +1,4 @@
-// The mappings that ship as examples, run over the documents of the guides.
+// Runs the example mappings on the sample documents from the guides.
 #include <fstream>
 #include <iterator>
 

@@ -1,5 +1,6 @@
-// A PostgreSQL server on loopback that is a script: it speaks the protocol (PostgreSQL 15, chapter
-// 55) as far as libpq needs it, and the test says which rows a statement gives. Nothing waits.
+// A scripted PostgreSQL server on a loopback port. It implements as much of the wire protocol
+// (PostgreSQL 15 manual, chapter 55) as libpq needs. The test supplies the rows for each statement,
+// and the server responds without delay.
 #pragma once
 
 #include <functional>
@@ -16,7 +17,7 @@
 
 namespace mainstay::adapters::postgres {
 
-// A socket that takes connections and says nothing.
+// A listening socket. Unless accept() is called, clients can connect but never get a response.
 class Listener {
  public:
   Listener() {
@@ -85,7 +86,7 @@ class FakePostgres {
     return take(fd, bytes - 4);
   }
 
-  // One connection after the other.
+  // Serves one connection at a time.
   void serve() {
     for (int fd = listener_.accept(); fd >= 0; fd = listener_.accept()) {
       if (take_body(fd)) send(fd, message('R', number(0)) + message('Z', "I"));
@@ -102,7 +103,8 @@ class FakePostgres {
     ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
   }
 
-  // To all that belongs to one statement: parse, bind, describe, execute, sync.
+  // Returns the responses to all messages of one statement: Parse, Bind, Describe, Execute and
+  // Sync.
   std::string answer(const std::string& sql) {
     const std::lock_guard lock{mutex_};
     statements_.push_back(sql);
@@ -129,7 +131,7 @@ class FakePostgres {
   const Script script_;
   std::mutex mutex_;
   std::vector<std::string> statements_;
-  bool open_ = false;  // a transaction
+  bool open_ = false;  // True while a transaction is open.
   Listener listener_;
   std::thread thread_;
 };

@@ -1,4 +1,4 @@
-// Effects of the postgres adapter, on a server that is a script.
+// Tests the outbound operations of the postgres adapter against a scripted server.
 #include <gmock/gmock.h>
 
 #include "actors/adapters/postgres/postgres_adapter.hpp"

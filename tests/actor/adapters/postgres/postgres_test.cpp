@@ -1,4 +1,5 @@
-// The parts of the postgres adapter that need no database. The rest: tests/system/integration.
+// Tests the parts of the postgres adapter that need no database. The other tests are in
+// tests/system/integration.
 #include <gtest/gtest.h>
 
 #include "actors/adapters/postgres/outbox_history.hpp"

@@ -1,5 +1,6 @@
-// Effects against a scripted ERP: that nothing is made twice whatever is lost, and that the steps
-// follow from the ERP's state. What the real one makes of them: tests/system/integration/tryton.
+// Tests outbound operations (Effect) against a scripted Tryton ERP. No record may be created twice,
+// even if a request or a response is lost, and each step must follow from the ERP's current state.
+// The tests with a real Tryton are in tests/system/integration/tryton.
 #include "actors/adapters/tryton/effects.hpp"
 
 #include "tests/actor/adapters/tryton/fake_tryton.hpp"
@@ -123,7 +124,7 @@ TEST_F(TrytonEffectsTest, ManyMovesArePostedInParts) {
   std::size_t posted = 0, largest = 0;
   for (int i = 0; i < 45; ++i)
     lines += (i == 0 ? "" : ",") + std::string{R"({"item":"VALVE-1","quantity":"1"})"};
-  // The fake makes no rows of the created moves; it lists some.
+  // The fake ERP does not create rows for a shipment's moves, so this handler only lists their IDs.
   erp_.on("model.stock.shipment.internal.create", [this](const json::Array& given, const Value&) {
     Value row = given[0].items()[0];
     Ids moves;
@@ -165,7 +166,7 @@ TEST_F(TrytonEffectsTest, ANoteIsWrittenOnceAtWhatItIsAbout) {
   EXPECT_EQ(text_at(result.receipt, "/resource"), "sale.sale,7") << result.detail;
   EXPECT_EQ(erp_.rows("ir.note"), 1U);
   EXPECT_EQ(erp_.text("ir.note", 1, "message"), "wms: refused, picked already\nHUB:move/S-17");
-  // Of a lot that the ERP does not know yet.
+  // This note refers to a lot that does not exist in the ERP yet.
   Effect held = effect("note", R"({"lot":"L1","item":"VALVE-1","text":"hold: length"})");
   held.key = "S-17";
   EXPECT_EQ(text_at(effects_.apply(held).receipt, "/resource"), "stock.lot,1");

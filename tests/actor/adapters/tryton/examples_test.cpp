@@ -1,4 +1,4 @@
-// The mappings that ship as examples, over documents as the adapter makes them.
+// Runs the example mappings on documents in the form that the Tryton adapter produces.
 #include <filesystem>
 #include <fstream>
 #include <iterator>

@@ -1,5 +1,6 @@
-// A Tryton server on loopback that is a script: tables that answer search and read as the real one
-// does, buttons that the test gives, and answers in its wire form. Nothing waits.
+// A scripted Tryton ERP server on a loopback port. It keeps tables in memory, and implements search
+// and read on them as the real server does. The test supplies the handlers of other methods, such
+// as workflow buttons. Responses use Tryton's wire format and are sent without delay.
 #pragma once
 
 #include <algorithm>
@@ -36,12 +37,14 @@ class ManualClock final : public sys::Clock {
   }
   WallTime wall() const override { return WallTime{} + Millis{millis}; }
   std::int64_t millis = 1'700'000'000'000;
-  std::atomic<std::int64_t> passed = 0;  // milliseconds, at once
+  // The milliseconds by which the test has advanced the monotonic clock.
+  std::atomic<std::int64_t> passed = 0;
 };
 
 class FakeTryton {
  public:
-  // Gets the parameters without the context; answers a result or {"error": …}, as JSON text.
+  // The handler of an RPC method. It receives the parameters and the context separately. It returns
+  // the result or {"error": …} as JSON text.
   using Method = std::function<std::string(const json::Array& params, const Value& context)>;
 
   FakeTryton() {
@@ -72,7 +75,7 @@ class FakeTryton {
     return "http://127.0.0.1:" + std::to_string(server_->endpoint().port) + "/erp/";
   }
 
-  // A row as the ERP sends it; with an id.
+  // Stores a row, which must be in the ERP's wire format and have an `id` field.
   void put(const std::string& model, std::string_view row) {
     const std::lock_guard lock{mutex_};
     Value value = json_of(row);
@@ -82,7 +85,7 @@ class FakeTryton {
     const std::lock_guard lock{mutex_};
     tables_[model][id].set(field, std::move(value));
   }
-  // For methods, which run under the lock.
+  // Method handlers run with the mutex held, so they must use these variants.
   void set_unlocked(const std::string& model, Id id, const std::string& field, Value value) {
     tables_[model][id].set(field, std::move(value));
   }
@@ -105,20 +108,20 @@ class FakeTryton {
     const std::lock_guard lock{mutex_};
     return text_at(tables_[model][id], "/" + field);
   }
-  // "model.sale.sale.quote"
+  // Registers the handler of a method, such as "model.sale.sale.quote".
   void on(const std::string& method, Method does) { methods_[method] = std::move(does); }
-  // The next request gets this instead: a status and a body.
+  // Makes the next request get this status and body instead of its normal response.
   void next(int status, std::string body) {
     const std::lock_guard lock{mutex_};
     scripted_.emplace_back(status, std::move(body));
   }
-  // Carries out the call, but breaks the connection instead of answering.
+  // The next call of `method` is executed, but gets a 502 response instead of its result.
   void lose_answer_to(const std::string& method) { lost_.insert(method); }
   void end_session() { session_ = "gone"; }
 
-  std::string preferences = R"({"company":1,"language":"en"})";  // of the user
-  std::vector<std::string> calls;                                // methods, in order
-  std::vector<Value> params;                                     // of the calls
+  std::string preferences = R"({"company":1,"language":"en"})";  // The user's preferences.
+  std::vector<std::string> calls;                                // The called methods, in order.
+  std::vector<Value> params;                                     // The parameters of each call.
 
  private:
   static http::Response json(std::string body) { return http::json_response(200, std::move(body)); }
@@ -136,7 +139,7 @@ class FakeTryton {
     }
     if (method == "common.db.login") {
       if (text_at(body, "/params/1/password") != "secret") return http::json_response(401, "");
-      session_ = "Session aHViOjI6a2V5";  // hub:2:key
+      session_ = "Session aHViOjI6a2V5";  // The token is "hub:2:key" in base64.
       return json(R"({"id":1,"result":[2,"key"]})");
     }
     if (request.headers.find("Authorization").value_or("") != session_)
@@ -230,7 +233,7 @@ class FakeTryton {
     const std::string& comparison = clause[1].text();
     if (comparison == "=") return value == wanted;
     if (comparison == "!=") return !(value == wanted);
-    if (comparison == "like")  // that something ends so
+    if (comparison == "like")  // Only patterns of the form "%suffix" are supported.
       return value.is(json::Type::string) && value.text().ends_with(wanted.text().substr(1));
     if (comparison == "in") {
       for (const Value& one : wanted.items())

@@ -46,7 +46,8 @@ TEST(TrytonPicking, OneItemOnTwoLinesFromTwoBins) {
                                {.move = 6, .product = pump, .unit = 1, .quantity = Decimal{2, 0}}},
                               {there(9, pump, bin_a, 5, 5), there(10, pump, bin_a, 2, 6)});
   ASSERT_TRUE(moves);
-  ASSERT_EQ(moves->size(), 3U);  // 3 of A and 2 of B for the first line, 2 of B for the second
+  // The first line gets 3 from bin A and 2 from bin B. The second line gets 2 from bin B.
+  ASSERT_EQ(moves->size(), 3U);
   EXPECT_EQ((*moves)[0].id, 9);
   EXPECT_EQ((*moves)[1].id, 0);
   EXPECT_EQ((*moves)[1].origin, 5);

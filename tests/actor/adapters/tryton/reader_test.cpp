@@ -12,7 +12,7 @@ using integration::Page;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-// Minute `minute` of one hour, as the ERP sends it.
+// Returns the time 2026-11-28 06:<minute> in the ERP's wire format.
 std::string at(int minute) {
   return fmt::format(
       R"({{"__class__":"datetime","year":2026,"month":11,"day":28,"hour":6,"minute":{},"second":0,"microsecond":0}})",
@@ -137,7 +137,7 @@ TEST_F(TrytonReaderTest, ALateCommitWithinTheOverlapIsFound) {
   order(2, 10);
   Reader reader{rpc_, clock_, options()};
   fetch(reader);
-  order(1, 9);  // began before, ended after: its time is behind the watermark
+  order(1, 9);  // This transaction commits late, so its timestamp is earlier than the watermark.
   EXPECT_THAT(ids(fetch(reader)), ElementsAre("1"));
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }
@@ -151,7 +151,8 @@ TEST_F(TrytonReaderTest, ALaterCommitThanThatIsFoundByTheSweep) {
   order(1, 3);
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
   clock_.millis += 1'000;
-  EXPECT_THAT(ids(fetch(reader)), ElementsAre("1", "2"));  // the inbox knows 2
+  // The hub's inbox would skip order 2 as a duplicate.
+  EXPECT_THAT(ids(fetch(reader)), ElementsAre("1", "2"));
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }
 
@@ -200,7 +201,7 @@ TEST_F(TrytonReaderTest, TheSweepTellsWhatWasDeleted) {
   Reader reader{rpc_, clock_, some};
   fetch(reader);
   clock_.millis += 1'000;
-  fetch(reader);  // all of them once more, and remembered
+  fetch(reader);  // The full resync reads all orders again and records their IDs.
   erp_.remove("sale.sale", 2);
   clock_.millis += 1'000;
   const Page page = fetch(reader);
@@ -292,7 +293,8 @@ TEST_F(TrytonReaderTest, RowsThatGoWithARightOfTheUserAreNotDeleted) {
   }
 }
 
-// It looked at some rows before the right was lost, and has to remember that for the next sweep.
+// The reader has checked some rows before it loses an access right. In the next full resync
+// (sweep), it must not report the rows that have become invisible as deleted.
 TEST_F(TrytonReaderTest, ARightMayBeLostInTheMiddleOfASweep) {
   ReaderOptions some = options({"sale.sale", "party.party"});
   some.sweep = Millis{1'000};
@@ -332,7 +334,7 @@ TEST_F(TrytonReaderTest, ManyDeletionsAreToldOnlyIfThatIsSaid) {
   some.deletions_max = 0;
   Reader told{rpc_, clock_, some};
   std::set<std::string> deletions;
-  for (int i = 0; i < 10; ++i)  // more of them than one page takes
+  for (int i = 0; i < 10; ++i)  // The deletions do not fit in one page.
     for (const auto& message : fetch(told, 15).messages)
       if (message.version == "deleted") deletions.insert(message.id);
   EXPECT_EQ(deletions.size(), 40U);
@@ -362,7 +364,8 @@ TEST_F(TrytonReaderTest, AChangedLineIsANewVersionOfItsOrder) {
   Reader reader{rpc_, clock_, options()};
   fetch(reader);
   line(5, 2);
-  erp_.set("sale.sale", 1, "lines.create_date", json_of(at(2)));  // what the ERP's search sees
+  // The fake ERP's search finds the added line through this field.
+  erp_.set("sale.sale", 1, "lines.create_date", json_of(at(2)));
   const Page page = fetch(reader);
   ASSERT_EQ(page.messages.size(), 1U);
   EXPECT_THAT(page.messages[0].version, testing::StartsWith("1/1/2-"));
@@ -380,13 +383,14 @@ TEST_F(TrytonReaderTest, PagesGoById) {
   EXPECT_THAT(all, ElementsAre("1", "2", "3", "4", "5", "6", "7"));
 }
 
-// The watermark of a long pass must not pass over what changed behind it meanwhile.
+// During a long pass, rows that were already read may change. The watermark must not advance beyond
+// those changes.
 TEST_F(TrytonReaderTest, WhatChangesBehindALongPassIsFound) {
   for (Id id = 1; id <= 6; ++id) order(id, 1);
   Reader reader{rpc_, clock_, options()};
   EXPECT_THAT(ids(fetch(reader, 3)), ElementsAre("1", "2", "3"));
-  order(2, 20);  // behind the page
-  order(6, 40);  // before it, and much later
+  order(2, 20);  // This row was in the page that has been read.
+  order(6, 40);  // This row is still unread, and changes much later.
   std::vector<std::string> all;
   for (int i = 0; i < 6; ++i)
     for (const std::string& id : ids(fetch(reader, 3))) all.push_back(id);

@@ -1,4 +1,5 @@
-// What the backup service does when its keys, its repository or its cluster are not what they were.
+// Tests how the backup service reacts when its keys, its repository or its cluster change
+// unexpectedly.
 #include <gmock/gmock.h>
 
 #include "tests/actor/services/backup/plant_fixture.hpp"
@@ -67,7 +68,7 @@ TEST_F(AccidentTest, AServiceThatMovesToANodeWithOtherKeysKeepsTheKeysAndSaysSo)
   EXPECT_THAT(told("problem"), HasSubstr("Copy the correct vault.toml to every node"));
   EXPECT_THAT(registry.text(), HasSubstr(R"(backup_problem{service="vault"} 1)"));
   EXPECT_TRUE(restores_everything(key(1)));
-  // The operator decides for the keys of the second node.
+  // The operator chooses the second node's keys, and gives them to both nodes.
   standby_keys = keys;
   publish_definitions();
   save(8);
@@ -133,7 +134,7 @@ TEST_F(AccidentTest, TheLogThatAnOlderReleaseArchivedIsNotTrusted) {
   row.set("at", json::Value::string(time_text(clock.wall() + Millis{1})));
   put(cluster::backups::states, "vault", row);
   const consensus::Index upgraded = cluster.past.size();
-  // The first instance ends before it has reached the repository.
+  // The first instance of the service stops before it has reached the repository.
   repository.trouble = Error{Errc::unavailable, "nobody there"};
   start();
   wait(2);
@@ -214,7 +215,8 @@ TEST_F(AccidentTest, EveryPromiseHasAReceiptUnderContinuousWrites) {
   }
 }
 
-// The instance, its claim and the term are the same as in the future that the host has lost.
+// After the snapshot, the host archived a log entry that it no longer has. That entry came from the
+// same service instance, with the same claim on the repository and the same term.
 TEST_F(AccidentTest, AHostThatResumesFromAMemorySnapshotNoticesItsLostLog) {
   MemoryPlace place{repository};
   const consensus::Index next = cluster.past.size() + 1;
@@ -255,7 +257,8 @@ TEST_F(AccidentTest, TheLogOfACopyIsNoticedWithoutItsClaim) {
   EXPECT_EQ(run_copy(8), "");
   erase_files("/claim-");
   erase_files("/receipts/");  // Only the names of the segments remain as evidence.
-  // The original also elects itself, in the same term, and then writes more than the copy did.
+  // The original cluster also holds an election in the same term, and then writes more entries than
+  // the copy did.
   cluster.append(store::noop(cluster.past.size() + 1, ++cluster.term));
   start();
   save(70);
@@ -347,7 +350,8 @@ TEST_F(AccidentTest, TheMetricIsThereBeforeTheRepositoryAnswers) {
               HasSubstr("restorable_until_timestamp_seconds{service=\"other\"} 0\n"));
 }
 
-// The test's scheduler runs the service while its worker is inside a call.
+// The hook runs the test's scheduler, so the service keeps running while its worker is inside a
+// repository call.
 TEST_F(AccidentTest, ACallThatHangsBecomesAProblem) {
   std::string meanwhile;
   repository.during_call = [this, &meanwhile] {

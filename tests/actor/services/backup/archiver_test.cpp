@@ -48,7 +48,7 @@ class ArchiverTest : public store::StoreTest {
     EXPECT_TRUE(saved->complete);
     return {Errc::internal, ""};
   }
-  // "3-5" for each file.
+  // Returns the range of log entries in each archived file, such as "3-5".
   std::vector<std::string> files() {
     MemoryPlace place{repository};
     const auto names = backup::list_segments(place, store::test_cluster).value();
@@ -74,7 +74,7 @@ TEST_F(ArchiverTest, WhatIsAppliedIsSavedOnceAndNothingElse) {
   EXPECT_EQ(save().message, "");
   EXPECT_THAT(files(), IsEmpty()) << "the log of a new repository begins here";
   run({entry(3), entry(4)});
-  // In the log of this node, but nobody knows whether it will be committed.
+  // This entry is in the node's log, but is not committed yet.
   ASSERT_TRUE(write(store::appends({entry(5)})));
   save();
   save();

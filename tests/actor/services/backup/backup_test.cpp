@@ -69,8 +69,8 @@ TEST_F(BackupTest, AnIdleClusterStaysIdle) {
   EXPECT_TRUE(backups::is_idle_since(*view, std::stoull(told("revision"))));
 }
 
-// Restorable is what had been acknowledged when the read point was asked for, and only when all of
-// it has arrived.
+// The time `restorable_until` may advance only after every write that was acknowledged before that
+// time has reached the repository.
 TEST_F(BackupTest, WhatHasNotArrivedIsNotPromised) {
   start();
   pass(Millis{5'000});
@@ -145,7 +145,8 @@ TEST_F(BackupTest, AHoleIsClosedByAFullSetAtOnce) {
   EXPECT_NE(told("revision"), "");
 }
 
-// Each node that could go on with it keeps its log from there on.
+// Every node that could take over the backup service must keep the log entries that are not
+// archived yet.
 TEST_F(BackupTest, EveryNodeLearnsWhatIsNotSavedYet) {
   const auto needed = [this] {
     service_host::Definition vault;
@@ -183,7 +184,8 @@ TEST_F(BackupTest, SetsAreMadeOnScheduleAndOnRequest) {
   EXPECT_EQ(parts(), 1U);
   pass(Millis{5'000});
   EXPECT_EQ(parts(), 1U) << "once";
-  // 2023-11-14 22:13 was a Tuesday: the next increment is due at 02:00, and a full set on Monday.
+  // The clock starts on Tuesday, 2023-11-14, at 22:13. The next differential backup is due at
+  // 02:00, and the next full backup on Monday.
   EXPECT_EQ(told("next_increment"), "2023-11-15T02:00:00.000Z");
   EXPECT_EQ(told("next_full"), "2023-11-20T02:00:00.000Z");
   clock.passed += std::chrono::hours{4};

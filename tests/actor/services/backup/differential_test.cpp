@@ -1,4 +1,4 @@
-// When a differential backup reads only what has changed, and when it reads everything.
+// Tests when a differential backup reads only the changed data, and when it must read everything.
 #include <gmock/gmock.h>
 
 #include "tests/actor/services/backup/plant_fixture.hpp"
@@ -10,7 +10,8 @@ using ::testing::HasSubstr;
 
 class DifferentialTest : public PlantTest {
  protected:
-  // Returns what the status says about the new backup.
+  // Takes a backup of the given kind and checks that it can be restored. Returns the service's
+  // status field for that backup.
   std::string take(const std::string& what) {
     write();
     request(what);
@@ -27,7 +28,7 @@ TEST_F(DifferentialTest, ASecondBackupWaitsUntilItsNameCanDiffer) {
   start();
   wait(3);
   request("full");
-  run_for(Millis{1'000});  // The wall clock stands still.
+  run_for(Millis{1'000});  // This does not advance the wall clock.
   ASSERT_THAT(told("request"), HasSubstr(R"("state":"done")"));
   const std::string first = told("full");
   request("full");

@@ -14,7 +14,7 @@ namespace {
 namespace backups = cluster::backups;
 using ::testing::HasSubstr;
 
-// A cluster that is saved, and a drill with a key of its own.
+// Runs a cluster with a backup service, and a restore drill that has its own private key.
 class DrillTest : public ServiceTest {
  protected:
   DrillTest() : key_file{(cluster.directory.path() / "proof.key").string()} {
@@ -37,7 +37,7 @@ class DrillTest : public ServiceTest {
     const std::string text = told_in(backups::drills, "night", "last");
     return text.empty() ? json::Value::object() : json::parse(text).value();
   }
-  // Something is cut off every file with this in its name.
+  // Corrupts every file whose name contains `part`, by removing its last byte.
   void spoil(const std::string& part) {
     for (const std::string& name : repository.names(part)) repository.files[name].pop_back();
   }
@@ -206,8 +206,8 @@ TEST_F(DrillTest, WhileAFormerLifeIsAtItNothingIsJudged) {
   EXPECT_TRUE(json::flag_at(last(), "passed")) << json::to_text(last());
 }
 
-// Small files lie within a large one, which a restore reads instead: only behind its end the state
-// hash is known.
+// One large log file covers the same entries as the small ones, and a restore reads it instead of
+// them. The state hash is then known only at the end of that file.
 TEST_F(DrillTest, AMomentDrawnAtRandomIsHeldAgainstAStateHash) {
   stop(vault);
   MemoryPlace place{repository};

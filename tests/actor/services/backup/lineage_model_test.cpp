@@ -1,6 +1,7 @@
-// Several sites share one repository. From a seed, they are restored from each other, from a plan
-// that is used twice and from snapshots of their disks, and they stop and boot in any order. The
-// model knows only which orders each site has. MAINSTAY_BACKUP=full runs 500 seeds.
+// A randomized model test in which several sites share one backup repository. The sites are
+// restored from each other's backups, from a restore plan that is used twice, and from disk
+// snapshots. They stop and boot in any order. The model tracks only which orders each site has.
+// With MAINSTAY_BACKUP=full, the test runs 500 seeds.
 #include <algorithm>
 #include <cstdlib>
 #include <list>
@@ -23,7 +24,8 @@ class LineageTest : public PlantTest {
     ClusterId from, to;
     consensus::Index entry = 0;
     backup::Position offered;
-    Orders known;  // that the repository had for `from`
+    // The orders of the cluster `from` that were in the repository when the plan was made.
+    Orders known;
   };
   struct Site {
     explicit Site(const sys::Clock& time) : host{time} {}
@@ -31,13 +33,17 @@ class LineageTest : public PlantTest {
     std::optional<Plan> plan;
     caf::actor running;
   };
-  // What the repository must hold for one cluster ID.
+  // The data that the repository must hold for one cluster ID.
   struct History {
     Orders orders;
-    std::vector<consensus::Index> points;  // that were promised
+    // The log indexes that the service has reported as archived.
+    std::vector<consensus::Index> points;
     std::set<ClusterId> ancestors;
-    std::set<ClusterId> witnesses;      // ancestors that were running when it or an ancestor began
-    std::map<ClusterId, Orders> known;  // of each ancestor, when it was restored
+    // The ancestors that were still running when this cluster, or one of its ancestors, first
+    // started.
+    std::set<ClusterId> witnesses;
+    // For each ancestor, the orders that it had archived when it was restored.
+    std::map<ClusterId, Orders> known;
     bool is_retired = false;
   };
 
@@ -147,13 +153,15 @@ class LineageTest : public PlantTest {
       EXPECT_EQ(orders_in(*rebuilt->import->view().value()), history.orders);
     }
   }
-  // Zero if the operator must choose.
+  // Returns the cluster that a restore selects by default, or a zero ID if the operator must
+  // choose.
   ClusterId default_cluster() {
     const backup::Clusters all = backup::survey_clusters(place).value();
     const backup::ClusterSeen* found = backup::find_default(all);
     return found != nullptr ? found->cluster : ClusterId{};
   }
-  // An old site that was replaced once stays so, even if it runs during a later restore.
+  // Computes the default cluster from the model. A site that has been replaced still counts as
+  // replaced if it runs during a later restore.
   ClusterId expected_default() const {
     std::vector<ClusterId> left;
     for (const auto& [id, history] : histories) {
@@ -277,7 +285,7 @@ struct RetirementTest : LineageTest {
     boot(next);
     return next;
   }
-  // Returns the clusters that the command names.
+  // Retires the site's cluster. Returns the clusters that become current again as a result.
   std::vector<ClusterId> retire_site(const Site& site) {
     auto named = backup::current_again(backup::survey_clusters(place).value(), site.host.id());
     retire(site.host.id());
@@ -318,7 +326,8 @@ class LineageModelTest : public LineageTest, public ::testing::WithParamInterfac
     if (draws(3)) plan.entry = one_of(histories.at(plan.from).points);
     boot(add_site(plan));
   }
-  // The twin passes the archived entries before its service starts.
+  // Boots a second site with the same cluster ID. It writes beyond the archived log before its
+  // backup service starts.
   void boot_twin(Site& site, bool reuses_plan) {
     Site& twin = add_site(site.plan, reuses_plan ? nullptr : &site.host);
     if (draws(2)) add_orders(site);

@@ -11,7 +11,7 @@ class ListerTest : public PlantTest {
  protected:
   using Listing = cluster::backups::Listing;
 
-  // Two full backups, with log after each of them.
+  // Creates two full backups, each followed by archived log entries.
   ListerTest() {
     lists_repository = true;
     start();
@@ -34,7 +34,7 @@ class ListerTest : public PlantTest {
     MemoryPlace place{repository, false};
     return list_repository(place, cluster.id(), clock.wall(), std::atomic<bool>{false}).value();
   }
-  // Removes the log files that hold the entry.
+  // Removes the archived log files that contain this entry.
   void erase_entry(std::uint64_t entry) {
     MemoryPlace place{repository, false};
     const auto segments = backup::list_segments(place, cluster.id()).value();

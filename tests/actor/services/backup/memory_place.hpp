@@ -1,4 +1,5 @@
-// A repository in memory, which can be away, full, or lose an answer.
+// Backup storage in memory, for tests. It can simulate an outage, a full disk, and lost or
+// truncated uploads.
 #pragma once
 
 #include <functional>
@@ -13,16 +14,18 @@
 
 namespace mainstay::services {
 
-// What its places show; they come and go, this stays.
+// The files of a repository and the injected faults. A Repository outlives the MemoryPlace objects
+// through which a service accesses it.
 struct Repository {
   std::map<std::string, std::string> files;
-  std::optional<Error> trouble;  // of every call
-  // Files with this in their names are not written.
+  std::optional<Error> trouble;  // If set, every call fails with this error.
+  // Writing a file whose name contains this string fails with `storage_full`.
   std::string refused;
-  // Log files are accepted, but not stored or stored without their last byte.
+  // The fate of uploaded log files. The upload always reports success, but a `dropped` file is not
+  // stored and a `cut` file loses its last byte.
   enum class Uploads : std::uint8_t { kept, dropped, cut } log_uploads = Uploads::kept;
   bool is_write_once = false;
-  std::function<void()> during_call;  // runs once, within the next call
+  std::function<void()> during_call;  // A hook that runs once, inside the next call.
 
   std::vector<std::string> names(const std::string& part) const {
     std::vector<std::string> found;
@@ -34,7 +37,8 @@ struct Repository {
 
 class MemoryPlace final : public backup::Place {
  public:
-  // Without `has_trouble`, the place works even while the others do not.
+  // If `has_trouble` is false, this object ignores `Repository::trouble` and works during an
+  // outage.
   explicit MemoryPlace(Repository& repository, bool has_trouble = true)
       : repository_{repository}, has_trouble_{has_trouble} {}
 
@@ -50,7 +54,7 @@ class MemoryPlace final : public backup::Place {
       const std::string rest = name.substr(start.size());
       const std::string first = rest.substr(0, rest.find('/'));
       found[first] = {first, content.size(), first != rest};
-      // '0' follows '/', so this skips the rest of a folder.
+      // '0' follows '/' in ASCII, so this skips the remaining files of a subfolder.
       at = first == rest ? std::next(at) : files.lower_bound(start + first + '0');
     }
     std::vector<backup::PlacedFile> all;

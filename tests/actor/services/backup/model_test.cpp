@@ -1,7 +1,10 @@
-// Two backup services of one cluster, each with a repository of its own that is slow, away at
-// times, keeps files and loses the answer, and lists them late. Whatever happens: what a service
-// promises can be restored from its repository, and so can any entry before it, with the records
-// that the cluster had then.
+// A randomized model test with two backup services in one cluster. Each has its own unreliable
+// repository, which can be slow or unreachable, store a file but lose the response, or list a file
+// late.
+//
+// The test checks that the log entry which a service reports as restorable can be restored from its
+// repository. The same must hold for every earlier entry, and the restored records must equal the
+// cluster's records at that entry.
 #include "actors/services/backup/backup.hpp"
 #include "runtime/backup/repository.hpp"
 #include "runtime/backup/restore/rebuild.hpp"
@@ -15,16 +18,16 @@ namespace {
 
 using consensus::Index;
 
-// Of a repository.
+// The current faults of one repository.
 struct Mood {
   explicit Mood(std::uint64_t seed) : random{seed} {}
   bool draws(std::uint64_t one_in) { return is_bad && random.between(1, one_in) == 1; }
 
   SeededRandom random;
-  std::function<void()> meanwhile;  // while a call takes its time
+  std::function<void()> meanwhile;  // A hook that runs during a slow call.
   bool is_bad = true, is_away = false;
   bool lists_late = false;
-  std::string late;  // the newest file, as long as no list shows it
+  std::string late;  // The name of the latest file while listings still omit it.
 };
 
 class MoodyPlace final : public backup::Place {
@@ -106,7 +109,7 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
     settle();
   }
   void write() { cluster.run(commands.next(cluster.past.size())); }
-  // What nobody holds.
+  // Discards the log entries that no service holds.
   void forget_log() {
     const Index needed = holds.first(cluster.past.size());
     ASSERT_TRUE(cluster.node->records().sync());
@@ -138,7 +141,7 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
   std::string told(const Vault& vault, const std::string& member) {
     return told_in(cluster::backups::states, vault.name, member);
   }
-  // 0: nothing can be restored yet.
+  // Returns the last entry that the service reports as restorable, or 0 if there is none yet.
   Index promised(const Vault& vault) {
     const std::string entry = told(vault, "entry");
     return entry.empty() ? 0 : std::stoull(entry);
@@ -146,13 +149,14 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
   WallTime promised_until(const Vault& vault) {
     return time_of(told(vault, "restorable_until")).value_or(WallTime{});
   }
-  // Whatever was acknowledged before that time.
+  // Checks that every write that was acknowledged before `restorable_until` is among the restorable
+  // entries.
   void check_promise(const Vault& vault) {
     for (Index entry = promised(vault) + 1; entry <= cluster.past.size(); ++entry)
       ASSERT_GE(cluster.past[entry - 1].at, promised_until(vault)) << vault.name << " " << entry;
   }
 
-  // By whoever has nothing but the repository.
+  // Checks that `entry` can be restored from the repository alone.
   void check_restore(const Vault& vault, Index entry) {
     MemoryPlace place{repositories["/" + vault.name]};
     backup::Watcher watcher;
@@ -187,7 +191,8 @@ TEST_P(BackupModelTest, WhatIsPromisedCanBeRestored) {
     pass(Millis{100 * draw.between(1, 30)});
     for (Vault& vault : vaults) {
       ASSERT_NO_FATAL_FAILURE(check_promise(vault));
-      // A repository that seems to be empty gets a log that begins anew.
+      // Delay listings only after the first backup. If the repository appeared to be empty, the
+      // service would start its archived log again.
       vault.mood.lists_late = promised(vault) != 0;
       vault.mood.late.clear();
     }
@@ -203,7 +208,7 @@ TEST_P(BackupModelTest, WhatIsPromisedCanBeRestored) {
   }
 }
 
-// With MAINSTAY_BACKUP=full many more.
+// Returns the number of seeds. MAINSTAY_BACKUP=full raises it to 1,000.
 std::uint64_t seeds() {
   const char* much = std::getenv("MAINSTAY_BACKUP");
   return much != nullptr && std::string_view{much} == "full" ? 1000 : harness::effort(15);

@@ -1,4 +1,4 @@
-// Several backup services of one cluster, each with a repository of its own.
+// Tests several backup services in one cluster, each with its own repository.
 #include <gmock/gmock.h>
 
 #include "actors/services/backup/backup.hpp"
@@ -14,7 +14,7 @@ namespace backups = cluster::backups;
 using json::Value;
 using ::testing::HasSubstr;
 
-// Two buckets of the same name, which no test asks.
+// Returns the settings for the bucket "backups" on `server`. No test connects to that server.
 json::Object bucket_at(const std::string& server) {
   return {{"repository", Value::string("s3://backups")},
           {"s3_endpoint", Value::string("https://" + server)},
@@ -33,7 +33,7 @@ class PlacesTest : public ServiceTest {
     write(5);
   }
 
-  // One a second.
+  // Writes one order per second.
   void write(int orders) {
     for (int i = 0; i < orders; ++i) {
       order("A-" + std::to_string(i));
@@ -61,7 +61,8 @@ TEST_F(PlacesTest, EachHasAPositionAHoldAndAnAlarm) {
   far.trouble = Error{Errc::unavailable, "nobody there"};
   const WallTime gone = clock.wall();
   write(5);
-  clock.passed += Millis{700'000};  // small files become a large one, and the log may go
+  // After this time, the small log files are merged, and the archived log may be discarded.
+  clock.passed += Millis{700'000};
   write(5);
   EXPECT_LE(until("far"), gone);
   EXPECT_GE(until("near"), clock.wall() - Millis{3'100});

@@ -1,4 +1,5 @@
-// A cluster with one backup service, and what operators and accidents do to it.
+// A test fixture for a cluster with one backup service. Its helpers simulate operator actions and
+// accidents.
 #pragma once
 
 #include <set>
@@ -33,7 +34,7 @@ class PlantTest : public ServiceTest {
     for (const std::string& name : sorted) names.push_back(json::Value::string(name));
     return json::Value::array(std::move(names));
   }
-  // Both nodes tell the cluster which definition they have.
+  // Publishes the hash of each node's backup definition in the cluster, as the nodes would.
   void publish_definitions() {
     const std::uint64_t own = cluster.node->identity().node.value;
     for (const std::uint64_t id : {1U, 2U}) {
@@ -42,6 +43,7 @@ class PlantTest : public ServiceTest {
       put(placement::services.nodes, std::to_string(id), to_value(placement::services, row));
     }
   }
+  // Moves the service to the other node, which has its own keys.
   void move_service() {
     stop(service);
     cluster.switch_node();
@@ -69,8 +71,9 @@ class PlantTest : public ServiceTest {
                                            new_repository}));
   }
 
-  // Starts a copy of the host with the same settings. It writes a record and takes a backup.
-  // Returns its problem.
+  // Runs a copy of the host with the same settings for `seconds`. The copy writes a record and
+  // requests a full backup. Returns the problem that the copy's backup service reports, or an empty
+  // string.
   std::string run_copy(int seconds) {
     StoreCluster copy{clock};
     copy.become_copy_of(cluster);
@@ -85,7 +88,7 @@ class PlantTest : public ServiceTest {
     return row ? text_of(*row, "problem") : "";
   }
 
-  // Raises the cluster version and lowers it again. Returns the entry that lowers it.
+  // Raises the cluster version and lowers it again. Returns the index of the entry that lowers it.
   consensus::Index upgrade_and_downgrade() {
     const auto next = [this] { return cluster.node->log().last_index() + 1; };
     for (const record::VersionChange change : {record::VersionChange{1, 2}, {2, 1}}) {
@@ -100,10 +103,11 @@ class PlantTest : public ServiceTest {
     return lowered;
   }
 
+  // Returns a field of the backup service's status row.
   std::string told(const std::string& member) {
     return told_in(cluster::backups::states, "vault", member);
   }
-  // As GET /v1/backups decides it.
+  // Returns whether the backup is healthy, by the same rule as GET /v1/backups.
   bool is_healthy() {
     const std::string revision = told("revision");
     return told("problem").empty() && !revision.empty() &&
@@ -115,7 +119,7 @@ class PlantTest : public ServiceTest {
     consensus::Index from_set = 0;
     bool has_loss = false;
   };
-  // With nothing but the repository and one key.
+  // Restores from the repository alone, using the private key `with`.
   Result<Restored> restore(const backup::SecretKey& with, backup::Moment moment = {}) {
     MemoryPlace place{repository, false};
     TRY_ASSIGN(auto listing, backup::list_sets_of(place, cluster.id()));
@@ -147,7 +151,7 @@ class PlantTest : public ServiceTest {
     for (const std::string& name : repository.names(part)) repository.files.erase(name);
   }
 
-  // In the definition files of the node that runs the service, and of the other one.
+  // The keys in the definition file of the node that runs the service, and those of the other node.
   Keys keys{key(0)}, standby_keys{key(0)};
   caf::actor service;
 };

@@ -1,6 +1,6 @@
-// Interleaves writes with everything that is known to spoil a backup, from a seed. The property:
-// whenever the status is healthy, a restore with one current key returns exactly the state at the
-// requested time. MAINSTAY_BACKUP=full runs 2,000 seeds.
+// A randomized model test that interleaves writes with every known way to break a backup. Whenever
+// the status is healthy, a restore with any current key must return exactly the state at the
+// requested time. With MAINSTAY_BACKUP=full, the test runs 2,000 seeds.
 #include <cstdlib>
 #include <filesystem>
 
@@ -12,7 +12,7 @@
 namespace mainstay::services {
 namespace {
 
-// The service needs up to this long to notice that a file has gone.
+// The service needs up to this long to notice that a file is missing.
 constexpr int notice_seconds = 33;
 
 class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<std::uint64_t> {
@@ -43,12 +43,12 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     request("increment");
     wait(2);
     if (!was_healthy || !is_healthy() || told("increment") == before) return;
-    // A restore would silently go around a wrong differential backup.
+    // A restore would silently skip a bad differential backup, so also check which backup it used.
     const auto restored = restore(current_keys.front());
     ASSERT_TRUE(is_everything(restored));
     ASSERT_EQ(restored->from_set, json::number_at(json::parse(told("increment")).value(), "entry"));
   }
-  // The site is lost, and a restored cluster takes over with the same repository.
+  // Simulates the loss of the site. A restored cluster then continues with the same repository.
   void take_over() {
     if (!is_healthy()) return;
     stop(service);
@@ -70,8 +70,9 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     wait(seconds(3));
     start();
   }
-  // Release 0.5.1 knows neither the catalogue nor the keys in use. It may have other keys for a
-  // while, and it updates only some fields of the service's row.
+  // Simulates a period under release 0.5.1, which supports neither the catalogue nor the record of
+  // the keys in use. That release may encrypt with other keys, and it updates only some fields of
+  // the service's row.
   void run_older_release() {
     if (draws(2)) lowered = upgrade_and_downgrade();
     wait(3);
@@ -113,7 +114,8 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     order.at = clock.wall();
     order.digest = cluster.node->directory() / "backups/vault.digest";
     order.stopping = parts.stopping;
-    std::filesystem::create_directories(order.digest.parent_path());  // as the service does
+    // The service also creates this directory.
+    std::filesystem::create_directories(order.digest.parent_path());
     const auto made = backup::make_set(*parts.place, *cluster.node, order);
     ASSERT_TRUE(made) << to_string(made.error());
     erase_files(backup::SetName::of(made->manifest).folder() + "/contents.json");
@@ -121,7 +123,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
   void forget_log() {
     ASSERT_TRUE(cluster.node->records().sync());
     const bool ignores_holds = draws(3);
-    // A stopped service holds nothing in this fixture.
+    // In this fixture, a stopped service does not hold back the log.
     if (ignores_holds || holds.all().empty()) intact_since.reset();
     const consensus::Index needed =
         ignores_holds ? cluster.past.size() : holds.first(cluster.past.size());
@@ -152,13 +154,15 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     } else if (draws(3)) {
       repository.files = older_copy;
     } else {
-      // The newer a file is, the more a restore needs it.
+      // Often pick one of the latest files, because a restore depends most on them.
       const auto names = repository.names(draws(2) ? "/log/" : draws(2) ? "/full-" : "");
       if (names.empty()) return;
       const std::size_t among = draws(2) ? std::min<std::size_t>(4, names.size()) : names.size();
       const std::string& name = names[names.size() - draw.between(1, among)];
       std::string& content = repository.files[name];
-      // A segment without a receipt is known by its size only to the instance that has seen it.
+      // If a log segment has no receipt yet, only the service instance that has seen it knows its
+      // size. Other instances can detect only an empty or missing file, so truncate it partly only
+      // when healthy.
       if (name.ends_with(".age") && !content.empty() && draws(3))
         content.resize(is_healthy() ? draw.between(0, content.size() - 1) : 0);
       else
@@ -167,7 +171,8 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     wait(notice_seconds);
   }
   void copy_host() {
-    if (cluster.id() != store::test_cluster) return;  // the fixture copies only the first cluster
+    // The fixture can copy only the first cluster.
+    if (cluster.id() != store::test_cluster) return;
     intact_since.reset();
     const bool is_stopped = draws(4);
     if (is_stopped) stop(service);
@@ -187,7 +192,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     if (intact_since) intact_since = std::max(*intact_since, clock.wall() - std::chrono::days{1});
     for (const std::string& file : pruning->files) repository.files.erase(file);
   }
-  // What the status tells the operator to do.
+  // Clears the faults, and performs the steps that the status asks the operator to take.
   void repair() {
     repository.trouble.reset();
     repository.refused.clear();
@@ -261,7 +266,8 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     }
   }
 
-  // A time before the last loss may be out of reach, but it must never give another state.
+  // Restores to a random earlier time. A time before the last data loss may be impossible to
+  // restore, but a restore must never return a wrong state.
   void check_earlier_time(const backup::SecretKey& with) {
     const std::size_t back =
         draws(2) ? cluster.past.size() : std::min<std::size_t>(12, cluster.past.size());
@@ -274,7 +280,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     const record::Counters& counters = restored->counters;
     ASSERT_EQ(counters, cluster.past.at(counters.applied_index - 1).counters);
     ASSERT_LE(counters.revision, std::prev(later)->counters.revision);
-    // Only the service's own reports may be missing, because it archives them a moment later.
+    // Only the service's own status writes may be missing, because it archives them slightly later.
     if (counters.revision != std::prev(later)->counters.revision) {
       ASSERT_TRUE(cluster::backups::is_idle_since(*cluster.view().value(), counters.revision));
     }
@@ -293,9 +299,9 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
 
   SeededRandom draw{GetParam()};
   std::map<std::string, std::string> older_copy;
-  Keys current_keys = keys;  // what the operator has put in force last
+  Keys current_keys = keys;  // The keys that the operator has activated most recently.
   consensus::Index lowered = 0;
-  std::optional<WallTime> intact_since;  // every time since then must be restorable
+  std::optional<WallTime> intact_since;  // Every point in time since then must be restorable.
 };
 
 TEST_P(RestoreModelTest, HealthyMeansRestorable) {

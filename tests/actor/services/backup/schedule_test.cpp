@@ -33,7 +33,7 @@ TEST(ScheduleTest, ByTheClocksOfAPlace) {
 }
 
 TEST(ScheduleTest, OnceADayWhenSummerTimeBeginsAndEnds) {
-  // 02:30 does not come on March 29th, and comes twice on October 25th.
+  // The local time 02:30 does not exist on March 29, and occurs twice on October 25.
   EXPECT_EQ(next(schedule("02:30"), "2026-03-28T12:00:00.000Z"), "2026-03-29T01:30:00.000Z");
   EXPECT_EQ(next(schedule("02:30"), "2026-03-29T01:30:00.000Z"), "2026-03-30T00:30:00.000Z");
   EXPECT_EQ(next(schedule("02:30"), "2026-10-24T12:00:00.000Z"), "2026-10-25T00:30:00.000Z");
@@ -68,7 +68,8 @@ TEST(DueTest, AClockThatJumpsHoldsNothingUp) {
   const WallTime now = at("2026-01-10T12:00:00.000Z");
   EXPECT_FALSE(due.is_due(now));
   EXPECT_EQ(due.next(now), at("2026-01-11T02:00:00.000Z"));
-  // Set back by a little just behind the time of the day: it was done.
+  // The clock is set back slightly just after the scheduled time. The backup must not become due
+  // again.
   due.done(at("2026-01-11T02:00:00.100Z"));
   EXPECT_FALSE(due.is_due(at("2026-01-11T01:59:59.900Z")));
   EXPECT_FALSE(due.is_due(at("2026-01-11T02:00:01.000Z")));

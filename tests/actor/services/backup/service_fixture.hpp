@@ -1,4 +1,5 @@
-// Services that save a cluster of one node, on a real store, into repositories in memory.
+// A test fixture that runs backup services for a single-node cluster. The cluster has a real store,
+// and the repositories are in memory.
 #pragma once
 
 #include <map>
@@ -38,7 +39,8 @@ class ServiceTest : public testing::ActorTest {
   }
   void order(const std::string& name) { put("orders", name, json::Value::object()); }
 
-  // `host`: another cluster than this test's, such as its copy.
+  // Starts a service. It runs on the test's cluster, unless `host` points to another one, such as a
+  // copy.
   template <class Service>
   caf::actor run_service(const std::string& kind, const std::string& name, json::Object settings,
                          StoreCluster* host = nullptr) {
@@ -83,7 +85,7 @@ class ServiceTest : public testing::ActorTest {
     outside.open_place =
         [this,
          is_copy](const backup::PlaceOptions& place) -> Result<std::unique_ptr<backup::Place>> {
-      // A copy of the host reaches the repository even while the original does not.
+      // A copy of the host can reach the repository even while the original cannot.
       if (is_copy) return std::make_unique<MemoryPlace>(repository, false);
       return place_at(place.endpoint.empty() ? place.url : place.endpoint + "/" + place.url);
     };
@@ -105,7 +107,8 @@ class ServiceTest : public testing::ActorTest {
       run_for(Millis{100});
     }
   }
-  // A member of the service's row: a text as it is, anything else as JSON; "": there is none.
+  // Returns the field `member` of the service's row in `collection`. A string is returned as it is,
+  // and any other value as JSON. The result is empty if the field is missing.
   std::string told_in(const char* collection, const std::string& service,
                       const std::string& member) {
     const auto row = record::find_value(*cluster.view().value(), collection, service);

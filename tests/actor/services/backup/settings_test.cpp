@@ -14,7 +14,8 @@ json::Value minimal_settings() {
       .value();
 }
 
-// One more setting, or another one, than a definition that is right.
+// Adds or replaces one setting in a valid definition. Returns the configuration error, or an empty
+// string.
 std::string mistake(const std::string& name = "", const std::string& value = "") {
   json::Value settings = minimal_settings();
   if (!name.empty()) settings.set(name, json::parse(value).value());

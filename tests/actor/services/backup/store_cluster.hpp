@@ -1,5 +1,5 @@
-// A cluster on a real store: what is submitted is in its log and its records at once. A second node
-// catches up when the service moves to it.
+// A fake cluster on a real store. A submitted command is appended to the log and applied
+// immediately. A second node catches up when the test moves the service to it.
 #pragma once
 
 #include <functional>
@@ -38,7 +38,7 @@ class StoreCluster final : public cluster::Cluster {
     return append(entry).outcomes.front().outcomes.front();
   }
 
-  // Takes the other's log, and elects itself, as the copy of a host does when it starts.
+  // Copies the log of `other` and starts a higher term, as a cloned host does when it starts.
   void become_copy_of(const StoreCluster& other) {
     for (std::size_t i = entries_.size(); i < other.entries_.size(); ++i) append(other.entries_[i]);
     term = other.term + 1;
@@ -46,7 +46,7 @@ class StoreCluster final : public cluster::Cluster {
     append(store::noop(past.size() + 1, term));
   }
 
-  // Makes the other node the one that `node` points to.
+  // Brings the other node up to date, and makes `node` point to it.
   void switch_node() {
     if (!standby_) standby_ = formed_node(2);
     std::vector<consensus::Entry> missing;
@@ -59,8 +59,8 @@ class StoreCluster final : public cluster::Cluster {
     }
     std::swap(node, standby_);
   }
-  // Both nodes are lost. `restore` writes a new data directory, and returns the last entry that it
-  // has taken from the backup.
+  // Simulates the loss of both nodes. For each node, `restore` writes a data directory and returns
+  // the index of the last entry that it took from the backup.
   void replace_by_restored(
       const std::function<consensus::Index(const store::StoreOptions&)>& restore) {
     node.reset();
@@ -75,7 +75,8 @@ class StoreCluster final : public cluster::Cluster {
     term = past.back().counters.applied_term + 1;
     append(store::noop(past.size() + 1, term));
   }
-  // Clusters with a common past must not repeat each other's idempotency keys.
+  // Sets the counter for idempotency keys. Clusters with a common history must not reuse each
+  // other's keys.
   void number_operations_from(int first) { made_ = first; }
   ClusterId id() const { return node->identity().cluster; }
 
@@ -107,7 +108,7 @@ class StoreCluster final : public cluster::Cluster {
   cluster::Standing standing() override { return {}; }
   std::string make_operation_id() override { return "made-" + std::to_string(++made_); }
 
-  // What the records were like behind each entry, and when it was acknowledged.
+  // The record counters after one log entry, and the time at which that entry was acknowledged.
   struct Moment {
     record::Counters counters;
     WallTime at;
@@ -117,9 +118,9 @@ class StoreCluster final : public cluster::Cluster {
   const store::TemporaryDirectory directory;
   std::unique_ptr<store::NodeStore> node;
   consensus::Term term = 1;
-  Millis held_back{};    // how much earlier than the clock new entries are dated
-  bool is_slow = false;  // read points are reached with answer()
-  bool is_full = false;  // it takes no writes
+  Millis held_back{};    // The amount by which the timestamps of appended entries lag the clock.
+  bool is_slow = false;  // If set, read barriers complete only when the test calls answer().
+  bool is_full = false;  // If set, submit() fails with `storage_full`.
   std::vector<std::function<void(Result<void>)>> held;
 
  private:
