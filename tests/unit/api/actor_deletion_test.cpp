@@ -1,4 +1,5 @@
-// Tests the commands that must handle an actor's timers and messages as well as its record.
+// Tests deleting, purging and restoring durable actors. These commands must handle an actor's
+// timers and messages as well as its record.
 #include <gmock/gmock.h>
 
 #include "runtime/api/undone_turns.hpp"

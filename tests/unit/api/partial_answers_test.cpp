@@ -1,5 +1,5 @@
 // Tests the cases in which docs/answers.md marks a query result as partial: missing messages,
-// orders with uncertain data, and purges.
+// orders whose progress is uncertain, and purges.
 #include <chrono>
 #include <string>
 #include <vector>

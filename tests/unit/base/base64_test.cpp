@@ -5,7 +5,7 @@
 namespace mainstay {
 namespace {
 
-// The examples of RFC 4648, 10.
+// The test vectors are from RFC 4648, section 10.
 TEST(Base64, GoesBothWays) {
   for (const auto& [bytes, text] : {std::pair{"", ""},
                                     {"f", "Zg=="},

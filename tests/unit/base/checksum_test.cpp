@@ -56,8 +56,8 @@ TEST(Crc32c, SeesEverySingleFlippedBit) {
   }
 }
 
-// Stored on disk for good, so they may never change: XXH3 128 of the empty input is given in the
-// specification of xxHash.
+// These hashes are stored on disk, so the function must never change. The expected value is from
+// the xxHash specification.
 TEST(Xxh3, GivesThePublishedHashOfTheEmptyInput) {
   EXPECT_EQ(xxh3_128(""), (Hash128{0x99AA06D3014798D8, 0x6001C324468D497F}));
 }

@@ -15,7 +15,7 @@ TEST(Histogram, QuantilesAreWithinItsPrecision) {
   }
   EXPECT_EQ(histogram.max(), 100'000U);
   EXPECT_DOUBLE_EQ(histogram.mean(), 50'000.5);
-  histogram.record(~std::uint64_t{0} / 2);  // far beyond the last step
+  histogram.record(~std::uint64_t{0} / 2);  // This value is far beyond the last bucket.
   EXPECT_GT(histogram.quantile(1), 1ULL << 40);
 }
 

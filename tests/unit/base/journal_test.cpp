@@ -10,7 +10,8 @@
 namespace mainstay {
 namespace {
 
-// Logs two lines while JOURNAL_STREAM names standard error, or another file.
+// Logs two lines and returns the output. JOURNAL_STREAM identifies standard error if `names_stderr`
+// is true, and another file otherwise.
 std::string logged_with_journal_stream(bool names_stderr) {
   testing::internal::CaptureStderr();
   struct ::stat status {};

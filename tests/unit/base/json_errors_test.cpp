@@ -27,7 +27,7 @@ TEST(JsonErrors, AnExponentBeyond32BitsOverflows) {
       {"0.05e-2147483647", 16},
       {"18446744073709551616e2147483647", 31},
       {"-9223372036854775809e2147483647", 31},
-      // With enough text behind it, the parser keeps more digits of the fraction.
+      // If enough text follows the number, the parser keeps more digits of the fraction.
       {"99.9999999999999999e-2147483633" + padding, 31}};
   for (const auto& [text, at] : cases) {
     expect_refusal(text, "exponent overflow at byte " + std::to_string(at));

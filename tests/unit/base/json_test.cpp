@@ -53,7 +53,8 @@ TEST(Json, EqualIsBySizeAndInAnyOrder) {
   EXPECT_TRUE(same("0", "-0.000"));
   EXPECT_TRUE(same(R"({"a":1,"b":[2]})", R"({"b":[2.0],"a":1})"));
   EXPECT_FALSE(same("1", "\"1\""));
-  EXPECT_FALSE(same("9007199254740993", "9007199254740992"));  // the same as doubles
+  // These two numbers would be equal as doubles.
+  EXPECT_FALSE(same("9007199254740993", "9007199254740992"));
   EXPECT_FALSE(same(R"({"a":1})", R"({"a":1,"b":null})"));
   EXPECT_FALSE(same("[1,2]", "[2,1]"));
 }
@@ -112,7 +113,8 @@ TEST(Json, MergesAsTheStandardSays) {
   }
 }
 
-// Above the size where members are looked up by a table, the outcome is that of one by one.
+// A large patch looks its fields up in a table. The result must equal that of applying the fields
+// one by one.
 TEST(Json, LargePatchesDoAsSmallOnes) {
   EXPECT_TRUE(rc::check("a patch is the sum of its members", [] {
     Value target = Value::object();

@@ -14,7 +14,7 @@
 namespace mainstay {
 namespace {
 
-// Runs `lines` with logging started as said and gives back what went to standard error.
+// Starts logging with `options`, calls `lines`, and returns the output on standard error.
 template <class Lines>
 std::string logged(const LogOptions& options, Lines lines) {
   start_logging(options);

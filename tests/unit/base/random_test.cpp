@@ -8,7 +8,8 @@
 namespace mainstay {
 namespace {
 
-// A seed names a trace for good: a failing seed in a bug report must replay on any later build.
+// The sequence for a seed must never change, so that a failing seed in a bug report replays on any
+// later build.
 TEST(SeededRandomNumbers, AreTheSameForTheSameSeedForGood) {
   SeededRandom random{42};
   const std::array<std::uint64_t, 4> drawn{random.next(), random.next(), random.next(),
@@ -27,7 +28,8 @@ TEST(SeededRandomNumbers, StayWithinTheirRangeAndReachBothEnds) {
   SeededRandom random{1};
   std::array<int, 6> seen{};
   for (int i = 0; i < 6000; ++i) ++seen.at(random.between(10, 15) - 10);
-  // 1000 expected in each; 800 is more than seven standard deviations away.
+  // Each count has an expected value of 1000. The limit of 800 is about seven standard deviations
+  // below that.
   for (int count : seen) EXPECT_GT(count, 800);
   EXPECT_EQ(random.between(3, 3), 3u);
 }

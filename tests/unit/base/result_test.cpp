@@ -32,7 +32,7 @@ TEST(ErrcTable, EachRowHasAnErrorStatusAnExitCodeAndASentence) {
   }
 }
 
-// Scripts rely on these: the tool's exit code says what kind of failure it was.
+// Scripts rely on the command-line tool's exit codes to identify the kind of failure.
 TEST(ErrcTable, GivesTheDocumentedExitCodes) {
   EXPECT_EQ(exit_code_of(Errc::invalid_argument), 2);
   EXPECT_EQ(exit_code_of(Errc::not_found), 3);

@@ -1,5 +1,5 @@
-// Which node a session turns to, and what it makes of the answers. Those whose certificates are not
-// trusted: tests/unit/tool/trust_test.cpp.
+// Tests which node a client session sends to, and how it handles the responses.
+// tests/unit/tool/trust_test.cpp covers nodes with untrusted certificates.
 #include "runtime/client/session.hpp"
 
 #include <algorithm>
@@ -17,7 +17,8 @@
 namespace mainstay::client {
 namespace {
 
-// Answers everything alike, from one moment to the next as it is told.
+// A fake node that gives the same response to every request. The test can change that response at
+// any time.
 class Node {
  public:
   explicit Node(std::optional<Errc> refusal) {
@@ -54,13 +55,13 @@ class Node {
   }
 
   static constexpr int none = -1;
-  std::atomic<int> refusal_{none};  // an Errc
+  std::atomic<int> refusal_{none};  // An Errc value, or `none`.
   std::atomic<int> id_{0}, leader_{0};
   std::atomic<bool> is_balancer_{false};
   std::unique_ptr<http::Server> server_;
 };
 
-// Takes connections and says nothing, as a stopped process does.
+// Accepts connections but never responds, like a stopped process.
 class HungNode {
  public:
   HungNode() : fd_{::socket(AF_INET, SOCK_STREAM, 0)} {
@@ -86,7 +87,8 @@ class HungNode {
 
 class SessionTest : public testing::Test {
  protected:
-  // Of these two nodes, the first of them its home.
+  // Sends a write through a new session. By default, the session has both nodes as endpoints and
+  // tries `first_` first.
   Result<Answer> seek(Options options, const Terms& terms = {}) {
     return open(std::move(options)).seek(write_, terms);
   }

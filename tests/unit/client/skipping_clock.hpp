@@ -1,5 +1,6 @@
-// The system's clock plus the time that a test skips instead of waiting. The HTTP client uses the
-// real clock, so each attempt after a skip may take that much longer.
+// A test clock that shows the system time plus the time that a test has skipped instead of waiting.
+// The HTTP client compares deadlines with the real clock, so an attempt after a skip may wait
+// longer by the skipped time.
 #pragma once
 
 #include "runtime/sys/clock.hpp"

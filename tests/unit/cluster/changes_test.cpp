@@ -62,7 +62,8 @@ TEST_F(ChangesTest, EachHasItsPreviousValueRevisionAndTime) {
 }
 
 TEST_F(ChangesTest, ManyComeInPiecesWithoutAGap) {
-  for (int from = 0; from < 240; from += 120) {  // more in a commit than in a piece
+  // Each commit has more changes than fit into one piece.
+  for (int from = 0; from < 240; from += 120) {
     record::Command command;
     for (int i = from; i < from + 120; ++i)
       command.actions.push_back(

@@ -5,7 +5,7 @@
 namespace mainstay::cluster {
 namespace {
 
-// Users read it by these names and in these forms: none of them may change.
+// Users depend on these field names and formats, so none of them may change.
 constexpr const char* told =
     R"({"cluster":"00000000000000010000000000000002","formed":true,"node":1,)"
     R"("incarnation":"18446744073709551615","role":"leader","leader":1,"term":7,"commit":12,)"

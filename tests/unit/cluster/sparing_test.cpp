@@ -5,7 +5,8 @@
 namespace mainstay::cluster {
 namespace {
 
-// Node 1 leads. `taking_part` has one flag for each voter.
+// Returns the cluster view of node `self`, in which node 1 leads. `taking_part` has one flag for
+// each voter.
 ClusterView reported_to(std::uint64_t self, const std::vector<bool>& taking_part) {
   ClusterView view;
   view.self = NodeId{self};
@@ -20,7 +21,8 @@ ClusterView reported_to(std::uint64_t self, const std::vector<bool>& taking_part
   return view;
 }
 
-// The node itself and the leader must agree.
+// Returns why `node` is or is not safe to stop. Also checks that the node and the leader give the
+// same reason.
 SpareReason reason_for(std::uint64_t node, const std::vector<bool>& taking_part) {
   const SpareReason reason = can_spare(reported_to(1, taking_part), NodeId{node}).reason;
   EXPECT_EQ(can_spare(reported_to(node, taking_part), NodeId{node}).reason, reason);

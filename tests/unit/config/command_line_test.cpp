@@ -17,7 +17,7 @@ Invocation run(const std::vector<std::string>& arguments, const Settings& enviro
   return parse_command_line(arguments, environment, "1.2.3");
 }
 
-// A file that is removed with the object.
+// A temporary file that is deleted when the object is destroyed.
 class TempFile {
  public:
   explicit TempFile(const std::string& text)

@@ -28,7 +28,8 @@ std::string refusal_of(const std::string& text) {
   return loaded ? "(accepted)" : loaded.error().message;
 }
 
-// The file, or with MAINSTAY_REWRITE=1 in the environment: what it should be, written.
+// Returns the file's content. If MAINSTAY_REWRITE=1 is set in the environment, it first overwrites
+// the file with `expected`.
 std::string content_of(const std::string& name, const std::string& expected) {
   if (std::getenv("MAINSTAY_REWRITE") != nullptr) std::ofstream{name} << expected;
   std::ifstream file{name};
@@ -223,7 +224,8 @@ TEST(Config, AnUnknownVariableIsAWarning) {
   EXPECT_THAT(load(sources).error().message, HasSubstr("MAINSTAY_NODE_ID: 'seven'"));
 }
 
-// The example file sets every option when its '#' are removed, to the default of the table.
+// With its settings uncommented, the example file sets every option to its default from the table
+// of settings.
 TEST(Config, TheExampleFileIsTheTable) {
   EXPECT_EQ(content_of("config/mainstayd.example.toml", example_file()), example_file())
       << "MAINSTAY_REWRITE=1 config_test writes it again";

@@ -1,5 +1,6 @@
-// Well-formed Raft messages that follow no protocol, as clones and rolled-back nodes may send them.
-// Their numbers are mostly close to the receiver's, so that they get past its first checks.
+// Generates well-formed Raft messages that ignore the protocol, as cloned or rolled-back nodes may
+// send them. Their terms and indexes are mostly close to the receiver's, so that the messages pass
+// its first checks.
 #pragma once
 
 #include <memory>
@@ -39,7 +40,7 @@ class ArbitraryMessages {
     return made;
   }
 
-  // A message to node 1.
+  // Returns a random message for node 1, whose status and log are given.
   Message next(const Status& status, const LogReader& log) {
     Message message;
     message.type =

@@ -13,7 +13,7 @@
 namespace mainstay::consensus::testing {
 namespace {
 
-// What the node's owner does between two messages.
+// Makes the random calls that the code around the core could make between two messages.
 void act_as_owner(Solo& solo, ArbitraryMessages& draw) {
   TestNode& one = solo.cluster[1];
   if (draw.one_in(6)) solo.tick(draw.one_in(4) ? 35 : 1);

@@ -1,4 +1,4 @@
-// Whole small clusters: elect, replicate, commit, restart, read.
+// Tests the Raft core in small clusters: elections, replication, commits, restarts and reads.
 #include "runtime/consensus/core.hpp"
 
 #include <gtest/gtest.h>
@@ -101,7 +101,9 @@ void expect_catch_up_through_snapshot(std::size_t recent_bytes_max) {
   EXPECT_EQ(cluster[3].status().last, cluster[1].status().last);
   EXPECT_EQ(cluster[3].status().applied, cluster[1].status().applied);
   EXPECT_EQ(cluster[3].applied.size(),
-            1U + cluster[3].status().applied - 15);  // before the cut, and after the snapshot
+            // Node 3 applied one entry before it was isolated, and then only the entries after the
+            // snapshot.
+            1U + cluster[3].status().applied - 15);
 }
 
 TEST(CoreTest, SlowFollowerCatchesUpThroughASnapshot) {

@@ -1,5 +1,5 @@
-// Elections beyond the paper: pre-vote, check-quorum, durability, quick failover, lag, quarantine,
-// draining.
+// Tests the parts of elections that go beyond the Raft paper: pre-vote, check-quorum, durability,
+// quick failover, lagging nodes, quarantine and draining.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -52,7 +52,8 @@ TEST(ElectionTest, PreVotesAreRefusedForOneBaseTimeoutAfterHearingALeader) {
       << "also when the own random timer still runs";
 }
 
-// Rule 8 and bug L2: the refusal carries the voter's real term, which the candidate adopts.
+// A rejected pre-vote carries the voter's real term, which the candidate adopts. This guards
+// against bug L2 in tests/sim/mutants.def.
 TEST(ElectionTest, ARefusedPreVoteTeachesTheHigherTerm) {
   Solo voter;
   voter.step(voter.from(3, MessageType::heartbeat, 9));
@@ -70,7 +71,8 @@ TEST(ElectionTest, ARefusedPreVoteTeachesTheHigherTerm) {
   EXPECT_EQ(candidate.core().term(), 9U);
 }
 
-// Bug L2 as a whole: node 1 has the longer log and the lower term, nodes 2 and 3 the reverse.
+// This reproduces bug L2 of tests/sim/mutants.def in a cluster. Node 1 has the longer log but a
+// lower term than node 2, and node 3 is down.
 TEST(ElectionTest, ALongLogOfALowTermStillElects) {
   Cluster cluster{3};
   const auto prepare = [&cluster](std::uint64_t id, const std::vector<Term>& log, Term term) {
@@ -269,7 +271,8 @@ TEST(ElectionTest, VotesOfAnotherIncarnationDoNotCount) {
   EXPECT_EQ(solo.core().strangers_dropped(), 1U);
 }
 
-// A candidate that our membership does not list can only be right if its log is ahead of ours.
+// A candidate that is not in this node's membership can be legitimate only if its log is ahead of
+// this node's log.
 TEST(ElectionTest, AStrangersRequestCountsOnlyWithALongerLog) {
   Solo solo{3, [](MemoryLog& disk) {
               disk.append(1);
@@ -283,7 +286,7 @@ TEST(ElectionTest, AStrangersRequestCountsOnlyWithALongerLog) {
   EXPECT_EQ(solo.step(request).size(), 1U);
 }
 
-// --- bug S6, memberships in between ---
+// --- elections during a membership change (see bug S6 in tests/sim/mutants.def) ---
 
 TEST(ElectionTest, ALeaderThatDemotedItselfAndLostLeadershipStillEnds) {
   Cluster cluster{2};

@@ -11,7 +11,7 @@ namespace {
 std::vector<Member> listed() {
   std::vector<Member> members = voters(3).members;
   for (Member& one : members) one.incarnation = Incarnation{};
-  std::swap(members[0], members[2]);  // in any order
+  std::swap(members[0], members[2]);  // The order of the list must not matter.
   return members;
 }
 
@@ -47,7 +47,8 @@ TEST(FormationTest, OthersOnlyAdoptWhatListsTheirOwnDisk) {
 
 TEST(FormationTest, NobodyFormsASecondCluster) {
   SeededRandom random{1};
-  Formation first{member(1), listed()};  // the coordinator, whose disk was lost
+  // Node 1 would form the cluster, but here it has lost the disk of an existing cluster.
+  Formation first{member(1), listed()};
   first.on_hello(node(2), Incarnation{102}, true, random);
   EXPECT_FALSE(first.on_hello(node(2), Incarnation{102}, false, random));
   EXPECT_FALSE(first.on_hello(node(3), Incarnation{103}, false, random));

@@ -1,4 +1,5 @@
-// What a recording is good for: tests/sim/sim_test.cpp.
+// Tests the ring buffer that records the inputs of a Raft core. tests/sim/sim_test.cpp tests
+// replaying a recording.
 #include "runtime/consensus/input_ring.hpp"
 
 #include <gtest/gtest.h>
@@ -12,7 +13,8 @@ class InputRingTest : public ::testing::Test {
  protected:
   InputRingTest() { cluster.elect(1); }
 
-  // Numbered from `first` on. How often a half was begun.
+  // Adds `count` inputs, numbered from `first`. Returns how often the ring switched to its other
+  // half.
   int fill(std::uint64_t first, std::uint64_t count) {
     int begun = 0;
     for (std::uint64_t number = first; number < first + count; ++number) {

@@ -63,8 +63,8 @@ TEST(MembershipTest, APlainLearnerStaysOne) {
   EXPECT_EQ(cluster[4].core->role(), CoreRole::follower);
 }
 
-// A new member is probed at once: the entry that names it is the newest there is, and it has
-// nothing.
+// The leader must probe a new member at once. The entry that adds the member is the last in the
+// log, so no further entry would trigger replication to its empty log.
 TEST(MembershipTest, ANewMemberIsFedWithoutWaitingForTheNextProposal) {
   Cluster cluster{1};
   cluster.await_leader();
@@ -96,8 +96,8 @@ TEST(MembershipTest, ButOnlyWhatIsMeantForItsOwnDisk) {
   EXPECT_EQ(solo.core().strangers_dropped(), 2U);
 }
 
-// A node that lost its disk must not speak for its former life: its silence is what keeps the
-// cluster from losing what it had promised.
+// A node that has lost its disk must not vote or acknowledge as its former incarnation. Otherwise
+// the cluster could lose entries that the former incarnation had acknowledged.
 TEST(MembershipTest, ALostDiskDoesNotSpeakForItsFormerLife) {
   Cluster cluster{3};
   cluster.elect(1);
@@ -116,7 +116,7 @@ TEST(MembershipTest, ALostDiskDoesNotSpeakForItsFormerLife) {
   cluster.heal();
   EXPECT_NE(cluster.await_leader(), 0U);
   EXPECT_EQ(cluster[2].status().last, 0U);
-  // It comes back as another member, first as a learner.
+  // The node rejoins with a new incarnation, at first as a learner.
   const auto leader = cluster.await_leader();
   Membership next = cluster[leader].core->membership();
   next.members[1] = promoted_by_itself(2);
@@ -127,7 +127,8 @@ TEST(MembershipTest, ALostDiskDoesNotSpeakForItsFormerLife) {
   EXPECT_EQ(cluster[2].values(), std::vector<std::string>{"a"});
 }
 
-// Somebody who missed the replacement of a member follows it all the same once it leads.
+// A node that missed the replacement of a member must still follow the new incarnation once that
+// becomes leader.
 TEST(MembershipTest, AReplacedMemberMayLeadThoseWhoMissedItsReplacement) {
   Solo behind;
   Message append = behind.append(2, 5, 0, 0, {5});
@@ -159,7 +160,8 @@ TEST(MembershipTest, ALeaderThatRemovesItselfNamesASuccessor) {
       << "without an election timeout";
 }
 
-// Its log is the newest, so that it alone can go on, though that log says it is no voter.
+// Node 1 has the newest log, so only it can win an election. It must campaign, although the
+// uncommitted membership in its log no longer lists it as a voter.
 TEST(MembershipTest, ALeaderThatWasRemovingItselfCampaignsAgain) {
   Cluster cluster{4};
   cluster.elect(1);

@@ -48,8 +48,9 @@ TEST(PersistQueueTest, AnEmptyPersistsMarkReportsNothing) {
   EXPECT_TRUE(queue.complete(PersistMark{}).empty());
 }
 
-// Entry 5 of term 2 is being written, is truncated, and 5 of term 3 follows: the completion of the
-// first must not speak for the second, nor for a third that has the very same index and term again.
+// Entry 5 of term 2 is truncated while it is being written, and entry 5 of term 3 replaces it.
+// Completing the first write must not mark the second as stored. The same holds for a third write
+// with the same index and term as the first.
 TEST(PersistQueueTest, CompletionsOfOverwrittenEntriesSpeakForNothing) {
   PersistQueue queue;
   Persist first = persist_of(4, {2, 2});

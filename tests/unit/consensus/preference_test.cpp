@@ -76,7 +76,7 @@ TEST_F(PreferenceTest, ANodeThatCannotLeadWellIsNotPreferred) {
     EXPECT_EQ(leader_after(2 * failback), 1U);
     (preferred.*set)(false);
   }
-  preferred.set_reach(0);  // This is what a node of release 0.5 reports.
+  preferred.set_reach(0);  // A node of release 0.5 always reports a reach of 0.
   EXPECT_EQ(leader_after(2 * failback), 1U);
   EXPECT_EQ(cluster.count(MessageType::timeout_now), 0U);
 }

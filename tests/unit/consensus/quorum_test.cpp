@@ -1,4 +1,4 @@
-// Properties of majorities, against the plainest definitions there are.
+// Property tests that compare the quorum calculations with naive reference implementations.
 #include "runtime/consensus/quorum.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@ struct Voters {
   std::map<NodeId, Index> match;
 };
 
-// Any subset of nodes 1 to 9.
+// Returns a random subset of nodes 1 to 9.
 std::vector<NodeId> some_voters() {
   const auto mask = *rc::gen::inRange<std::uint64_t>(0, 512);
   std::vector<NodeId> voters;
@@ -36,7 +36,8 @@ std::size_t count_if(const std::vector<NodeId>& voters, const std::function<bool
   return static_cast<std::size_t>(std::count_if(voters.begin(), voters.end(), holds));
 }
 
-// The definition: the largest index that more than half of every set has reached.
+// The reference implementation. Returns the largest index that a majority of every voter set has
+// reached.
 Index slow_committed(const Voters& voters) {
   Index best = 0;
   for (Index index = 1; index < 20; ++index) {

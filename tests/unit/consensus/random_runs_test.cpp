@@ -1,6 +1,7 @@
-// Random schedules over small clusters: lost, doubled and reordered messages, cuts, crashes between
-// any two steps, slow disks, transfers, membership changes, compaction with snapshots. The full
-// nemesis is tests/sim; this keeps the core honest by itself, in seconds.
+// Runs small clusters of Raft cores on random schedules. These include lost, duplicated and
+// reordered messages, cut links, crashes between any two steps, slow disks, leadership transfers,
+// membership changes, and compaction with snapshots. tests/sim injects more kinds of faults, but
+// this test checks the core alone and takes only seconds.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -35,7 +36,7 @@ class RandomRun {
     }
   }
 
-  // Everything works again: there must be a leader, a commit, and equal logs.
+  // Ends all faults. The cluster must then elect a leader, commit an entry and reach equal logs.
   void heal() {
     cluster_.heal();
     loss_ = 0;
@@ -145,8 +146,8 @@ class RandomRun {
       static_cast<void>(cluster_[leader].core->propose(Bytes{"v" + std::to_string(++value_)}));
   }
 
-  // The leader keeps at most one friend: entries that only a minority holds are what most bugs
-  // need.
+  // Partitions the leader off with at most one other node. Most bugs show only when a minority
+  // holds some entries.
   void cut_leader_off() {
     const auto leader = leader_id();
     if (leader == 0) return;
@@ -199,7 +200,8 @@ class RandomRun {
     one.disk.compact(to);
   }
 
-  // One vote a term, over all lives of a node; nothing acknowledged that its disk does not hold.
+  // Checks that a node votes at most once per term, even across restarts, and acknowledges only
+  // entries that are on its disk.
   void check_messages() {
     for (const Message& one : cluster_.seen) {
       if (one.type == MessageType::vote_reply && !one.reject) {
@@ -214,7 +216,8 @@ class RandomRun {
     cluster_.forget();
   }
 
-  // Applied entries are the same everywhere, for ever; the core's own invariants hold.
+  // Checks that all nodes apply the same entry at each index, and that the core's own invariants
+  // hold.
   void check() {
     cluster_.check();
     check_messages();
@@ -254,8 +257,9 @@ class RandomRun {
   std::map<std::uint64_t, std::size_t> seen_;
   std::map<std::uint64_t, Status> last_status_;
   std::map<std::pair<NodeId, Term>, NodeId> votes_;
-  std::map<Index, Entry> history_;             // everything that any node ever applied
-  std::map<std::uint64_t, Index> read_floor_;  // by context: what a read must at least see
+  std::map<Index, Entry> history_;  // Every entry that any node has applied.
+  // The lowest index that each read may return, by the read's context.
+  std::map<std::uint64_t, Index> read_floor_;
 };
 
 TEST(RandomRunsTest, NothingCommittedIsLostAndEveryRunRecovers) {

@@ -1,4 +1,4 @@
-// ReadIndex: rounds, forwarding, refusals.
+// Tests linearizable reads with ReadIndex: heartbeat rounds, forwarding and rejections.
 #include <gtest/gtest.h>
 
 #include "tests/unit/consensus/cluster_fixture.hpp"
@@ -6,7 +6,7 @@
 namespace mainstay::consensus::testing {
 namespace {
 
-// Three voters, and node 4.
+// Returns a membership with three voters and the learner node 4.
 Membership with_learner() {
   Membership membership = voters(3);
   membership.members.push_back(member(4, MemberRole::learner));
@@ -94,7 +94,8 @@ TEST(ReadsTest, ASingleVoterAnswersAtOnce) {
   EXPECT_EQ(cluster[1].reads[0].index, 1U);
 }
 
-// The mistake of counting answers to an earlier round: it was confirmed before this read was asked.
+// Responses to an earlier heartbeat round must not count for a later read. They confirm the
+// leadership only for a time before the read arrived.
 TEST(ReadsTest, AnswersToEarlierRoundsDoNotConfirmLaterReads) {
   Solo solo;
   solo.become_leader();
@@ -165,7 +166,8 @@ TEST(ReadsTest, AChangeOfLeaderRefusesForwardedReads) {
   EXPECT_EQ(solo.cluster[1].reads.size(), 1U) << "answered once";
 }
 
-// The answer to a question with the context 9, if the leader gives one at once.
+// Sends a ReadIndex request with the context 9 from node `asker`. Returns the leader's reply if it
+// replies at once.
 std::optional<Message> answer_to_question(Solo& solo, std::uint64_t asker) {
   Message asked = solo.from(asker, MessageType::read_index, 1);
   asked.context = 9;

@@ -1,5 +1,5 @@
-// Replication beyond the paper: durability of acknowledgements, windows, batches, limits, races
-// with the disk.
+// Tests the parts of replication that go beyond the Raft paper: durable acknowledgements, flow
+// control windows, batches, limits and races with the disk.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace mainstay::consensus::testing {
 namespace {
 
-// A leader of three whose followers are known to hold everything.
+// A leader whose followers have acknowledged its whole log.
 struct Leading : Solo {
   explicit Leading(std::uint64_t count = 3) : Solo{count} { become(); }
   explicit Leading(const CoreOptions& options) : Solo{3} {
@@ -29,7 +29,8 @@ struct Leading : Solo {
 
 // --- acknowledgements ---
 
-// Bug S1: what lies behind the end of the append was never compared with this leader's log.
+// The follower's entries after the end of the append were never compared with this leader's log, so
+// it must not acknowledge them. This guards against bug S1 in tests/sim/mutants.def.
 TEST(ReplicationTest, AStaleTailIsNotAcknowledged) {
   Solo solo{3, [](MemoryLog& disk) {
               for (Term term : {1, 1, 1, 1}) disk.append(term);
@@ -43,7 +44,8 @@ TEST(ReplicationTest, AStaleTailIsNotAcknowledged) {
   EXPECT_EQ(sent[0].index, 2U);
 }
 
-// A doubled append adds nothing to store, yet what it acknowledges may still be on its way to disk.
+// A duplicated append has nothing new to store, but the entries that it would acknowledge may not
+// be on disk yet.
 TEST(ReplicationTest, ADoubledAppendIsNotAcknowledgedBeforeTheFirstIsStored) {
   Solo solo;
   solo.cluster[1].disk_waits = true;
@@ -65,7 +67,8 @@ TEST(ReplicationTest, HeartbeatsAreAnsweredWhileTheDiskIsSlow) {
       1U);
 }
 
-// Bug S7: an acknowledgement belongs to the term and the leader of its append.
+// An acknowledgement must carry the term of its append and go to that append's leader. This guards
+// against bug S7 in tests/sim/mutants.def.
 TEST(ReplicationTest, AnAcknowledgementKeepsTheTermOfItsAppend) {
   Solo solo;
   solo.cluster[1].disk_waits = true;
@@ -93,8 +96,8 @@ TEST(ReplicationTest, AppendsThatAreStoredTogetherAreAcknowledgedTogether) {
 TEST(ReplicationTest, CompletionsOfOverwrittenEntriesStoreNothing) {
   Solo solo;
   solo.cluster[1].disk_waits = true;
-  solo.step(solo.append(2, 2, 0, 0, {1, 2}));  // 2@2 is being written
-  solo.step(solo.append(3, 3, 1, 1, {3}));     // and overwritten by 2@3
+  solo.step(solo.append(2, 2, 0, 0, {1, 2}));  // Entry 2 of term 2 is being written.
+  solo.step(solo.append(3, 3, 1, 1, {3}));     // Entry 2 of term 3 overwrites it.
   ASSERT_TRUE(solo.cluster.store_next(1));
   EXPECT_EQ(solo.status().stored, 1U);
   ASSERT_TRUE(solo.cluster.store_next(1));
@@ -285,7 +288,8 @@ TEST(ReplicationTest, DamagedAppendsAreDropped) {
   EXPECT_EQ(solo.status().last, 0U);
 }
 
-// Old appends of the same leader must not cut what came after them, committed or not.
+// A delayed append from the same leader must not truncate later entries, whether or not they are
+// committed.
 TEST(ReplicationTest, ReorderedAppendsCutNothing) {
   Solo solo;
   solo.step(solo.append(2, 1, 0, 0, {1, 1, 1}, 3));

@@ -1,4 +1,4 @@
-// Nodes whose disks were replaced by older copies, and the nodes that meet them.
+// Tests nodes whose disks were replaced by older copies, and how the other nodes react to them.
 #include <gtest/gtest.h>
 
 #include "tests/unit/consensus/cluster_fixture.hpp"
@@ -183,7 +183,8 @@ TEST_F(RollbackTest, ANodeThatKeepsRunningComparesItsEntriesWithANewLeaderOfItsT
   cluster.isolate(1);
   cluster.tick(1, 100);
   ASSERT_NE(cluster[1].status().role, CoreRole::leader);
-  cluster[3].options.append_bytes_max = 1;  // Its first append has only an entry that is equal.
+  // Node 3's first append then carries only one entry, which matches node 1's log.
+  cluster[3].options.append_bytes_max = 1;
   roll_back(2);
   roll_back(3);
   cluster.elect(2);

@@ -1,4 +1,5 @@
-// Snapshots as metadata: offers, pulls, installation, and what may happen meanwhile.
+// Tests how the Raft core offers, fetches and installs snapshots, and the events that can interrupt
+// these steps. The core handles only a snapshot's metadata.
 #include <algorithm>
 
 #include <gtest/gtest.h>
@@ -23,7 +24,7 @@ Message offer(const Solo& solo, std::uint64_t peer, Term term, const SnapshotMet
   return message;
 }
 
-// A leader whose log starts at 11; nodes 2 and 3 are played by the test.
+// A leader whose log starts at index 11. The test acts as nodes 2 and 3.
 struct CompactedLeader : Solo {
   explicit CompactedLeader(const SnapshotMeta& published)
       : Solo{3, [&published](MemoryLog& disk) {
@@ -64,7 +65,8 @@ TEST(SnapshotTest, AMemberThatNeedsCompactedEntriesIsOfferedASnapshot) {
   EXPECT_EQ(after[0].index, 15U);
 }
 
-// It restarted with less applied than the snapshot holds, and cannot commit without that member.
+// After a restart, the leader's commit index can be lower than its snapshot's index. It must still
+// offer the snapshot, because it may need that follower to commit anything.
 TEST(SnapshotTest, ASnapshotAheadOfTheCommitIsOfferedToo) {
   Solo solo{3, [](MemoryLog& disk) {
               disk.start_membership = voters(3);
@@ -167,7 +169,8 @@ TEST(SnapshotTest, NothingIsAppendedOrCampaignedWhileItIsInstalled) {
   EXPECT_EQ(solo.status().vote, node(3));
 }
 
-// Bug S6: a crash in the middle leaves the old state, whole.
+// A crash during the installation must leave the old state intact. See bug S6 in
+// tests/sim/mutants.def.
 TEST(SnapshotTest, ACrashBeforeTheSwitchLeavesTheOldLog) {
   Solo solo;
   solo.step(solo.append(2, 1, 0, 0, {1, 1, 1}, 2));
@@ -243,7 +246,8 @@ TEST(SnapshotTest, AMalformedOfferIsDropped) {
 
 // --- streams of rows ---
 
-// Node 1 can stream rows and leads with a log that starts at 11. Node 2 is current.
+// Node 1 leads with a log that starts at index 11, and can send a snapshot as a stream of rows.
+// Node 2 is up to date.
 struct StreamingLeader : CompactedLeader {
   StreamingLeader() : CompactedLeader{SnapshotMeta{}} {
     cluster[1].options.streams_rows = true;
@@ -289,7 +293,8 @@ TEST(SnapshotTest, NodesOfAnOlderReleaseNeitherSendNorReceiveRows) {
   EXPECT_EQ(sent[0].hint_index, 1U);
 }
 
-// Node 1 has received the rows of entry 50, while its leader had committed up to entry 40.
+// Node 1 has received a streamed snapshot as of entry 50, although the leader's offer had a commit
+// index of only 40.
 struct RowsAheadOfTheOffer : Solo {
   RowsAheadOfTheOffer() {
     cluster[1].pulls = false;

@@ -1,4 +1,5 @@
-// Handing leadership over: on request, while draining, and when the disk stalls or is nearly full.
+// Tests leadership transfers: on request, while draining, and when the disk stalls or is nearly
+// full.
 #include <algorithm>
 
 #include <gmock/gmock.h>
@@ -89,7 +90,8 @@ TEST(TransferTest, ALostTimeoutNowIsSentAgainAtTheNextAnswer) {
   EXPECT_EQ(cluster[2].core->role(), CoreRole::leader);
 }
 
-// Bug S3: a deposed leader votes once a term as everybody, also for its own target.
+// A node votes only once per term, even if the second candidate is the target of a leadership
+// transfer. This guards against bug S3 in tests/sim/mutants.def.
 TEST(TransferTest, TheTargetGetsNoSecondVote) {
   Solo solo{5};
   Message first = solo.from(2, MessageType::vote, 4);
@@ -257,7 +259,8 @@ TEST(TransferTest, ATransferThatFailsIsTriedWithAnotherAndLessAndLessOften) {
   EXPECT_THAT(asked, ::testing::ElementsAre(node(2), node(3), node(2), node(3), node(2)));
 }
 
-// Not to one that must catch up first: proposals would wait for it, again and again.
+// A leader that is low on disk space must not transfer to a voter that has to catch up first. Each
+// such attempt would block proposals.
 TEST(TransferTest, AVoterThatIsFarBehindDoesNotTakeOverForItsDiskSpace) {
   Solo solo;
   solo.become_leader();

@@ -1,4 +1,4 @@
-// The log arithmetic, against a plain vector as the model.
+// Tests the index arithmetic of UnstableLog against a plain vector as the model.
 #include "runtime/consensus/unstable_log.hpp"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ Entry entry(Index index, Term term) {
   return one;
 }
 
-// The log, its writer and the disk, all of them as simple as possible.
+// Combines the log with minimal models of its writer and of the disk.
 struct Machine {
   explicit Machine(std::size_t recent_bytes_max) : log{disk, recent_bytes_max} {}
 
@@ -31,7 +31,7 @@ struct Machine {
     model.resize(from - 1);
     log.truncate(from);
     queue.truncated(from);
-    ++term;  // only another leader truncates
+    ++term;  // Only a leader of a later term causes a truncation.
   }
   void hand_over() {
     Persist persist;
@@ -47,7 +47,7 @@ struct Machine {
   }
   void report() {
     if (written == reported) return;
-    reported = written;  // a group commit reports its last
+    reported = written;  // A group commit reports only its last write.
     for (const PendingPersist& done : queue.complete(writing[reported - 1].mark))
       if (done.stores_to > log.stored()) log.stored_to(done.stores_to);
   }
@@ -56,7 +56,7 @@ struct Machine {
     RC_ASSERT(log.last() == model.size());
     RC_ASSERT(log.last_term() == (model.empty() ? 0 : model.back()));
     RC_ASSERT(log.stored() <= log.last());
-    // What counts as stored is on the disk, and no write under way takes it back.
+    // Every entry that counts as stored must be on the disk, and no pending write may truncate it.
     for (Index index = 1; index <= log.stored(); ++index) {
       RC_ASSERT(disk.term(index) == model[index - 1]);
       for (std::size_t i = written; i < writing.size(); ++i)
@@ -144,7 +144,8 @@ TEST(UnstableLogTest, KeepsOnlyABoundedPartOfTheStoredEntries) {
     disk.write(persist);
     log.stored_to(index);
   }
-  // Entries that left memory are asked of the reader: when it forgets them, so does the log.
+  // Entries that are no longer in memory are read from the disk, so compacting the disk makes them
+  // unavailable.
   disk.compact(90);
   EXPECT_TRUE(log.entries(50, 100, 1 << 20).empty());
   EXPECT_EQ(log.entries(99, 100, 1 << 20).size(), 2U);

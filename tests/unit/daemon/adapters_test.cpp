@@ -26,7 +26,8 @@ class AdaptersTest : public testing::Test {
   void write(const std::string& name, const std::string& text) {
     std::ofstream{directory + "/" + name} << text;
   }
-  // What is wrong with the only definition.
+  // Loads the directory, which has one definition, and returns its configuration error. Returns
+  // "loaded" if there is none.
   std::string refusal() {
     const auto files = AdapterFiles::open(directory, clock);
     if (!files) return files.error().message;
@@ -42,7 +43,7 @@ class AdaptersTest : public testing::Test {
   std::string directory;
 };
 
-// A node that has been running for a while.
+// Simulates a running node that has already loaded two adapter definitions.
 class AdapterFilesTest : public AdaptersTest {
  protected:
   AdapterFilesTest() {

@@ -32,7 +32,7 @@ TEST_F(LoadReportTest, ANodeThatHasNotBeenReadyYetIsDown) {
 
 TEST_F(LoadReportTest, AnElectionLeavesEveryNodeALittleAndNoMajorityForLongIsDown) {
   EXPECT_EQ(report().state, State::ready);
-  clock.passed += Millis{60'000};  // nobody asked meanwhile
+  clock.passed += Millis{60'000};  // No report is requested during this minute.
   backend.ready_checks[0].ok = false;
   EXPECT_EQ(report().state, State::ready);
   EXPECT_EQ(report().weight_percent, 1u);

@@ -13,7 +13,8 @@ class MonitorTest : public ::testing::Test {
  protected:
   MonitorTest() { api::fill_hub(backend_); }
 
-  // The integration delay in the history after some steps in the present state.
+  // Runs the monitor for 20 seconds, and returns the latest integration delay in the metrics
+  // history.
   std::optional<double> delay() {
     for (int second = 0; second < 20; ++second) {
       monitor_.observe_records();
@@ -38,7 +39,7 @@ class MonitorTest : public ::testing::Test {
 };
 
 TEST_F(MonitorTest, AStuckAdapterHasAGrowingDelayUnlessItIsPaused) {
-  EXPECT_GT(delay(), 790);  // Its last heartbeat took 2 s, but was sent 790 s ago.
+  EXPECT_GT(delay(), 790);  // The adapter's last heartbeat took 2 s, but it was sent 790 s ago.
   auto path = integration::path_row(api::row_of(backend_, "hub-paths", "wms/lane-0")).value();
   path.every_ms = 3'600'000;
   api::put_row(backend_, "hub-paths", "wms/lane-0", to_value(path));

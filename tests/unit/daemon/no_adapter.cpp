@@ -1,6 +1,7 @@
-// A library that loads and offers no adapter.
+// A shared library that loads successfully but provides no adapter.
 
-// Built for coverage, a library without any function leaves a profile in the working directory.
+// This function must exist. In a coverage build, a library without functions leaves a profile file
+// in the working directory.
 extern "C" int mainstay_something_else() {
   return 0;
 }

@@ -10,7 +10,7 @@
 namespace mainstay::daemon {
 namespace {
 
-// A client that remembers the answer.
+// A fake connection that records the status of the response.
 class Recorder final : public http::Exchange {
  public:
   void answer(http::Response response) override { status = response.status; }

@@ -1,4 +1,4 @@
-// The results of POST /v1/adapters/NAME/test, without a node.
+// Tests the results of POST /v1/adapters/NAME/test without running a node.
 #include <fstream>
 #include <future>
 #include <memory>
@@ -46,7 +46,7 @@ class SampleFiles : public ::testing::Test {
     sample_.definitions = definitions;
     sample_.adapter = "shop";
   }
-  // Returns the error, or "failed/tested".
+  // Tests a sample file. Returns the error, or the counts in the form "failed/tested".
   std::string test(const std::string& name, const std::string& content) {
     sample_.name = name;
     sample_.content = content;

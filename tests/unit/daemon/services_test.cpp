@@ -42,7 +42,8 @@ TEST_F(ServiceFilesTest, ABuiltInKindNeedsNoLibrary) {
   ASSERT_EQ(known->usable.size(), 1u);
   EXPECT_EQ(known->usable[0]->name, "buy");
   EXPECT_TRUE(known->usable[0]->made_by.make);
-  // Taken over while the node runs, when it has stayed the same from one look to the next.
+  // A running node reloads a changed file once the file has stayed the same for two consecutive
+  // checks.
   write("buy.toml", "kind = \"low-stock\"\nplacement = \"each\"\n");
   for (int i = 0; i < 3; ++i) {
     clock.passed += Millis{1'000};
@@ -73,7 +74,7 @@ TEST_F(ServiceFilesTest, MistakesNameFileAndCause) {
               HasSubstr("services.directory '/nonexistent' cannot be read"));
 }
 
-// Whoever raises the version of the project raises this one.
+// `interface_release` must be raised together with the project's version.
 TEST_F(ServiceFilesTest, TheInterfaceIsOfThisRelease) {
   EXPECT_STREQ(service::interface_release, MAINSTAY_RELEASE);
 }

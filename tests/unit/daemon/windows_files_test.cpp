@@ -1,4 +1,4 @@
-// Files mean the same when an editor on Windows has saved them.
+// Tests that configuration files keep their meaning when a Windows editor has saved them.
 #include <filesystem>
 #include <fstream>
 
@@ -37,7 +37,8 @@ std::vector<fs::path> files_below(const fs::path& folder, const std::string& ext
   return files;
 }
 
-// The parameter is the encoding, which gets a byte order mark. "" is UTF-8 without a mark.
+// The parameter is the files' encoding, and the files get a byte order mark. An empty string means
+// UTF-8 without a mark.
 class WindowsFiles : public ::testing::TestWithParam<std::string> {
  protected:
   static std::string from_windows(std::string_view text) {
@@ -84,7 +85,9 @@ TEST_P(WindowsFiles, TheExampleAdaptersLoadWithTheSameMappings) {
       EXPECT_THAT(files->current()->mistakes, ::testing::IsEmpty());
       for (const auto& definition : files->current()->usable) {
         json::Value source = files->shown(definition->name);
-        source.erase("hash");  // It covers the line ends of mappings, as in earlier releases.
+        // The hash differs, because it covers the line endings of mapping files, as in earlier
+        // releases.
+        source.erase("hash");
         shown[example / definition->name] = json::to_text(source);
       }
     }

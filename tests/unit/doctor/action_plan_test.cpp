@@ -9,7 +9,8 @@ class ActionPlanTest : public SurveyFixture {
  protected:
   using Kind = wire::AdminRequest::Kind;
 
-  // The codes of the effects, or the name of the refusal.
+  // Plans the action. Returns the codes of the plan's steps, or the name of the error that rejects
+  // it.
   std::string outcome(Kind kind, std::uint64_t node) const {
     wire::AdminRequest request;
     request.kind = kind;

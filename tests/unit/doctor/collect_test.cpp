@@ -30,7 +30,8 @@ TEST(CollectStoredState, FollowsPagesAndNotesWhatItCannotRead) {
   EXPECT_FALSE(evidence.reported) << "an unread list proves no service missing";
 }
 
-// Each finding's name is followed by "?" if it leaves the exit code at 0, and otherwise by "!".
+// Returns the names of the findings. Each is followed by "?" for an early warning, which leaves the
+// doctor's exit code at 0, and otherwise by "!".
 std::string verdicts_of(const Evidence& evidence, std::span<const Condition> table) {
   std::string verdicts;
   for (const Condition& condition : table)
@@ -78,7 +79,8 @@ TEST(EarlyWarnings, TheCaIsReportedAsEarlyAsByPrometheus) {
   }
 }
 
-// A metric that is not exchanged would read as 0, and its condition would never be found by a node.
+// Nodes send each other only the metrics in metrics_for_conditions(). A metric that is missing
+// there would read as 0, so a node would never detect the condition that uses it.
 TEST(SamplesForConditions, IncludeEveryMetricThatAConditionNames) {
   const auto is_sent = [](std::string_view name) {
     return std::ranges::count(metrics_for_conditions(), name) != 0;
@@ -92,7 +94,8 @@ TEST(SamplesForConditions, IncludeEveryMetricThatAConditionNames) {
     for (std::string line; std::getline(source, line);) {
       if (!std::regex_search(line, match, metric)) continue;
       const std::string name = match[1];
-      if (line.find(name + " ") != std::string::npos) continue;  // It is part of a sentence.
+      // The name is only part of a message.
+      if (line.find(name + " ") != std::string::npos) continue;
       ++found;
       EXPECT_TRUE(is_sent(name) || is_sent(name + "_sum")) << name;
     }

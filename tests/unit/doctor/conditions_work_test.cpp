@@ -10,7 +10,8 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::MatchesRegex;
 
-// The findings about one row of the API, an hour after a node first saw it.
+// Returns the doctor's findings for one item of an API list, an hour after a node first recorded
+// the item as stopped.
 std::vector<std::string> findings_for_row(const std::string& type, const std::string& fields,
                                           const std::string& region = "{}") {
   Evidence evidence;

@@ -6,7 +6,7 @@ namespace {
 
 class ZoneConditionsTest : public SurveyFixture {
  protected:
-  // The name and the parameters of each finding.
+  // Returns the name and parameters of each finding as one string.
   std::string found() const {
     std::vector<const Condition*> conditions;
     for (const Condition& condition : zone_conditions()) conditions.push_back(&condition);

@@ -1,4 +1,5 @@
-// Three healthy nodes as node 2, a follower, knows them.
+// A fixture for the doctor's tests. It holds the reports of three healthy nodes, as collected by
+// node 2, a follower.
 #pragma once
 
 #include <gmock/gmock.h>

@@ -1,4 +1,5 @@
-// The reports of three healthy nodes, of which node 1 leads, for tests that spoil one thing.
+// Builds the status reports of three healthy nodes, of which node 1 leads. A test then changes one
+// detail to cause a problem.
 #pragma once
 
 #include <functional>
@@ -53,7 +54,7 @@ inline void change_report(cluster::NodeReports& reports, std::uint64_t id,
   reports[NodeId{id}].latest = std::make_shared<const cluster::NodeReport>(std::move(report));
 }
 
-// Node 1 is in the first zone, and so on. All round trips take 5 ms.
+// Puts node 1 in the first of `zones`, node 2 in the second, and so on. All round trips take 5 ms.
 inline void label_view(cluster::ClusterView& view, const std::vector<std::string>& zones) {
   view.election_min_ms = 200;
   view.zone = zones.at(view.self.value - 1);

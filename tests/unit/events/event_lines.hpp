@@ -1,4 +1,4 @@
-// Events as short texts that tests can compare.
+// Formats events as short lines of text that tests can compare.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace mainstay::events {
 
 using Lines = std::vector<std::string>;
 
-// Such as "leader_changed node=2 previous=1 term=4".
+// Returns one line for each event, such as "leader_changed node=2 previous=1 term=4".
 inline Lines lines_of(const Events& events) {
   Lines lines;
   for (const Event& event : events) {

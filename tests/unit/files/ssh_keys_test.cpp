@@ -44,7 +44,7 @@ std::string key_file(const std::string& kind, const std::string& content) {
   return "-----BEGIN " + kind + " KEY-----\n" + content + "\n-----END " + kind + " KEY-----\n";
 }
 
-// Only the unencrypted headers of keys.
+// The test data are not complete keys. They contain only the unencrypted header of each key format.
 TEST(PrivateKeys, TheReasonForAFailedLoginIsNamed) {
   const std::string openssh = "OPENSSH PRIVATE";
   EXPECT_EQ(private_key_problem(key_file(

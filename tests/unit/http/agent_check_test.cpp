@@ -84,14 +84,15 @@ TEST_F(AgentCheckTest, ATakenPortIsAnError) {
 }
 
 TEST(AgentLine, TheExampleOfALoadBalancerIsGood) {
-  // ./check unpacks haproxy into build/tools where it is not installed.
+  // If haproxy is not installed, ./check unpacks it into build/tools.
   FILE* pipe =
       popen("PATH=$PATH:/usr/sbin:build/tools haproxy -c -q -f config/examples/haproxy.cfg", "w");
   ASSERT_NE(pipe, nullptr);
   EXPECT_EQ(pclose(pipe), 0);
 }
 
-// HAProxy's words for what an operator decides are not the node's to say.
+// In HAProxy, "ready", "drain" and "maint" set the administrative state. That state belongs to the
+// operator, so a node must never send these words.
 TEST(AgentLine, TheOperatorsStateIsLeftAlone) {
   for (const State state : {State::ready, State::drain, State::down})
     for (const char* word : {"ready", "drain", "maint"})

@@ -52,8 +52,10 @@ class Letters final : public BodySource {
   std::string left_ = "abc";
 };
 
-// A server that answers where it runs. Everything is brief but "/long" and "/stream"; "/later" is
-// held, "/slow" takes 50 ms.
+// A server that can move connections to a borrowed event loop. Each response names the thread that
+// served it: "<loop>" for the borrowed loop, or "<home>" for the server's own threads. All requests
+// except "/long" and "/stream" are brief, which means that they may run on the loop. "/later" is
+// held until the test responds, and "/slow" takes 50 ms.
 class BorrowingTest : public ServerTest {
  protected:
   ~BorrowingTest() override {
@@ -82,7 +84,7 @@ class BorrowingTest : public ServerTest {
   std::string where() {
     return loop_.get_executor().running_in_this_thread() ? "<loop>" : "<home>";
   }
-  // Where work runs that is given to `responder` by `way`.
+  // Passes work to the member function `way` of `responder`, and returns where the work ran.
   std::string where(const Responder& responder,
                     void (Responder::*way)(std::function<void()>) const) {
     std::promise<std::string> place;
@@ -93,14 +95,15 @@ class BorrowingTest : public ServerTest {
   static std::string get(const std::string& path) {
     return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n";
   }
-  // Where it was served.
+  // Sends a request and returns where it was served.
   static std::string ask(Socket& socket, const std::string& request = get("/brief")) {
     socket.skip(socket.heard().size());
     socket.say(request);
     const std::string answer = socket.hear(">");
     return answer.substr(std::min(answer.find('<'), answer.size()), 6);
   }
-  // Where the last of as many brief requests was served as make a connection move.
+  // Sends enough brief requests to move the connection to the loop. Returns where the last one was
+  // served.
   static std::string settle(Socket& socket) {
     for (int i = 0; i < 3; ++i) ask(socket);
     return ask(socket);
@@ -276,7 +279,7 @@ TEST_F(BorrowingTest, TlsGoesAlong) {
     ASSERT_TRUE(reply) << reply.error().message;
     EXPECT_EQ(reply->body, (i % 5 == 3 ? "<loop>" : "<home>") + body) << i;
   }
-  server_.reset();  // before its files go
+  server_.reset();  // The server must stop before its files are deleted.
 }
 
 }  // namespace

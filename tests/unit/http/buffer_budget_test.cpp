@@ -31,7 +31,7 @@ TEST(BufferBudget, AnEmptyBudgetTakesAnyBufferAndAFullOneTakesSmallBuffers) {
   EXPECT_EQ(budget.used(), 20 * mib);
 }
 
-// Gives the same piece without end.
+// Produces the same piece of 1 MiB endlessly.
 class RepeatingSource final : public BodySource {
  public:
   void next(std::function<void(Bytes)> give) override { give(Bytes{std::string(mib, 's')}); }

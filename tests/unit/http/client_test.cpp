@@ -20,7 +20,8 @@ MonotonicTime in_time() {
   return std::chrono::steady_clock::now() + Millis{10'000};
 }
 
-// One connection of the client, seen from the other side: says exactly the bytes it is told to.
+// The server's end of one connection from the client under test. It sends exactly the bytes that
+// the test passes to it.
 class Line {
  public:
   explicit Line(int fd) : fd_{fd} {}
@@ -28,7 +29,7 @@ class Line {
   Line(const Line&) = delete;
   Line& operator=(const Line&) = delete;
 
-  // The next request, its body too.
+  // Reads and returns the next request, including its body.
   std::string hear() const {
     std::string heard;
     char buffer[4096];
@@ -92,7 +93,7 @@ TEST_F(HttpClientTest, InterimAnswersArePassedOver) {
   line->say("02 Processing\r\n\r\n");
   line->answer("first");
   EXPECT_EQ(first.get().value().body, "first");
-  // The next call takes none of it for its own.
+  // No part of those responses may be mistaken for the response to the next call.
   auto second = call(client, {.target = "/2"});
   EXPECT_THAT(line->hear(), HasSubstr("GET /2"));
   line->answer("second");
@@ -137,7 +138,8 @@ TEST_F(HttpClientTest, WhatMustNotBeRepeatedGetsANewConnection) {
     line->answer("second");
     EXPECT_EQ(second.get().value().body, "second");
   }
-  // One that only reads goes over the kept connection, and there is but one.
+  // A POST that is marked as repeatable reuses the idle connection. Only one is left, because each
+  // new connection above has replaced the previous one.
   auto third = call(client, {.method = Method::post, .target = "/3"});
   const auto line = accept();
   line->hear();
@@ -171,7 +173,7 @@ TEST_F(HttpClientTest, WhatComesPackedUnaskedIsUnpacked) {
   };
   const std::string text(100'000, 'x');
   EXPECT_EQ(answered(gzip(text), {.target = "/"}).value().body, text);
-  // Who asks for it unpacks it.
+  // A caller that sets Accept-Encoding itself receives the body still compressed.
   const std::string packed = gzip("text");
   EXPECT_EQ(answered(packed, {.target = "/", .headers = {{"accept-encoding", "gzip"}}})->body,
             packed);

@@ -11,7 +11,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-// What a client makes of it; "" when it is not whole gzip.
+// Decompresses `packed` as a client would. Returns an empty string if it is not complete gzip data.
 std::string unpacked(std::string packed) {
   z_stream stream{};
   EXPECT_EQ(inflateInit2(&stream, 15 + 16), Z_OK);
@@ -26,7 +26,7 @@ std::string unpacked(std::string packed) {
   return text;
 }
 
-// What does not get smaller, too.
+// The round trip must also work for incompressible data.
 TEST(Gzip, GivesBackWhatWentIn) {
   std::string text;
   std::uint32_t state = 1;
@@ -78,7 +78,7 @@ TEST(Gzip, AcceptEncodingDecides) {
 
 class GzipServerTest : public ServerTest {
  protected:
-  // The answer to a request with a body of this size, which it echoes.
+  // Sends a request with a body of `size` bytes, which the server echoes. Returns the raw response.
   std::string ask(const std::string& path, const std::string& field, std::size_t size) {
     Socket socket{server_->endpoint()};
     socket.say("POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" + field +
@@ -113,7 +113,8 @@ TEST_F(GzipServerTest, WhatIsSmallOrSecretOrNotAskedForIsSentAsItIs) {
   }
 }
 
-// More at once than may wait: those beyond it come uncompressed, none is lost.
+// More responses are due at once than the compression queue can hold. The excess ones are sent
+// uncompressed, and none is lost.
 TEST_F(GzipServerTest, ManyAtOnceAreAllAnswered) {
   start();
   std::vector<std::thread> clients;

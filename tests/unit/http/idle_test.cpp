@@ -1,4 +1,4 @@
-// Thousands of connections that do nothing beside some that do.
+// Tests the HTTP server with thousands of idle connections next to some active ones.
 #include <malloc.h>
 #include <sys/resource.h>
 
@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t idle_count = 2'000;
 
-// Both ends are in this process. False if the system allows no more files.
+// Raises the limit on open files to `count`, because both ends of each connection are in this
+// process. Returns false if the system does not allow that many.
 bool allow_files(rlim_t count) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return false;
@@ -19,14 +20,15 @@ bool allow_files(rlim_t count) {
   return limit.rlim_cur >= count && ::setrlimit(RLIMIT_NOFILE, &limit) == 0;
 }
 
-// Of all threads. Instrumented builds say 0.
+// Returns the heap memory that all threads use. Instrumented builds report 0.
 std::size_t bytes_in_use() {
   return ::mallinfo2().uordblks;
 }
 
 class IdleTest : public ServerTest {
  protected:
-  // Half of them have been served once, half have never said anything.
+  // Opens the idle connections. Half of them make one request first, and the others never send
+  // anything.
   void open_idle() {
     for (std::size_t i = 0; i < idle_count; ++i) {
       idle_.push_back(std::make_unique<Socket>(server_->endpoint()));
@@ -57,12 +59,12 @@ TEST_F(IdleTest, ThousandsOfIdleConnectionsDoNotHinderTheOthers) {
   pipelined.hear("GET /p ", 100);
   EXPECT_EQ(server_->counts().requests, idle_count / 2 + 300);
   EXPECT_EQ(server_->counts().connections_refused, 0U);
-  // Those that waited all the while are served as well.
+  // The connections that were idle all this time are still served.
   for (const auto& socket : idle_) socket->say("GET /woken HTTP/1.1\r\nHost: x\r\n\r\n");
   for (const auto& socket : idle_)
     EXPECT_THAT(socket->hear("GET /woken "), ::testing::HasSubstr("200 OK"));
   EXPECT_EQ(server_->counts().timeouts, 0U);
-  // And all go when their time is over.
+  // All connections are closed after the idle timeout.
   ASSERT_TRUE(eventually([&] {
     clock_.advance(options_.idle_timeout);
     return server_->counts().connections_open == 0;

@@ -43,7 +43,7 @@ TEST(RequestReader, TakesBytesOneByOne) {
   EXPECT_TRUE(traits.keep_alive);
 }
 
-// Boost.Beast ends the process when this is left to it (chunk_guard.hpp).
+// Without the workaround in chunk_guard.hpp, Boost.Beast aborts the process on this input.
 TEST(RequestReader, AnEmptyChunkedBodyMayComeByteByByte) {
   for (const char* end : {"0\r\n\r\n", "0\r\nA: b\r\n\r\n", "1\r\nx\r\n0\r\n\r\n"}) {
     RequestReader reader{limits};
@@ -100,7 +100,8 @@ TEST(RequestReader, FieldsBehindTheBodyAreNoHeader) {
   EXPECT_TRUE(traits.keep_alive);
 }
 
-// Whatever leaves it open where the body ends makes the rest of it a request of somebody else.
+// If the end of a body is ambiguous, its remainder could be parsed as another request (request
+// smuggling).
 TEST(RequestReader, ABodyWithoutACertainEndIsRefused) {
   const auto refused = [](const std::string& version, const std::string& fields) {
     RequestReader reader{limits};

@@ -11,7 +11,7 @@ namespace {
 
 using testing::ElementsAre;
 
-// Keeps the answer for the test.
+// A fake connection that records the responses.
 class Recorder final : public Exchange {
  public:
   void answer(Response response) override { answers.push_back(std::move(response)); }

@@ -1,4 +1,5 @@
-// A server on a free port with a clock that the test moves, and a client that is a plain socket.
+// A fixture for the HTTP server's tests. It has a server on a free port, a clock that the test
+// advances, and a raw socket as the client.
 #pragma once
 
 #include <atomic>
@@ -20,7 +21,7 @@
 
 namespace mainstay::http {
 
-// Stands still until it is moved.
+// A clock that changes only when the test calls advance().
 class ManualClock final : public sys::Clock {
  public:
   MonotonicTime monotonic() const override { return MonotonicTime{} + Millis{millis_}; }
@@ -31,7 +32,7 @@ class ManualClock final : public sys::Clock {
   std::atomic<std::int64_t> millis_{1};
 };
 
-// A plain socket: says exactly the bytes it is told to.
+// A raw TCP client that sends exactly the bytes that the test passes to it.
 class Socket {
  public:
   explicit Socket(const config::Endpoint& endpoint) { EXPECT_TRUE(connect(endpoint)); }
@@ -39,7 +40,7 @@ class Socket {
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
 
-  // Whether anything listens there.
+  // Returns whether a connection to `endpoint` succeeds.
   static bool reaches(const config::Endpoint& endpoint) { return Socket{}.connect(endpoint); }
 
   std::uint16_t port() const {
@@ -56,13 +57,15 @@ class Socket {
       text.remove_prefix(static_cast<std::size_t>(sent));
     }
   }
-  // Until `count` times `mark` has come, the end, or 10 s.
+  // Reads until `mark` has occurred `count` times, the connection closes, or nothing arrives for 10
+  // s. Returns all data received so far.
   std::string hear(std::string_view mark, int count = 1) {
     while (occurrences(mark) < count && read_some()) {
     }
     return heard_;
   }
-  // Takes this many bytes and forgets everything heard.
+  // Discards the next `bytes` bytes, starting with the data already received. Returns false if they
+  // do not all arrive.
   bool skip(std::size_t bytes) {
     while (heard_.size() < bytes) {
       bytes -= heard_.size();
@@ -72,7 +75,7 @@ class Socket {
     heard_.erase(0, bytes);
     return true;
   }
-  // Until the server closes; false after 10 s.
+  // Reads until the server closes the connection. Returns false if nothing arrives for 10 s.
   bool hear_end() {
     while (read_some()) {
     }
@@ -115,7 +118,7 @@ inline MonotonicTime soon() {
   return std::chrono::steady_clock::now() + Millis{10'000};
 }
 
-// Waits for a condition that another thread brings about.
+// Waits up to 10 s for another thread to make `condition` true.
 template <class Condition>
 bool eventually(Condition condition) {
   for (const auto end = soon(); std::chrono::steady_clock::now() < end; std::this_thread::yield())
@@ -123,8 +126,13 @@ bool eventually(Condition condition) {
   return condition();
 }
 
-// Echoes method, target and body; "/later" is held until the test answers; "/stream" is streamed
-// from source_; "/drop" is dropped; "/throw" throws; "/page" may be compressed.
+// By default, the handler echoes the request's method, target and body. Some paths are special:
+//
+//   /later   is held until the test responds.
+//   /stream  is streamed from `source_`.
+//   /drop    is dropped by the handler without a response.
+//   /throw   throws an exception.
+//   /page    may be compressed.
 class ServerTest : public testing::Test {
  protected:
   void start() {
@@ -174,7 +182,7 @@ class ServerTest : public testing::Test {
     return responder;
   }
 
-  // What "/stream" answers.
+  // Sets the source of the response body for "/stream".
   void set_source(std::shared_ptr<BodySource> source) {
     const std::lock_guard lock{mutex_};
     source_ = std::move(source);

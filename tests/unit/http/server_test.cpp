@@ -23,7 +23,8 @@ TEST_F(ServerTest, AnswersWithStatusDateAndLength) {
   EXPECT_THAT(answer, HasSubstr("Cache-Control: no-cache\r\n")) << "no cache may guess";
 }
 
-// Behind a proxy that sees one request where the node sees two, the second could be anybody's.
+// A proxy may parse one request where the node parses two. The second would then be a smuggled
+// request.
 TEST_F(ServerTest, WhatFollowsABodyWithoutACertainEndIsNoRequest) {
   start();
   for (const char* head :
@@ -160,7 +161,8 @@ TEST_F(ServerTest, AnswersComeFromAnyThreadAndWorkIsPostedToTheHttpThread) {
 }
 
 TEST_F(ServerTest, SlowClientsAreCutOff) {
-  // So far apart that no number of steps by the one adds up to the other.
+  // The timeouts are so far apart that repeatedly advancing the clock by the first never reaches
+  // the second.
   options_.request_timeout = Millis{1};
   options_.idle_timeout = std::chrono::years{1};
   start();
@@ -171,7 +173,8 @@ TEST_F(ServerTest, SlowClientsAreCutOff) {
   waiting.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   ASSERT_TRUE(eventually([&] { return server_->counts().connections_open == 3; }));
-  // Advanced again and again: the server may see the first bytes only after the first advance.
+  // The clock is advanced repeatedly, because the server may receive the first bytes only after the
+  // first advance.
   EXPECT_TRUE(eventually([&] {
     clock_.advance(options_.request_timeout);
     return server_->counts().timeouts == 1;
@@ -260,7 +263,8 @@ TEST_F(ServerTest, StopClosesIdleConnectionsAndLetsTheOthersFinish) {
   EXPECT_THAT(busy.heard(), HasSubstr("Connection: close"));
 }
 
-// A load balancer that does not know yet goes on sending: no request may meet a closed connection.
+// A load balancer keeps sending until it notices the shutdown. None of its requests may run into a
+// closed connection.
 TEST_F(ServerTest, StopAnswersWhatClientsHaveSentAlready) {
   options_.threads = 1;
   start();
@@ -268,13 +272,15 @@ TEST_F(ServerTest, StopAnswersWhatClientsHaveSentAlready) {
   coming.emplace_back(server_->endpoint()).say("GET /kept HTTP/1.1\r\nHost: x\r\n\r\n");
   coming.back().hear("GET /kept ");
   Socket busy{server_->endpoint()};
-  std::unique_lock lock{mutex_};  // holds up the handler, and with it the server's thread
+  // Holding the mutex blocks the handler, and with it the server's only thread.
+  std::unique_lock lock{mutex_};
   busy.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   for (int i = 0; i < 10; ++i) coming.emplace_back(server_->endpoint());
   auto stopped = std::async(std::launch::async, [&] { server_->stop(Millis{10'000}); });
   lock.unlock();
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
-  ASSERT_TRUE(eventually([&] { return !Socket::reaches(server_->endpoint()); }));  // it stops
+  // The server has begun to stop once it no longer accepts connections.
+  ASSERT_TRUE(eventually([&] { return !Socket::reaches(server_->endpoint()); }));
   for (Socket& socket : coming) {
     socket.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
     EXPECT_TRUE(socket.hear_end());
@@ -290,7 +296,8 @@ TEST_F(ServerTest, WithoutGraceAStopWaitsForNobody) {
     start();
     std::list<Socket> silent;
     for (int i = 0; i < 20; ++i) silent.emplace_back(server_->endpoint());
-    server_->stop(Millis{0});  // some are being taken in at this moment
+    // The server is still accepting some of the connections at this moment.
+    server_->stop(Millis{0});
     for (Socket& socket : silent) EXPECT_TRUE(socket.hear_end());
   }
 }
@@ -381,7 +388,8 @@ TEST_F(ServerTest, TheClientRepeatsACallWhoseKeptConnectionWasClosed) {
   start();
   Client client;
   ASSERT_TRUE(client.call(server_->endpoint(), Call{Method::get, "/x"}, soon()));
-  // Advanced again and again: the server may begin to count only after the client has its answer.
+  // The clock is advanced repeatedly, because the server may start the idle timer only after the
+  // client has its response.
   ASSERT_TRUE(eventually([&] {
     clock_.advance(options_.idle_timeout);
     return server_->counts().connections_open == 0;

@@ -12,7 +12,8 @@ using testing::EndsWith;
 using testing::HasSubstr;
 using testing::Not;
 
-// Gives what the test puts in; remembers what happened to it.
+// A body source that produces the pieces that the test puts in. It records in `Fate` how often a
+// piece was requested, and whether the source was destroyed.
 class TestSource final : public BodySource {
  public:
   struct Fate {
@@ -38,7 +39,7 @@ class TestSource final : public BodySource {
   }
   bool finite() const override { return finite_; }
 
-  // Any thread; "" ends the body.
+  // Adds a piece. An empty string ends the body. Any thread may call this.
   void put(std::string piece) {
     std::unique_lock lock{mutex_};
     if (!waiting_) {
@@ -49,7 +50,7 @@ class TestSource final : public BodySource {
     lock.unlock();
     give(Bytes{std::move(piece)});
   }
-  // Forgets that a piece is owed.
+  // Drops the server's pending request for a piece without serving it.
   void lose() {
     std::unique_lock lock{mutex_};
     auto give = std::exchange(waiting_, nullptr);
@@ -66,7 +67,8 @@ class TestSource final : public BodySource {
 
 class StreamTest : public ServerTest {
  protected:
-  // The source of the next answer; the server's is the only strong reference.
+  // Creates the source for the next response. The test gets only a weak reference, so it does not
+  // keep the source alive.
   std::weak_ptr<TestSource> source(const std::vector<std::string>& pieces, bool finite = false) {
     fate_ = std::make_shared<TestSource::Fate>();
     auto made = std::make_shared<TestSource>(fate_, finite);
@@ -78,7 +80,7 @@ class StreamTest : public ServerTest {
   void put(const std::weak_ptr<TestSource>& source, const std::string& piece) {
     if (auto alive = source.lock()) alive->put(piece);
   }
-  // From now on the connection alone holds the source.
+  // Drops the fixture's reference, so that only the connection holds the source.
   void let_go() { set_source(nullptr); }
 
   std::shared_ptr<TestSource::Fate> fate_;
@@ -95,7 +97,7 @@ TEST_F(StreamTest, PiecesComeAsChunksAndTheConnectionGoesOn) {
   EXPECT_THAT(socket.heard(), HasSubstr("\r\n\r\n4\r\none\n\r\n14\r\n" + std::string(20, 'x')));
   EXPECT_THAT(socket.heard(), Not(HasSubstr("Content-Length")));
   EXPECT_EQ(server_->counts().streams_open, 1U);
-  put(made, "later");  // from this thread
+  put(made, "later");  // This piece comes from the test's thread instead of a server thread.
   EXPECT_THAT(socket.hear("later\r\n"), EndsWith("\r\n5\r\nlater\r\n"));
   let_go();
   put(made, "");
@@ -126,7 +128,8 @@ TEST_F(StreamTest, ASourceIsAskedOnlyWhenTheClientHasTakenThePieceBefore) {
   Socket socket{server_->endpoint()};
   socket.say(get_stream);
   ASSERT_TRUE(eventually([&] { return fate_->asked == 1; }));
-  put(made, std::string(64U << 20, 'x'));  // more than the kernel's buffers hold
+  // This is more than the kernel's socket buffers can hold.
+  put(made, std::string(64U << 20, 'x'));
   put(made, "next");
   EXPECT_EQ(fate_->asked, 1);
   EXPECT_TRUE(socket.skip(64U << 20));

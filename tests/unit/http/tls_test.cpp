@@ -26,13 +26,15 @@ class HttpsTest : public ServerTest {
     trusting_.tls = *trusted;
   }
 
-  ~HttpsTest() override { server_.reset(); }  // before its files go
+  // The server must stop before its certificate files are deleted.
+  ~HttpsTest() override { server_.reset(); }
 
   void make(NodeId node) {
     EXPECT_TRUE(tls::make_node_certificate(directory_, {"plant", node}, {"127.0.0.1"},
                                            sys::system_clock().wall()));
   }
-  // Puts the files of node 1 of another authority in the place of those the server was given.
+  // Replaces the server's key and certificate files with those that another CA has issued for node
+  // 1.
   void replace(const fs::path& authority) {
     for (const auto& [from, to] :
          {std::pair{tls::node_key_file(authority, NodeId{1}), options_.tls_key},
@@ -53,7 +55,7 @@ class HttpsTest : public ServerTest {
 TEST_F(HttpsTest, ServesAClientThatTrustsIt) {
   start();
   Client client{trusting_};
-  const std::string large(1 << 20, 'x');  // more than the socket takes at once, many records
+  const std::string large(1 << 20, 'x');  // This needs several socket writes and many TLS records.
   for (int i = 0; i < 3; ++i) {
     auto reply = client.call(server_->endpoint(),
                              Call{Method::put, "/large", {{"X-Echo", "e"}}, Bytes{large}}, soon());
@@ -163,7 +165,8 @@ TEST_F(HttpsTest, ARenewedCertificateIsTakenWhileConnectionsGoOn) {
   Client second{trusting_};
   EXPECT_TRUE(get(second)) << "the old pair stays";
 
-  // The next pair is of another authority: who is served tells which one is in use.
+  // The next key pair comes from another CA. Each client trusts only one CA, so the client that
+  // succeeds shows which pair is in use.
   const fs::path renewed = temporary_.path() / "renewed";
   EXPECT_TRUE(tls::make_authority(renewed, "plant", sys::system_clock().wall()));
   EXPECT_TRUE(tls::make_node_certificate(renewed, {"plant", NodeId{1}}, {"127.0.0.1"},

@@ -7,7 +7,7 @@
 namespace mainstay::backup {
 namespace {
 
-// Uploads block until the test signals `is_open_`.
+// Uploads block until the test sets `gate_`.
 class UploadsTest : public BackupTest {
  protected:
   Spool spool(std::size_t memory_bytes = 100) {

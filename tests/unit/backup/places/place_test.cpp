@@ -13,7 +13,7 @@ TEST_F(PlaceTest, ADirectoryKeepsTheRules) {
   EXPECT_TRUE(std::filesystem::is_empty(directory_.path()));
 }
 
-// A file system that is not mounted must not be taken for an empty repository, and be filled.
+// An unmounted file system must not be mistaken for an empty repository and written to.
 TEST_F(PlaceTest, AMissingRepositoryIsNotMadeByAccident) {
   const auto missing = open_place({file("none").string()}).value();
   EXPECT_EQ(missing->list("").error().code, Errc::not_found);
@@ -41,7 +41,7 @@ TEST_F(PlaceTest, UrlsAreChecked) {
   EXPECT_EQ(open_place(options).value()->list("").error().code, Errc::not_found) << "the file";
 }
 
-// Nothing listens there.
+// Nothing listens on port 1 of the loopback address.
 TEST_F(PlaceTest, AHostThatIsAwayIsUnavailable) {
   write_whole(file("credentials"), "[default]\naws_access_key_id=a\naws_secret_access_key = b\n");
   PlaceOptions s3;
@@ -79,7 +79,8 @@ TEST_F(PlaceTest, OnlyABucketHasEarlierVersions) {
 TEST_F(PlaceTest, WhatCannotBeWrittenLeavesNothing) {
   ASSERT_TRUE(place_.put("file", "x"));
   EXPECT_EQ(place_.put("file/below", "y").error().code, Errc::unavailable);
-  const std::string too_long(250, 'n');  // with what a part has behind it
+  // The name becomes too long once the temporary file's suffix is added.
+  const std::string too_long(250, 'n');
   EXPECT_FALSE(place_.put(too_long, "z"));
   EXPECT_THAT(names_in(place_, ""), ::testing::ElementsAre("file:1"));
 }

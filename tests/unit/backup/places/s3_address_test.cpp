@@ -18,7 +18,7 @@ std::string url_of(const S3Address& address) {
   return address.scheme + address.host + address.path_of("f");
 }
 
-// The URL of the file "f", or the error.
+// Returns the URL of the file "f", or the error message.
 std::string url_of(const PlaceOptions& options) {
   const auto address = S3Address::of(options);
   return address ? url_of(*address) : address.error().message;

@@ -8,7 +8,7 @@ namespace {
 
 class S3CredentialsTest : public BackupTest {
  protected:
-  // "key secret token", or the error.
+  // Parses `text` as a credentials file. Returns "key secret token", or the error message.
   std::string read(const std::string& text, const std::string& profile = "") {
     write_whole(file("credentials"), text);
     const auto found = read_s3_credentials(file("credentials"), profile);

@@ -66,7 +66,7 @@ TEST(S3FolderListing, AServerThatRepeatsPagesFails) {
   EXPECT_FALSE(listing.add_page(folder_page("true", object("a"))));
 }
 
-// The id of a version is its hour and `suffix`.
+// Returns the XML of one object version. Its version ID is `hour` followed by `suffix`.
 std::string version(const char* kind, const std::string& name, const std::string& hour,
                     const std::string& suffix = "") {
   return element(kind, element("Key", "p/" + name) + element("VersionId", hour + suffix) +

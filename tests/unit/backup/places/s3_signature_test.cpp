@@ -7,8 +7,8 @@
 namespace mainstay::backup {
 namespace {
 
-// Computed by Python's hmac and hashlib from the public description. tests/system/s3 lets servers
-// judge.
+// The expected signature was computed with Python's hmac and hashlib, following the public
+// specification. tests/system/s3 checks signatures against servers.
 TEST(S3Signature, ProvesWhoAsksAndWhat) {
   S3Request request;
   request.method = "GET";

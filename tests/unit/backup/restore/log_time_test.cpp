@@ -32,7 +32,8 @@ class LogTimeTest : public testing::Test {
     archive.segments.push_back(segments.back().name);
   }
 
-  // How many entries were written by then, or -1 if the time is refused.
+  // Returns the number of entries that were written by the time `hours`, or -1 if that time is
+  // rejected.
   int entries_by(int hours, int now = 2 * future) const {
     Moment moment;
     moment.at = at(hours);

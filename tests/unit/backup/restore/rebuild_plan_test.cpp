@@ -21,7 +21,7 @@ SetName set(Index entry, consensus::Term term = 1) {
   return name;
 }
 
-// An entry each ten seconds.
+// Returns the name of a log segment whose entries are ten seconds apart.
 SegmentName segment(Index first, Index last, consensus::Term term = 1) {
   return {{}, first, {last, term, second(10 * last)}};
 }
@@ -68,10 +68,11 @@ TEST(RebuildPlanTest, NamesAHoleAndWhatCanBeReached) {
 
 TEST(RebuildPlanTest, OfSeveralDisksTheOneThatWouldWinAnElectionCounts) {
   EXPECT_EQ(make_plan({{set(4, 1), set(3, 2)}, {}}, {})->set, set(3, 2));
-  // Entries 11 to 15 of that disk were never committed: another leader wrote others.
+  // Entries 11 to 15 of the second backup were never committed, because a later leader wrote
+  // different ones.
   const std::vector<SegmentName> log{segment(5, 12, 3), segment(13, 20, 3)};
   EXPECT_EQ(make_plan({{set(4, 2), set(15, 2)}, log}, {})->set, set(4, 2));
-  // Those behind the archive's end may have been.
+  // Entries after the end of the archived log may have been committed, so that backup is used.
   EXPECT_EQ(make_plan({{set(4, 2), set(25, 3)}, log}, {})->set, set(25, 3));
 }
 

@@ -16,7 +16,7 @@ namespace {
 using consensus::Entry;
 using consensus::Index;
 
-// A node that writes, and a repository with some of its sets and of its log.
+// A node that writes entries, and a repository with some of its backups and parts of its log.
 class RebuildTest : public store::StoreTest {
  protected:
   RebuildTest() {
@@ -34,7 +34,7 @@ class RebuildTest : public store::StoreTest {
     log_.push_back(std::move(entry));
     counters_.push_back(records().read().value()->state().counters());
   }
-  // So many entries with random commands.
+  // Commits `count` entries with random commands.
   void write_more(Index count, consensus::Term term = 1) {
     for (Index i = 0; i < count; ++i) write_commands({commands_.next(log_.size())}, term);
   }
@@ -88,7 +88,8 @@ class RebuildTest : public store::StoreTest {
     ASSERT_TRUE(place_.remove(file) && place_.put(file, content));
   }
 
-  // What the records are like at that moment; `damaged_` has the files that were gone around.
+  // Rebuilds the records as of `moment` and returns their counters. `damaged_` receives the errors
+  // of the corrupted files that were skipped.
   Result<record::Counters> rebuild(Moment moment) {
     damaged_.clear();
     hole_.reset();
@@ -113,7 +114,7 @@ class RebuildTest : public store::StoreTest {
   const SecretKey key_ = SecretKey::generate();
   store::RandomCommands commands_{5};
   std::vector<Entry> log_;
-  std::vector<record::Counters> counters_;  // behind each of them
+  std::vector<record::Counters> counters_;  // The counters after each entry of `log_`.
   std::vector<SetName> sets_;
 
   std::string damaged_;
@@ -239,7 +240,8 @@ TEST_F(RebuildTest, WhereNothingLeadsAroundDamageTheHoleIsNamed) {
   EXPECT_FALSE(std::filesystem::exists(directory_.path() / "rebuilt" / "records"));
 }
 
-// It looked like an archive that ended before the damaged file, where later moments are the last.
+// If the last log file is corrupted, the archive must not appear to end before it. A restore to a
+// time within that file would then silently return an older state.
 TEST_F(RebuildTest, WhatTheLastFileHeldIsNotReplacedByAnOlderMoment) {
   save();
   write_more(11);
@@ -266,7 +268,7 @@ TEST_F(RebuildTest, ALogThatGivesOtherRecordsIsNotUsed) {
   EXPECT_EQ(rebuild({{}, 10, {}}).value(), counters_at(10));
 }
 
-// Entry 5 was on this disk alone when another node began to lead.
+// Entry 5 existed only on this node's disk when another node became leader and overwrote it.
 TEST_F(RebuildTest, TheEndOfADiskThatWasWrittenOverLeadsNowhere) {
   const SetName first = save();
   write_more(4);

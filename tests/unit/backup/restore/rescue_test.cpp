@@ -7,8 +7,8 @@
 namespace mainstay::backup {
 namespace {
 
-// The archived log of term 3 has files that end with entry 10 at time 1000 and entry 20 at time
-// 2000. Unless a test changes it, the disk has gone on until entry 30.
+// The archived log has two files of term 3. They end with entry 10 at time 1000 and with entry 20
+// at time 2000. Unless a test changes it, the rescued disk's log continues to entry 30.
 class RescueTest : public ::testing::Test {
  protected:
   using Kind = Continuity::Kind;
@@ -30,7 +30,8 @@ class RescueTest : public ::testing::Test {
 
   Archive history;
   RescuedDisk disk;
-  std::optional<store::LoggedEntry> logged;  // at the entry that is compared
+  // The disk's log entry that is compared with the archive.
+  std::optional<store::LoggedEntry> logged;
   std::set<WallTime> commits;
 };
 

@@ -66,7 +66,7 @@ TEST(CanonicalCollections, CanBeDeclaredAndEachIsItsFile) {
     names.insert(one.name);
     auto file = json::parse(read_file("schemas/records/" + one.name + ".json")).value();
     EXPECT_TRUE(file.erase("name"));
-    file.erase("relations");  // are not declared
+    file.erase("relations");  // Relations are not part of a collection's declaration.
     EXPECT_EQ(file, json::parse(one.declaration).value()) << one.name;
   }
   for (const char* name : {"items", "parties", "locations", "orders", "purchase_orders",
@@ -75,7 +75,9 @@ TEST(CanonicalCollections, CanBeDeclaredAndEachIsItsFile) {
     EXPECT_EQ(names.count(name), 1U) << name;
 }
 
-// config/examples/records/<collection>.json: {"valid": {key: value}, "invalid": [{"why", "value"}]}
+// Validates the examples in config/examples/records/<collection>.json, which have this format:
+//
+//   {"valid": {key: value}, "invalid": [{"why", "value"}]}
 TEST(CanonicalCollections, ExamplesAreJudgedAsTheySay) {
   for (const DeclaredCollection& one : canonical_collections()) {
     const auto declaration = record::parse_declaration(one.declaration).value();

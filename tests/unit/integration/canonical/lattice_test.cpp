@@ -1,4 +1,5 @@
-// What follows from facts, whatever their order and repetition.
+// Tests the statuses and quantities that are derived from facts such as shipments. The results must
+// not depend on the order of the facts or on duplicates.
 #include "runtime/integration/canonical/lattice.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ Decimal d(std::string_view text) {
   return Decimal::parse(text).value();
 }
 
-// "partial 3 1": status, shipped, open
+// Returns an order line's status, shipped quantity and open quantity, such as "partial 3 1".
 std::string line(const std::string& ordered, const std::string& cancelled,
                  const std::vector<Decimal>& shipped) {
   const LineState state = line_state(d(ordered), d(cancelled), shipped).value();

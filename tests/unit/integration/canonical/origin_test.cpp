@@ -1,4 +1,4 @@
-// Of several states of a record the newest stays, in whatever order they come.
+// Tests that the newest state of a record wins, regardless of the order in which the states arrive.
 #include "runtime/integration/canonical/origin.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// How a shipment finds its order and its lines, as docs/integration/instructions.md describes it.
+// Tests how a shipment is matched with its order and the order's lines, as described in
+// docs/integration/instructions.md.
 #include "runtime/integration/canonical/related_order.hpp"
 
 #include <string>
@@ -14,7 +15,7 @@
 namespace mainstay::integration {
 namespace {
 
-// The warehouse ships the ERP's order SO, and the partner knows that order as PO.
+// The warehouse ships the ERP's order SO. The trading partner's number for that order is PO.
 struct RelatedOrderTest : AuthoredLab {
   using Lines = std::vector<std::string>;
 
@@ -40,7 +41,8 @@ struct RelatedOrderTest : AuthoredLab {
   const json::Value& shipped(std::size_t index) const {
     return json::items_at(shipment.value, "lines").at(index);
   }
-  // The partner's number for a line of the ERP's order. A guess has a question mark.
+  // Returns the partner's number for a line of the ERP's order. A question mark is appended if the
+  // match is a guess.
   std::string partners_line(const char* number, const char* item) {
     const RelatedOrder order = related(
         fmt::format(R"("lines":[{{"line":"1","order_line":"{}","item":"{}"}}])", number, item));

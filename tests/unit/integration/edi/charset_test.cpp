@@ -19,7 +19,8 @@ std::string read_as_text(const std::string& file, const std::string& encoding = 
   return text ? *text : text.error().message;
 }
 
-// In records of `size` bytes; `trimmed`: their blanks at the end are lost.
+// Splits `text` into fixed-length records of `size` bytes. If `trimmed` is true, each record loses
+// its trailing spaces.
 std::string in_records(const std::string& text, std::size_t size, bool trimmed) {
   std::string plain;
   for (const char c : text)

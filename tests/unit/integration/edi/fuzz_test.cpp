@@ -1,5 +1,6 @@
-// Any bytes, and good interchanges with bytes changed, removed and doubled: an error or a document,
-// and what could be read as a document can be written.
+// Feeds the EDI reader random bytes, and valid interchanges with changed, removed or duplicated
+// bytes. The reader must return an error or a document. Every document that it returns must be
+// writable again.
 #include <gtest/gtest.h>
 
 #include "runtime/base/random.hpp"
@@ -13,7 +14,7 @@
 namespace mainstay::edi {
 namespace {
 
-// Whether it was read.
+// Parses `text` and checks the result. Returns whether it could be parsed.
 bool feed(const std::string& text) {
   const auto read = read_interchanges(text);
   if (!read) return false;

@@ -148,7 +148,8 @@ TEST(EdiGuide, ADecimalCommaIsAPointInNumbersOnly) {
   const json::Value document = read_document(*guide, order.segments, decimal).value();
   EXPECT_EQ(json::find(document, "/lines/0/quantities/0/quantity")->text(), "12.5");
   EXPECT_NE(json::find(document, "/texts/0/text/line1")->text().find("1,5 m"), std::string::npos);
-  // Where UNA names the point, a comma is no mark: the mapping refuses it.
+  // If the UNA segment declares the point as the decimal mark, a comma is left unconverted. The
+  // mapping then rejects the value.
   const json::Value same = read_document(*guide, order.segments).value();
   EXPECT_EQ(json::find(same, "/lines/0/quantities/0/quantity")->text(), "12,5");
 }
@@ -161,7 +162,9 @@ TEST(EdiGuide, TheirPageHasThemAsTheyAre) {
     std::stringstream lines{std::string{guides}};
     for (std::string line; std::getline(lines, line);) {
       const bool same_form = line.starts_with("set edifact ORDCHG") ||
-                             line.starts_with("set edifact ORDRSP");  // as ORDERS
+                             // These two guides have the same form as ORDERS, so the page does not
+                             // repeat them.
+                             line.starts_with("set edifact ORDRSP");
       EXPECT_TRUE(same_form || text.find("\n" + line + "\n") != std::string::npos) << line;
     }
   }

@@ -70,7 +70,7 @@ TEST(EdiLevels, AnItemKnowsWhatItIsIn) {
   EXPECT_EQ(above_last(R"([{"id":"1","level":"S"},{"id":"2","parent":"1","level":"O"},
       {"id":"3","parent":"2","level":"P"},{"id":"4","parent":"3","level":"I"}])"),
             around);
-  // Also by the order of the levels, where the numbers are left out.
+  // If the parent IDs are omitted, the hierarchy follows from the order of the levels.
   EXPECT_EQ(above_last(R"([{"id":"1","level":"S"},{"id":"2","level":"O"},{"id":"3","level":"I"},
       {"id":"4","level":"O"},{"id":"5","level":"I"},{"id":"6","level":"I"}])"),
             R"({"O":{"id":"4","level":"O"}})");

@@ -1,4 +1,4 @@
-// Random documents that a guide takes.
+// Generates random EDI documents that are valid for a given implementation guide.
 #pragma once
 
 #include <string>
@@ -9,14 +9,14 @@
 
 namespace mainstay::edi {
 
-// From 0, less than `end`.
+// Returns a random number in [0, end).
 inline std::size_t below(Random& random, std::size_t end) {
   return random.between(0, end - 1);
 }
 
 class RandomDocuments {
  public:
-  // `alphabet`: of the texts.
+  // Text values are made of characters from `alphabet`.
   RandomDocuments(Random& random, std::string alphabet)
       : random_{random}, alphabet_{std::move(alphabet)} {}
 
@@ -38,7 +38,7 @@ class RandomDocuments {
     json::Value value = json::Value::object();
     for (const std::string& part : parts)
       if (part != "-" && coin()) value.set(part, json::Value::string(text()));
-    // Empty composites do not exist.
+    // A composite element cannot be empty.
     const std::string& last = parts.back();
     if (value.members().empty()) value.set(last, json::Value::string(text()));
     return value;
@@ -77,7 +77,7 @@ class RandomDocuments {
         value.set(element.name, json::Value::array(std::move(groups)));
       }
     }
-    // Empty segments do not exist either.
+    // A segment cannot be empty either.
     for (const ElementRule& element : rule.elements)
       if (value.members().empty() && element.kind != Kind::unused)
         value.set(element.kind == Kind::inlined ? element.parts[0] : element.name,

@@ -26,7 +26,8 @@ std::string stock_invrpt(std::size_t items) {
   return text + "UNT+" + std::to_string(4 + 2 * items) + "+1'UNZ+1+1'";
 }
 
-// What each part says, read as a whole interchange.
+// Splits the transaction into parts, parses each part as an interchange of its own, and returns the
+// documents.
 std::vector<json::Value> documents_of(const std::string& text) {
   const auto interchange = read_interchanges(text).value().at(0);
   const Group& group = interchange.groups.at(0);

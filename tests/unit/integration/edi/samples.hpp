@@ -1,11 +1,11 @@
-// Interchanges as they come from partners.
+// Sample X12 and EDIFACT interchanges, as trading partners would send them.
 #pragma once
 
 #include <string>
 
 namespace mainstay::edi {
 
-// One place changed.
+// Returns `text` with the first occurrence of `from` replaced by `to`.
 inline std::string with(std::string text, const std::string& from, const std::string& to) {
   return text.replace(text.find(from), from.size(), to);
 }

@@ -1,4 +1,5 @@
-// A cluster that has the canonical collections and stores who writes each record.
+// A test fixture whose in-memory cluster has the canonical collections and stores the author of
+// each write.
 #pragma once
 
 #include <string>

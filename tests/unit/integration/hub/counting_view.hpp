@@ -1,4 +1,5 @@
-// A view that counts the dead letters that are read through it: who only waits reads none.
+// A StateReader wrapper that counts dead letter reads and index searches. Tests use it to check
+// that an idle worker reads no dead letters.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,7 @@
-// Exactly once through kills: the hub's workers are killed at every kind of call that they make, in
-// thousands of random places, and at the end every message is there once and every effect was
-// carried out once. The counterpart has no idempotency key. Broken workers (mutants) are caught.
+// Tests exactly-once processing under crashes. The hub's workers are killed at thousands of random
+// points, in every kind of call that they make. At the end, every message must have been applied
+// once, and every outbound operation (effect) carried out once. The external system (counterpart)
+// does not deduplicate by idempotency key. The test also catches planted bugs in the workers.
 #include <gtest/gtest.h>
 
 #include "runtime/integration/hub/inbound/source.hpp"
@@ -13,7 +14,8 @@ namespace {
 
 constexpr std::size_t orders_max = 12;
 
-// One plant, from one seed: messages come in, are exported, and everybody is killed all the time.
+// One simulated run for one seed. Messages arrive and are exported while the workers are killed
+// repeatedly.
 class Plant {
  public:
   explicit Plant(std::uint64_t seed) : random_{seed} {
@@ -35,7 +37,7 @@ class Plant {
     }
     executioner_.kill_after(Executioner::spared);
     tenure_ = cluster_.begin("erp");
-    // Long enough for every call of a killed worker to have ended.
+    // This runs long enough for every call of a killed worker to time out.
     for (int i = 0; i < 40; ++i) {
       if (!life()) return "a worker that nobody kills ends";
       cluster_.advance(Millis{1'000});
@@ -45,7 +47,8 @@ class Plant {
   std::uint64_t kills() const { return kills_; }
 
  private:
-  // True: nothing left to do.
+  // Runs a fresh set of workers. Returns true when they have nothing left to do, and false if one
+  // is killed, fails or ends.
   bool life() {
     try {
       LabAdapter in{counterpart_, executioner_};
@@ -91,7 +94,7 @@ class Plant {
         });
     if (!wrong.empty()) return wrong;
     if (effects != counterpart_.messages.size()) return "effects are missing";
-    // In order within a subject.
+    // Operations with the same ordering key (subject) must have been carried out in order.
     std::map<std::string, std::string> last;
     for (const std::string& key : counterpart_.effects) {
       const std::string subject = key.substr(0, key.rfind('/'));

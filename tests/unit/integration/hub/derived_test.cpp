@@ -1,4 +1,5 @@
-// What follows from facts is in the records, whoever came first.
+// Tests that fields derived from facts, such as an order's shipped quantity, are correct regardless
+// of which record arrives first.
 #include "runtime/integration/hub/derived.hpp"
 
 #include <gmock/gmock.h>
@@ -116,7 +117,7 @@ TEST_F(DerivedTest, WhatAnEarlierSegmentMadeGoesIntoTheNextOne) {
   EXPECT_EQ(made() + " " + made("/scrap"), "7 3");
 }
 
-// Not by what was ordered: there may be more, or less.
+// The ordered quantity does not decide this, because production may yield more or less.
 TEST_F(DerivedTest, AnOrderIsFinishedWhenAReportOfItsLastSegmentSaysSo) {
   const auto is_finished = [this] {
     export_all();
@@ -249,7 +250,7 @@ TEST_F(DerivedTest, ShipmentsFillTheLinesOfTheirOrder) {
   EXPECT_EQ(line(0), "exception 6 0");
 }
 
-// An order of 10 EA and 2 CS, and what is shipped of it.
+// A fixture with an order whose two lines have different units: 10 EA (each) and 2 CS (cases).
 struct UnitsTest : DerivedTest {
   UnitsTest() {
     cluster.put("orders", "erp/SO-1", R"({"order":"SO-1","status":"confirmed","lines":[
@@ -295,7 +296,7 @@ TEST_F(UnitsTest, AnItemSaysHowManyAreInItsCase) {
 TEST_F(UnitsTest, ALetterAboutFactsGoesWhenTheyCanBeCounted) {
   ship_of("S-1", "20", "24", "EA");
   ASSERT_EQ(letter("/state"), "parked");
-  // Any one system's word does where the order's own knows no such item.
+  // If the order's own system has no record of the item, another system's unit conversion is used.
   cluster.put("items", "pim/B",
               R"({"item":"B","unit":"EA","conversions":[{"unit":"CS","quantity":"12"}]})");
   cluster.run(record::single(patch_action(hub::letters,
@@ -307,7 +308,8 @@ TEST_F(UnitsTest, ALetterAboutFactsGoesWhenTheyCanBeCounted) {
   EXPECT_EQ(letter("/open"), "");
 }
 
-// With the next shipment it would be wrong.
+// Without an exporter, nothing would update the derived fields, so they would be wrong after the
+// next shipment.
 TEST_F(UnitsTest, WhoWritesAnOrderThatNobodyExportsFillsInNothing) {
   ship_of("S-1", "10", "4", "EA");
   const auto written = [this] {
@@ -391,7 +393,7 @@ TEST_F(DerivedTest, WhoReadsAnOldShipmentLateTakesNothingAway) {
   cluster.put("orders", "erp/SO-1", R"({"order":"SO-1","status":"confirmed","lines":[
       {"line":"10","item":"A","quantity":"5","unit":"C62"}]})");
   ship("SO-1");
-  // Between them a step of the exporter ends.
+  // These writes make an exporter step end between the two changes of the shipment.
   for (int i = 0; i < 300; ++i)
     cluster.put("orders", "erp/other-" + std::to_string(i),
                 R"({"order":"other","status":"confirmed","lines":[]})");

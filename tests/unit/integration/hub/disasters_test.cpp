@@ -1,4 +1,5 @@
-// What the hub holds back, waits for and names after a take-over or a restore.
+// Tests which operations the hub holds back, what it waits for, and which problems it reports after
+// a region take-over or a restore.
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/adapter_warnings.hpp"
@@ -16,7 +17,8 @@ struct TakeOverTest : PairTest {
     Source source{definition, start(region), adapter, region, random};
     for (int i = 0; i < 3; ++i, pass(Millis{500})) drain(source);
   }
-  // North has sent A and collected it. Returns what south sends of A and of the new order B.
+  // North sends order A, the trading partner collects the file, and north is lost. Returns the
+  // operations that south then sends for A and for a new order B.
   std::vector<std::string> interchanges_after_loss(const char* settings) {
     definition.kind = "edi";
     definition.settings = json::parse(settings).value();
@@ -30,7 +32,8 @@ struct TakeOverTest : PairTest {
     work(south, 15);
     return counterpart.effects;
   }
-  // The seconds from a take-over until south sends. `automatic` is that record, or null.
+  // Returns the number of seconds from a take-over until south sends an operation. `automatic` is
+  // the JSON of the record that marks the take-over as automatic, or null for none.
   int wait_after_take_over(const char* automatic, Millis north_timeout, Millis south_timeout) {
     north.version = south.version = record::region_times_version;
     pair();
@@ -217,7 +220,8 @@ struct LostPeriodTest : RereadTest {
 };
 
 struct DoneRowsTest : RereadTest {
-  // The hub has read the row A. After a restore, the table has only this row.
+  // The hub reads row A of a database table. The cluster is then restored, and the table contains
+  // only `row`. Returns the hub's notices.
   std::vector<Notice> notices_with(const char* row) {
     definition.kind = "odbc";
     definition.settings = json::parse(R"({"poll":[{"type":"order","done":"Y"}]})").value();
@@ -261,7 +265,7 @@ TEST_F(LostPeriodTest, ARecoveryOutlastsAnOutageWhateverItsErrorIs) {
   EXPECT_FALSE(incomplete_recovery(cluster.state, "erp"));
 }
 
-// Its polls reach the unreadable table only after some pages of other tables.
+// An adapter whose polls reach an unreadable table only after some pages of other tables.
 struct PartlyReadableAdapter final : Adapter, SkipsUnreadable {
   AdapterTraits traits() const override { return {.has_source = true}; }
   Result<Page> fetch(const std::string& position, std::size_t) override {

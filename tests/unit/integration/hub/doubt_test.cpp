@@ -1,5 +1,6 @@
-// A cluster that was restored, and a counterpart that knows more than its records: what was sent in
-// the lost time is not sent again, and what is new is.
+// Tests the verification after a restore, when the external system (counterpart) has received
+// operations that the restored records lack. Operations that were sent in the lost period must not
+// be sent again, but later ones must be sent.
 #include "runtime/integration/hub/doubt.hpp"
 
 #include <gmock/gmock.h>
@@ -15,7 +16,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 struct DoubtTest : LaneTest {
-  // As `mainstay restore cluster` leaves the records.
+  // Puts the records into the state that `mainstay restore cluster` leaves.
   void restore() {
     record::Counters counters = cluster.state.counters();
     counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
@@ -23,7 +24,7 @@ struct DoubtTest : LaneTest {
     write(begin_doubt(cluster.state, {"erp"}));
     tenure = cluster.begin("erp");
   }
-  // As the node that runs the adapter does once a minute.
+  // Advances the verification, as the node that runs the adapter does once a minute.
   void tend() {
     cluster.advance(Millis{60'000});
     write(tend_doubt(cluster.state, definition, cluster.wall()));
@@ -34,7 +35,7 @@ struct DoubtTest : LaneTest {
     command.actions = std::move(actions);
     EXPECT_FALSE(cluster.run(std::move(command)).refused);
   }
-  // As the source writes an order.
+  // Writes an order and its inbox row, as the source worker does.
   void receive(const std::string& id, const std::string& state = "confirmed") {
     write({put_action("orders", id, json::parse(order_message(id, "1", state).body).value()),
            put_action(hub::inbox, inbox_key("erp", id, state), to_value(InboxRow{}))});
@@ -116,7 +117,7 @@ TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   EXPECT_EQ(waits_for(), "nothing");
   EXPECT_EQ(cluster.run(ended).refused, Errc::precondition_failed);
   EXPECT_EQ(end_doubt(cluster.state, "other", "kim").error().code, Errc::conflict);
-  // Nobody asks any more.
+  // Once the verification has ended, the hub no longer looks operations up before it sends them.
   receive("C");
   counterpart.effects = {"ship/C/1"};
   run();
@@ -165,7 +166,8 @@ TEST_F(DoubtTest, WhoSendsNothingIsNotInDoubtForLong) {
   EXPECT_EQ(waits_for(), "nothing");
 }
 
-// Between the restored moment and the end there were two states; their messages come as one.
+// The order went through two states in the lost period, but reading it again yields only one
+// message. A later change must not reuse a revision number that the external system already has.
 TEST_F(DoubtTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
   restore();
   receive("A", "closed");

@@ -14,8 +14,8 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// An adapter whose workers run side by side; each of them can be stuck in a call that does not
-// come back.
+// An adapter whose workers run side by side. The test can make each of them behave as if it were
+// stuck in a call.
 struct HeartbeatTest : HubLabTest {
   HeartbeatTest() {
     cluster.declare("orders");
@@ -49,7 +49,7 @@ struct HeartbeatTest : HubLabTest {
     return value ? path_row(*value).value() : PathRow{};
   }
   Millis age(const std::string& path) { return heartbeat_age(row(path), cluster.wall()); }
-  // The paths that are overdue.
+  // Returns the names of the workers whose heartbeats are overdue.
   std::vector<std::string> overdue() {
     std::vector<std::string> found;
     for (const char* path : {"source", "export", "lane-0"})
@@ -144,7 +144,7 @@ TEST_F(HeartbeatTest, OfALaneNoneComesBeforeTheEffectsOfEarlierChanges) {
 }
 
 TEST_F(HeartbeatTest, OneThatIsOnItsWayArrivesBeforeANewerOne) {
-  // A lane that always has more to do than it can.
+  // The rate limit gives the delivery worker a permanent backlog.
   definition.effects.rate_per_second = 5;
   start();
   for (int second = 0; second < 120; ++second) {
@@ -170,7 +170,7 @@ TEST_F(HeartbeatTest, WithoutAHarmlessQuestionTheyEndAtTheLane) {
   pass(Millis{60'000});
   EXPECT_THAT(overdue(), ElementsAre());
   EXPECT_EQ(row("lane-0").reached, "lane");
-  // But not past a counterpart that is known to be away.
+  // The heartbeat still becomes overdue if the external system is known to be unreachable.
   counterpart.answer = [](const Effect&) {
     return EffectResult::failed(Verdict::transient, "refused");
   };

@@ -1,5 +1,8 @@
-// A cluster and a counterpart in memory for tests of the hub's workers: every call can be the last
-// one of a worker's life.
+// An in-memory cluster and external system for testing the integration hub's workers. A test can
+// kill a worker at any of its calls to them.
+//
+// In the names below, a counterpart is an external system, an effect is an outbound operation, and
+// a lane is a delivery worker.
 #pragma once
 
 #include <algorithm>
@@ -28,13 +31,15 @@
 
 namespace mainstay::integration {
 
-// What ends a worker at the call it makes: thrown, as nothing that it does later happens.
+// Thrown from a call to simulate that the calling worker is killed. Unwinding ensures that none of
+// its later steps run.
 struct Killed {};
 
-// When the next kill is due: counted down by every call that could be the last.
+// Schedules the next kill. Every call at which a worker can be killed invokes point(), which counts
+// down and then throws Killed.
 class Executioner {
  public:
-  // Never.
+  // Pass this to kill_after() to disable the kill.
   static constexpr std::uint64_t spared = UINT64_MAX;
 
   void kill_after(std::uint64_t calls) { left_ = calls; }
@@ -51,6 +56,7 @@ class Executioner {
   std::uint64_t left_ = spared;
 };
 
+// An in-memory cluster that runs the real state machine on a clock that the test advances.
 class LabHub final : public cluster::Port {
  public:
   explicit LabHub(Executioner& executioner) : executioner_{executioner} {
@@ -68,7 +74,7 @@ class LabHub final : public cluster::Port {
     ASSERT_MSG(!outcome.refused, "the lab declares well");
   }
 
-  // Begins a tenure: whoever had one before is fenced.
+  // Starts a new epoch for the adapter, which fences the workers of earlier epochs.
   Tenure begin(const std::string& adapter) {
     placement::Placement row;
     row.name = adapter;
@@ -85,7 +91,8 @@ class LabHub final : public cluster::Port {
     if (const auto valid = validate(command); !valid) return Failure{valid.error()};
     if (on_commit) on_commit(command);
     const auto outcome = run(std::move(command));
-    executioner_.point();  // done, and nobody was told
+    // A kill here leaves the command committed without the worker's knowledge.
+    executioner_.point();
     return outcome;
   }
   Result<std::shared_ptr<const record::StateReader>> view() override {
@@ -101,7 +108,7 @@ class LabHub final : public cluster::Port {
   MonotonicTime monotonic() const override { return MonotonicTime{now_}; }
   void advance(Millis time) { now_ += time; }
 
-  // As the gateway does before it takes a command.
+  // Validates a command, as the gateway does before it accepts one.
   Result<void> validate(record::Command command) {
     if (command.operation.empty()) command.operation = "any";
     return record::validate(command);
@@ -117,7 +124,7 @@ class LabHub final : public cluster::Port {
         .at(0)
         .outcomes.at(0);
   }
-  // As somebody else writes, say the API.
+  // Writes a record from outside the hub, as an API client would.
   void put(const std::string& collection, const std::string& key, const std::string& value) {
     record::Action action;
     action.collection = collection;
@@ -146,11 +153,12 @@ class LabHub final : public cluster::Port {
   }
 
   record::MemoryState state;
-  const CountingView counted{state};  // what workers see
+  const CountingView counted{state};  // The view that the workers get.
   std::uint64_t window_ms = 48ULL * 3600 * 1000;
   std::uint16_t version = 1;
   std::string operation_prefix = "op-";
-  std::function<void(const record::Command&)> on_commit;  // before it is carried out
+  // Called before each of the workers' commands is applied.
+  std::function<void(const record::Command&)> on_commit;
 
  private:
   Executioner& executioner_;
@@ -161,24 +169,29 @@ class LabHub final : public cluster::Port {
   std::uint64_t epoch_ = 0;
 };
 
-// A counterpart with a list of messages to give and a list of effects it took: no idempotency key,
-// as the worst of them.
+// A fake external system, with a list of messages to deliver and a list of the operations that it
+// has carried out. Like the worst real systems, it does not deduplicate by idempotency key.
 class LabCounterpart {
  public:
   std::vector<RawMessage> messages;
-  // A key as often as it was carried out.
+  // The operation keys, with one element for each time an operation was carried out.
   std::vector<std::string> effects;
-  std::function<EffectResult(const Effect&)> answer;  // instead of doing it
+  // If set, this handles each operation instead of the default behavior.
+  std::function<EffectResult(const Effect&)> answer;
   std::string acknowledged;
   bool takes_acknowledgements = true;
-  bool has_positions = true;  // else each fetch begins anew, as polls that overlap
+  // If false, the read position never advances, as with overlapping polls.
+  bool has_positions = true;
   bool several_calls = false;
-  std::string asked_from;  // by the last fetch
+  std::string asked_from;  // The position that the last fetch started from.
   bool down = false;
-  std::set<std::string> without_past;  // types that cannot be read again
-  bool answers_questions = true;       // that change nothing
+  std::set<std::string> without_past;  // The message types for which backfill() fails.
+  // Whether the system supports probe(), a call without side effects.
+  bool answers_questions = true;
+  // The number of probe() calls.
   int questions = 0;
-  std::function<Result<bool>(Millis longest)> news;  // waits for it
+  // If set, this replaces Adapter::wait_for_news().
+  std::function<Result<bool>(Millis longest)> news;
 
   std::size_t times(const std::string& key) const {
     return static_cast<std::size_t>(std::count(effects.begin(), effects.end(), key));
@@ -220,7 +233,8 @@ class LabAdapter final : public Adapter {
     executioner_.point();
     if (counterpart_.answer) return counterpart_.answer(effect);
     counterpart_.effects.push_back(effect.key);
-    executioner_.point();  // it happened, and nobody was told
+    // A kill here leaves the operation carried out without the worker's knowledge.
+    executioner_.point();
     return EffectResult::done(json::Value::string("receipt of " + effect.key));
   }
   Result<std::optional<json::Value>> lookup(const Effect& effect) override {
@@ -268,7 +282,8 @@ inline std::shared_ptr<const Mapping> lab_mapping(const std::string& text) {
   return *mapping;
 }
 
-// {"id":…,"state":…} -> orders/<id>; each new state -> effect "ship/<id>/<revision>"
+// Returns the definition of the adapter "erp". It writes each message {"id":…,"state":…} to the
+// record orders/<id>. It exports each change of the state as the operation "ship/<id>/<revision>".
 inline AdapterDefinition lab_definition() {
   AdapterDefinition definition;
   definition.name = "erp";
@@ -299,9 +314,10 @@ inline RawMessage order_message(const std::string& id, const std::string& versio
   return message;
 }
 
-// What the tests of the hub's workers begin with.
+// The base fixture for the tests of the hub's workers.
 struct HubLabTest : testing::Test {
-  // Until there is nothing left to export; a new worker each time, as after a restart.
+  // Runs an exporter until nothing is left to export. Each call creates a fresh exporter, as after
+  // a restart.
   void export_all() {
     Exporter exporter{definition, tenure, cluster};
     for (int i = 0; i < 1'000; ++i) {

@@ -1,4 +1,5 @@
-// The lanes of one adapter over the laboratory's cluster, and the effects they are to carry out.
+// A fixture for testing the delivery workers (Lane) of one adapter on the in-memory cluster of
+// hub_lab.hpp. An effect is one outbound operation.
 #pragma once
 
 #include "runtime/integration/hub/outbound/exporter.hpp"
@@ -13,7 +14,8 @@ struct LaneTest : HubLabTest {
   void order(const std::string& id, const std::string& state = "confirmed") {
     cluster.put("orders", id, R"({"id":")" + id + R"(","state":")" + state + R"("})");
   }
-  // Both lanes, each a new worker, until neither has anything to do for `time`.
+  // Exports all changes, and then runs two fresh delivery workers until `time` has passed and both
+  // are idle.
   Step run(Millis time = Millis{0}) {
     export_all();
     LabAdapter first{counterpart, executioner};
@@ -36,14 +38,15 @@ struct LaneTest : HubLabTest {
     ADD_FAILURE() << "the lanes do not end";
     return Step::idle;
   }
-  // As a worker that ended within a call.
+  // Marks an operation as sent, which is the state left by a worker that died during the call.
   void leave_sent(const std::string& effect) {
     const std::string key = effect_key("erp", effect);
     auto row = effect_row(*cluster.value(hub::effects, key)).value();
     row.state = EffectState::sent, row.attempt = 1, row.sent = time_text(cluster.wall());
     cluster.put(hub::effects, key, json::to_text(to_value(row)));
   }
-  // How long after a call whose worker ended the next one makes it again.
+  // Simulates a worker that died during a call. Returns how long the next worker waits before it
+  // retries that call.
   Millis until_another_repeats(const std::string& id) {
     order(id);
     export_all();

@@ -1,4 +1,4 @@
-// Messages, letters and records that are larger than one commit.
+// Tests messages, dead letters and records that are too large for one commit.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -47,7 +47,8 @@ TEST_F(SourceTest, WhatAnAdapterMayConsumeIsStoredWholeAndALetterNamesWhereTheRe
               HasSubstr("'B' unchanged in table wms_out.moves."));
 }
 
-// Returns the messages in one page, and notes what it must keep when it is acknowledged.
+// An adapter that returns all its messages in one page. On acknowledge(), it records in `kept` the
+// truncated messages that the source must keep.
 class KeepingAdapter final : public Adapter, public KeepsTruncated {
  public:
   std::vector<RawMessage> messages;

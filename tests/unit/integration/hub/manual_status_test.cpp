@@ -1,4 +1,5 @@
-// The rules of "Lot status" in docs/integration/records.md for decisions that people make.
+// Tests the rules for lot status decisions that people make, as described under "Lot status" in
+// docs/integration/records.md.
 #include "runtime/integration/hub/manual_status.hpp"
 
 #include <string>
@@ -34,7 +35,8 @@ struct ManualStatusTest : AuthoredLab {
   void decide(const char* status) {
     put("lot_status", number, with_status(status), record::AuthorKind::person);
   }
-  // The status that the hub gives to a message's record, or else to the stored one.
+  // Returns the lot status that the hub derives for the record in `message`, or for the stored
+  // record if `message` is empty.
   std::string settled(const std::string& message = "") {
     lot = message.empty() ? cluster.value("lot_status", number).value() : parsed(message);
     reports = fill_derived(cluster.state, "lot_status", key_part(number), lot);

@@ -1,5 +1,6 @@
-// The views of a port in memory. Where the real one may have to wait for the applier, none may be
-// held: cluster::Port::view says why.
+// Hands out the views of an in-memory cluster::Port, and asserts that a worker has released its
+// view before it commits, waits or takes another view. On a real node, these calls can wait for a
+// snapshot installation, which in turn waits until no view is held.
 #pragma once
 
 #include <memory>
