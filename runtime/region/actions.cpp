@@ -37,19 +37,21 @@ bool has_link_service(const record::StateReader& view) {
   return found;
 }
 
-// A link that is up proves only that the peer's changes arrive here.
+// Returns whether the peer acknowledges this region's writes. The link state "up" proves only that
+// the peer's changes arrive here.
 bool peer_is_receiving(const Status& status) {
   return status.unacknowledged_ms < status.pairing.times.lease_ms;
 }
 
-// The service reports this while it discards the peer's pages to prepare a take-over. A silence
-// that the status derives from the records has no detail.
+// Returns whether the region service is discarding the peer's pages to prepare a take-over. The
+// service then reports `silent` with a detail. A `silent` fault that the status derives from the
+// records has no detail.
 bool is_cut_off(const Fault& fault) {
   return fault.cause == Cause::silent && !fault.detail.empty();
 }
 
-// Why a peer that is not silent cannot be taken over, and what to do. A hand-over is the way out
-// only if the link works in both directions.
+// Returns the message that explains why a peer that still responds cannot be taken over, and what
+// to do instead. It suggests a hand-over only if the link works in both directions.
 std::string early_take_over_text(const Status& status) {
   const record::Pairing& pairing = status.pairing;
   const std::string& peer = pairing.peer_name;
@@ -88,7 +90,7 @@ std::string early_take_over_text(const Status& status) {
       (pairing.times.silence_ms + 999) / 1000);
 }
 
-// Builds one plan. The first refusal counts.
+// Builds one Plan. If there are several reasons to reject the action, the first is kept.
 class Planner {
  public:
   Planner(const record::StateReader& view, std::uint64_t now_millis)
@@ -108,18 +110,21 @@ class Planner {
   void refuse(const char* reason, Errc code, std::string message) {
     if (!plan_.refusal) plan_.refusal = Refusal{reason, {code, std::move(message)}};
   }
-  // The state machine's texts cannot consider the link and the arbiter.
+  // Replaces the message of a rejection for `reason`. The state machine's own messages cannot take
+  // the state of the link and the arbiter into account.
   void explain_refusal(std::string_view reason, std::string message) {
     if (plan_.refusal && plan_.refusal->reason == reason)
       plan_.refusal->error.message = std::move(message);
   }
-  // Sets the command. If the state machine would reject it, that is a refusal for `reason`.
+  // Sets the plan's command. If the state machine would reject the command, the plan is rejected
+  // with the code `reason`.
   void propose(record::Command command, const char* reason) {
     const auto checked = record::check_region_command(view_, command, status_.now_millis);
     if (!checked) refuse(reason, checked.error().code, checked.error().message);
     plan_.change = std::move(command);
   }
-  // The same for an action that needs a pair, and has no effects without one.
+  // Works like propose() for an action that requires a paired cluster. Returns false if the cluster
+  // is not paired.
   bool propose_for_pair(record::Command command, const char* reason) {
     propose(std::move(command), pairing().is_paired() ? reason : "not_paired");
     return pairing().is_paired();
@@ -139,7 +144,8 @@ class Planner {
   void tell_of_adapters(const std::string& region) {
     effect("adapters_move", "run the adapters and services in region " + region,
            {{"to", json::Value::string(region)}});
-    // Two paths can lead to one share, so this is neither a refusal nor a lasting finding.
+    // Two different paths can lead to the same network share, so a difference is only a warning in
+    // this plan.
     const Duties others = read_report(view_, pairing()).peer_duties.value_or(Duties{});
     for (const auto& [name, own] : duties_of(view_)) {
       const std::string other = others.contains(name) ? others.at(name).directory : "";
@@ -159,7 +165,8 @@ class Planner {
     effect("adapters_verify",
            "look up each pending outbound operation in the external system before sending it");
   }
-  // The rows are those of runtime/actor/follow_position.hpp.
+  // Warns about durable actors that may process the records they follow a second time after the
+  // move. runtime/actor/follow_position.hpp defines the rows that are read here.
   void warn_of_followers() {
     for (const std::string& kind : cluster::mail::stored_kinds(view_))
       if (record::find_value(view_, "hub-service-positions", kind) &&
@@ -195,7 +202,8 @@ class Planner {
                        "list` there",
                        peer_));
   }
-  // With the peer lost, part of the work is better than none, so the operator decides.
+  // Warns if this region cannot run all adapters and services. This is not a rejection, because
+  // running some of them is better than none when the peer is lost.
   void warn_unless_able() {
     if (const auto fault =
             check_receiver(view_, pairing(), {pairing().self, !status_.is_primary()}))
@@ -221,12 +229,14 @@ class Planner {
                      "arbiter. Otherwise both regions can become the primary",
                      self_, peer_));
   }
-  // Why the state machine would not let this region give away a home that it holds.
+  // Returns the likely reason code if the state machine rejects giving away a home that this region
+  // holds.
   const char* giving_obstacle() const {
     if (!status_.has_lease()) return "lease_expired";
     return pairing().peer_has_merged ? "link_down" : "not_joined";
   }
-  // An operator's word must outlast the next heartbeat, although the arbiter may be unreachable.
+  // Returns the row that records an operator's override of the arbiter. The row keeps the
+  // operator's decision in effect beyond the next heartbeat, even if the arbiter is unreachable.
   std::vector<record::Action> override_rows(Override kind) const {
     if (pairing().arbiter.empty()) return {};
     return {put_override(pairing(), kind)};

@@ -1,6 +1,6 @@
-// What an operator can do to a pair of regions. Each function returns the command together with its
-// plan: whether it is allowed, and what it would do. The state machine checks the rules again.
-// Pure.
+// Plans an operator's actions on a pair of regions. Each function returns a Plan, which states
+// whether the action is allowed and what it would do, and holds the command to submit. The state
+// machine checks the rules again. A home is a region's right to write to a collection. Does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 namespace mainstay::region {
 
 struct Refusal {
-  std::string reason;  // stable, such as "peer_not_silent"
+  std::string reason;  // A stable code, such as "peer_not_silent".
   Error error;
 };
 
@@ -21,17 +21,19 @@ struct Plan {
   std::optional<Refusal> refusal;
   std::vector<cluster::CodedText> effects;
   std::vector<cluster::CodedText> warnings;
-  std::string result;      // what to tell the operator after the change
-  record::Command change;  // without an operation id; not to be submitted if there is a refusal
+  std::string result;  // The message for the operator after the change has been made.
+  // The command to submit, unless `refusal` is set. The caller must add an idempotency key.
+  record::Command change;
 };
 
-// In all of these, `now_millis` is the cluster time.
+// In all following functions, `now_millis` is the cluster time.
 
 struct NewPair {
   std::string self;
   std::string peer;
   record::PairingTimes times = {};
-  bool are_default_times = false;  // The operator gave neither a lease nor a silence.
+  // True if the operator specified neither the lease nor the silence time.
+  bool are_default_times = false;
 };
 Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair,
               record::ClusterVersion version);
@@ -41,7 +43,7 @@ Plan plan_remove(const record::StateReader& view, std::uint64_t now_millis);
 Plan plan_home(const record::StateReader& view, std::uint64_t now_millis,
                const std::string& collection, const std::string& region);
 Plan plan_hand_over(const record::StateReader& view, std::uint64_t now_millis, bool back);
-// `is_confirmed`: the operator has stated that the peer is stopped.
+// `is_confirmed` is true if the operator has confirmed that the peer is stopped.
 Plan plan_take_over(const record::StateReader& view, std::uint64_t now_millis, bool is_confirmed);
 Plan plan_resume(const record::StateReader& view, std::uint64_t now_millis);
 // A duration of 0 ends the pause.

@@ -12,22 +12,25 @@ namespace mainstay::region {
 
 namespace {
 
-// A write fails only if the peer has just written, so the second attempt usually succeeds.
+// A conditional write fails only if the peer has just written, so the second attempt usually
+// succeeds.
 constexpr int round_attempts_max = 3;
 constexpr std::size_t arbiter_id_bytes_max = 64;
-// If the peer works for longer than this after this region has fallen behind, a person decides on a
-// take-over. A longer lease extends the time.
+// If the peer kept working for longer than this while its writes did not arrive here, there is no
+// automatic take-over, and an operator must decide. If the lease is longer, it is used as the limit
+// instead.
 constexpr std::uint64_t missed_work_ms_max = 30'000;
-// Storing InStep takes a commit, so it advances by this many renewals at once.
+// Storing InStep takes a commit, so it is updated only after this many renewals by the peer.
 constexpr std::uint64_t in_step_renewals = 4;
 
-// The arbiter's record, as one of the two regions sees it.
+// The arbiter's record, from the point of view of this region.
 struct ArbiterRecord {
   std::string id;
   std::uint64_t own_counter = 0;
   std::uint64_t peer_counter = 0;
-  std::uint64_t lost = 0;  // the number of the region that is marked as lost, or 0
-  // How far each region has merged the other's commits at least. The other region writes it.
+  std::uint64_t lost = 0;  // The number of the region that is marked as lost, or 0.
+  // A lower bound on how far each region has merged the other's commits. Each value is written by
+  // the other region.
   record::Revision own_position = 0;
   record::Revision peer_position = 0;
 };
@@ -91,7 +94,8 @@ std::optional<ArbiterCall> ArbiterRounds::next_call(const Moment& moment) {
   return ArbiterCall{moment.pairing.id};
 }
 
-// All decisions use the time of the last heartbeat, which is never later than the cluster time.
+// Decides what to write after the record has been read. All decisions use the time of the last
+// heartbeat, which is never later than the cluster time.
 std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
   const record::Pairing& pairing = moment.pairing;
   auto row = read_.version == 0
@@ -111,8 +115,9 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     finish(Fault{Cause::marked_lost});
     return std::nullopt;
   }
-  // A region that went back to older data may have given its homes away since. While its lease is
-  // valid, this node may only be lagging, so it skips the round without reporting a fault.
+  // If this region was rolled back to older data, it may have given away its homes in the lost
+  // commits. While its lease is valid, however, this node may only be lagging, so it skips the
+  // round without reporting a fault.
   if (pairing.position < row->own_position && row->lost != pairing.peer &&
       !pending_.ends_override) {
     stage_ = Stage::idle;
@@ -126,7 +131,8 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     row->peer_position = std::max(row->peer_position, pairing.acknowledged);
   pending_.is_granted = true;
   pending_.must_take_over = is_gone;
-  // The mark keeps the peer from renewing its lease here until it knows of the take-over.
+  // The mark prevents the peer from renewing its lease at the arbiter until it has acknowledged the
+  // take-over.
   if (is_gone || pairing.awaits_return())
     row->lost = pairing.peer;
   else if (row->lost == pairing.self || !pairing.is_peer_silent(pairing.beat_millis))
@@ -136,12 +142,14 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
   return ArbiterCall{pairing.id, arbiter_record_text(*row, pairing), read_.version};
 }
 
-// Whether the peer's lease has surely expired, and there is something to take over. Pages are
-// watched in monotonic time too, because a clock that steps forward makes the peer look silent.
+// Returns whether the peer's lease has certainly expired and the peer holds a home to take over.
+// The peer's silence is also measured in monotonic time, because a wall clock that jumps forward
+// makes the peer appear silent.
 bool ArbiterRounds::is_peer_gone(const Moment& moment, const std::string& arbiter,
                                  std::uint64_t peer_counter) {
   const record::Pairing& pairing = moment.pairing;
-  // While the arbiter was away, an operator may have resumed the peer. It needs time to show that.
+  // While the arbiter was unreachable, an operator may have resumed the peer's lease. Restart the
+  // wait, so that the peer has time to increment its counter.
   const bool was_away =
       moment.now - std::exchange(watched_at_, moment.now) >= lease_duration(pairing);
   if (std::tuple seen{arbiter, peer_counter, pairing.position}; seen != watched_ || was_away) {
@@ -155,8 +163,9 @@ bool ArbiterRounds::is_peer_gone(const Moment& moment, const std::string& arbite
          (has_stopped_renewing || MUTANT(region_arbiter_not_asked)) && peer_holds_a_home(moment);
 }
 
-// The peer raises its counter with each heartbeat. The counter therefore shows for how long the
-// peer has worked, even if this region was stopped meanwhile.
+// Sets `obstacle_` if this region is too outdated to take over, or cannot run the peer's adapters
+// and services. The peer increments its counter with each heartbeat. The counter therefore shows
+// how long the peer has worked, even while this region was stopped.
 void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   const record::Pairing& pairing = moment.pairing;
   if (!in_step_) in_step_ = read_report(moment.view, pairing).in_step;
@@ -177,7 +186,8 @@ void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
                        {pairing.self, !record::is_primary(moment.view), missed() <= missed_max});
 }
 
-// While this region is catching up, the pages carry old acknowledgements, which prove nothing.
+// Tracks since when the peer has been unable to renew its lease. While this region is catching up,
+// the peer's pages carry old acknowledgements, so that time does not count.
 void ArbiterRounds::watch_renewals(const Moment& moment, std::uint64_t peer_counter) {
   const record::Pairing& pairing = moment.pairing;
   const bool was_away = moment.now - watched_at_ >= lease_duration(pairing);

@@ -1,6 +1,7 @@
-// A region's dealings with the arbiter, which is any cluster at a third site. It holds one record
-// for the pair, and both regions change it with conditional writes. Passive. The rules are in
-// docs/decisions/0019-region-link.md.
+// A region's protocol with the arbiter, which is any Mainstay cluster at a third site. The arbiter
+// holds one record for the pair, and both regions update it with conditional writes. The record has
+// a liveness counter for each region, and can mark one region as lost. This class does no I/O, so
+// its caller makes the calls. The rules are in docs/decisions/0019-region-link.md.
 #pragma once
 
 #include <cstdint>
@@ -17,11 +18,13 @@ namespace mainstay::region {
 // A linearizable read of the record `key`, or a conditional write to it.
 struct ArbiterCall {
   std::string key;
-  std::string value = {};       // to write; empty for a read
-  record::Version version = 0;  // that the record must have for a write; 0: it must not exist
+  std::string value = {};  // The value to write, or empty for a read.
+  // The version that the record must have for a write, or 0 if it must not exist.
+  record::Version version = 0;
 };
-// The record that was read. Both members are empty if there is none, and after a write. A write
-// whose condition fails is the error precondition_failed.
+// The result of a call. After a read, it holds the record. Both fields are empty after a write, or
+// if the record does not exist. A write whose condition fails yields the error precondition_failed
+// instead.
 struct ArbiterAnswer {
   record::Version version = 0;
   std::string value = {};
@@ -29,14 +32,17 @@ struct ArbiterAnswer {
 
 // The result of one round.
 struct Verdict {
-  std::string arbiter;            // identifies the record; a record that is created again differs
-  record::Revision asked_at = 0;  // this region's revision before the round
-  bool is_granted = false;        // false: the peer has marked this region as lost
-  bool must_take_over = false;    // this region has marked the peer as lost
-  bool ends_override = false;     // the record now reflects an operator's take-over
+  // The ID of the arbiter's record. A record that is created again has a different ID.
+  std::string arbiter;
+  record::Revision asked_at = 0;  // This region's revision before the round.
+  bool is_granted = false;        // False if the peer has marked this region as lost.
+  bool must_take_over = false;    // True if this region has marked the peer as lost.
+  // True if the record has been updated to reflect an operator's take-over.
+  bool ends_override = false;
 };
 
-// A round reads the record and writes it back with this region's counter raised.
+// Runs the rounds with the arbiter. A round reads the record, and writes it back with this region's
+// counter incremented.
 class ArbiterRounds {
  public:
   // Starts a round, unless one is running.
@@ -44,19 +50,20 @@ class ArbiterRounds {
   std::optional<ArbiterCall> next_call(const Moment& moment);
   void on_answer(Result<ArbiterAnswer> answer);
 
-  // Whether the peer holds a home, but for a whole lease has reached neither this region nor the
-  // arbiter. Its pages may still arrive.
+  // Returns whether the peer holds a home (a right to write), but has reached neither this region
+  // nor the arbiter for a full lease period. This region may still be able to fetch the peer's
+  // changes.
   bool is_peer_cut_off(const Moment& moment) const;
 
-  // Each verdict is returned once.
+  // Returns each verdict only once.
   std::optional<Verdict> take_verdict() { return std::exchange(verdict_, std::nullopt); }
   bool has_result() const { return fault_ || !last_arbiter_.empty(); }
   const std::optional<Fault>& fault() const { return fault_; }
-  // Verdict::arbiter of the last round that had a verdict, or empty.
+  // Returns Verdict::arbiter of the last round that had a verdict, or an empty string.
   const std::string& last_arbiter() const { return last_arbiter_; }
-  // Why this region would not take over from a lost peer, as of the last round.
+  // Returns the reason why this region would not take over from a lost peer, as of the last round.
   const std::optional<Fault>& obstacle() const { return obstacle_; }
-  // To be stored in the report, where the rounds find it after a restart.
+  // The caller stores this value in the Report, from which it is restored after a restart.
   const std::optional<InStep>& in_step() const { return in_step_; }
 
  private:
@@ -71,19 +78,21 @@ class ArbiterRounds {
   Stage stage_ = Stage::idle;
   int attempts_ = 0;
   ArbiterAnswer read_;
-  Verdict pending_;  // holds if the write succeeds
+  Verdict pending_;  // Becomes the verdict if the write succeeds.
   std::optional<Verdict> verdict_;
   std::optional<Fault> fault_;
   std::string last_arbiter_;
   std::optional<Fault> obstacle_;
   std::optional<InStep> in_step_;
-  // The peer's signs of life: a record, its counter there, and the position of its pages.
+  // The values that change while the peer is alive: the ID of the arbiter's record, the peer's
+  // counter in it, and the merged position of the peer's commits.
   std::tuple<std::string, std::uint64_t, record::Revision> watched_;
-  MonotonicTime watched_since_{};  // unchanged since then
-  MonotonicTime watched_at_{};     // the last read
-  // The signs that the peer can renew its lease: its counter, and what it has acknowledged.
+  MonotonicTime watched_since_{};  // When `watched_` last changed.
+  MonotonicTime watched_at_{};     // When the arbiter's record was last read.
+  // The values that change while the peer can renew its lease: its counter at the arbiter, and the
+  // revision that it has acknowledged.
   std::pair<std::uint64_t, record::Revision> renewals_;
-  MonotonicTime renewals_since_{};  // unchanged since then
+  MonotonicTime renewals_since_{};  // When `renewals_` last changed.
 };
 
 }  // namespace mainstay::region

@@ -9,10 +9,11 @@ namespace mainstay::region {
 
 namespace {
 
-// Tells history_error() from the other errors with its code. The peer's release depends on it.
+// Distinguishes history_error() from other errors with the same code. The peer may run another
+// release that matches this text, so it must not change.
 constexpr std::string_view history_prefix = "the histories of the regions differ: ";
 
-// In both texts, {0} is the name of the other region.
+// In `text` and `remedy`, {0} is the name of the other region.
 struct CauseWords {
   Cause cause;
   std::string_view name;
@@ -118,7 +119,8 @@ const CauseWords& words_of(Cause cause) {
   return *found;
 }
 
-// The errors behind these causes say the same as the table, and more.
+// For these causes, the fault's detail already includes the table's text, so only the detail is
+// shown.
 bool is_named_by_detail(Cause cause) {
   return cause == Cause::wrong_peer || cause == Cause::clock_ahead || cause == Cause::peer_paused ||
          cause == Cause::definitions_missing;
@@ -137,7 +139,7 @@ Cause cause_of_peer(Errc code) {
       return Cause::peer_paused;
     case Errc::compacted:
       return Cause::hold_expired;
-    case Errc::not_found:  // The release of the peer has no such route.
+    case Errc::not_found:  // The peer's release does not have this API route.
     case Errc::invalid_argument:
     case Errc::wrong_version:
       return Cause::cluster_version;

@@ -1,4 +1,5 @@
-// Why the link to the other region, or the arbiter, does not work. Pure.
+// The reasons why the link to the other region or the arbiter does not work, with their messages
+// and remedies. All functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace mainstay::region {
 
-// The names are stored, and they appear in the API.
+// The names of these causes are stored and appear in the API, so they must not change.
 enum class Cause : std::uint8_t {
   not_joined,
   unreachable,
@@ -44,12 +45,12 @@ enum class Cause : std::uint8_t {
 };
 std::string_view to_string(Cause cause);
 std::optional<Cause> cause_of(std::string_view name);
-// Whether the fault lasts until an operator does something.
+// Returns whether the fault persists until an operator acts.
 bool needs_operator(Cause cause);
 
 struct Fault {
   Cause cause = Cause::unreachable;
-  std::string detail = {};  // the underlying error, if there is one
+  std::string detail = {};  // The underlying error, if there is one.
 
   bool operator==(const Fault&) const = default;
 };
@@ -58,17 +59,20 @@ inline bool has_same_cause(const std::optional<Fault>& a, const std::optional<Fa
   return a && b ? a->cause == b->cause : a.has_value() == b.has_value();
 }
 
-// The response to a page request that shows that one of the regions has lost commits.
+// Returns the error response for a page request that reveals that one of the regions has lost
+// commits.
 Error history_error(const std::string& evidence);
-// The fault behind an error that the peer has returned for a page request.
+// Converts an error that the peer returned for a page request to a Fault.
 Fault fault_of_peer(const Error& error);
 Fault fault_of_arbiter(const Error& error);
-// Empty for a page that is only late or premature, which is no fault of the link.
+// Returns nullopt for a page that was only late, or that arrived while the link was paused or
+// unpaired. That is not a fault of the link.
 std::optional<Fault> fault_of(const record::PageRefusal& refusal);
 
-// What is wrong, and what to do about it. `peer` is the name of the other region.
+// Returns the description of a fault. `peer` is the name of the other region.
 cluster::CodedText describe(const Fault& fault, const std::string& peer);
-// A take-over is advised only if the peer holds a home.
+// Returns the advice for the operator. It suggests a take-over only if the peer holds a home (a
+// right to write).
 std::string remedy_of(Cause cause, const std::string& peer, bool peer_holds_a_home = false);
 
 }  // namespace mainstay::region

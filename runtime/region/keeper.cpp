@@ -13,15 +13,16 @@ bool had_lease_at_heartbeat(const record::Pairing& pairing) {
   return pairing.has_lease(pairing.beat_millis);
 }
 
-// Only a peer that uses the same arbiter leaves a mark there when it takes over. Without such a
-// peer, the arbiter's consent cannot bring back a lease that has expired.
+// The peer marks this region as lost in a take-over only if it uses the same arbiter. If it does
+// not, the arbiter's consent proves nothing, and cannot revive an expired lease.
 bool renews_lease(const Verdict& verdict, const record::Pairing& pairing) {
   const bool is_shared =
       pairing.arbiter == verdict.arbiter && pairing.peer_arbiter == verdict.arbiter;
   return verdict.is_granted && (is_shared || had_lease_at_heartbeat(pairing));
 }
 
-// The delivery workers learn from this row how long they must wait for the peer's calls.
+// The integration hub's delivery workers read this row to determine how long to wait for the peer's
+// outstanding calls to external systems.
 record::Command automatic_take_over(const record::Pairing& pairing) {
   using json::Value;
   return record::take_over(
@@ -53,15 +54,17 @@ std::optional<record::Command> Keeper::next_command(const Moment& moment) {
   return record::region_heartbeat();
 }
 
-// Only a region that can commit shows the arbiter that it is alive.
+// An arbiter round starts only after a heartbeat has been committed, so that a region that cannot
+// commit does not appear alive.
 void Keeper::on_committed(const Result<record::Outcome>& outcome) {
   if (!std::exchange(is_beating_, false) || !outcome || outcome->refused) return;
   may_end_override_ = may_set_times_ = true;
   if (has_arbiter_) rounds_.begin();
 }
 
-// An override has done its work when the region has left the arbiter. After a take-over, it also
-// entitles the region to replace its own mark at the arbiter, so it stays until that has happened.
+// Returns the command that removes an operator's override of the arbiter, once the region has
+// stopped using the arbiter. The override of a take-over also allows the region to clear its own
+// "lost" mark at the arbiter, so it stays until that has been done.
 std::optional<record::Command> Keeper::end_override(const Moment& moment) const {
   const Override kind = read_override(moment.view, moment.pairing);
   if (kind == Override::none || !moment.pairing.arbiter.empty()) return std::nullopt;
@@ -72,7 +75,9 @@ std::optional<record::Command> Keeper::end_override(const Moment& moment) const 
   return record::guarded_remove(moment.view, record::system_collection::regions, override_key);
 }
 
-// Without an arbiter, an expired lease can need a person, so the lease is longer.
+// Returns the command that switches to the default times for a pair with or without an arbiter.
+// Without an arbiter, the lease is longer, because renewing an expired lease can require an
+// operator.
 std::optional<record::Command> Keeper::follow_defaults(const Moment& moment) const {
   const record::Pairing& pairing = moment.pairing;
   const record::Home home = record::home_of(record::read_homes(moment.view), record::default_home);

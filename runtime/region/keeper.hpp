@@ -1,5 +1,6 @@
-// Keeps a region's lease: commits the heartbeats, asks the arbiter, and takes over when the arbiter
-// confirms that the peer is lost. Passive: link.hpp describes how to run it.
+// Maintains a region's lease. It commits the heartbeats, consults the arbiter, and takes over when
+// the arbiter confirms that the peer is lost. It does no I/O itself, and link.hpp describes how it
+// is driven.
 #pragma once
 
 #include <optional>
@@ -9,8 +10,9 @@
 
 namespace mainstay::region {
 
-// The value of Pairing::arbiter while a region leaves an arbiter. Until the peer has learned of
-// this, it may still take over with that arbiter's consent, so only the peer renews the lease.
+// The value of Pairing::arbiter while a region stops using an arbiter. Until the peer has received
+// this value, it may still take over with that arbiter's consent. During this time, only the peer's
+// acknowledgements renew the lease.
 inline constexpr std::string_view changing_arbiter = "changing";
 
 class Keeper {
@@ -26,7 +28,7 @@ class Keeper {
   void on_arbiter(Result<ArbiterAnswer> answer) { rounds_.on_answer(std::move(answer)); }
   bool is_peer_cut_off(const Moment& moment) const { return rounds_.is_peer_cut_off(moment); }
 
-  // Sets the members of the report that are about the arbiter, as far as they are known.
+  // Fills in the report's fields about the arbiter, as far as they are known.
   void fill(Report& report, const record::Pairing& pairing) const;
 
  private:
@@ -37,12 +39,12 @@ class Keeper {
 
   const bool has_arbiter_;
   ArbiterRounds rounds_;
-  std::optional<Verdict> verdict_;  // for the next heartbeat
+  std::optional<Verdict> verdict_;  // The arbiter's verdict, to be used by the next heartbeat.
   MonotonicTime heartbeat_at_{};
-  bool is_beating_ = false;  // the outstanding command is a heartbeat
+  bool is_beating_ = false;  // True if the outstanding command is a heartbeat.
   bool may_end_override_ = false;
   bool may_set_times_ = false;
-  // A revision at which Pairing::arbiter was `changing_arbiter` already, or 0.
+  // A revision at which Pairing::arbiter was already `changing_arbiter`, or 0.
   record::Revision changing_at_ = 0;
 };
 

@@ -12,9 +12,10 @@ namespace mainstay::region {
 namespace {
 
 constexpr Millis unpaired_interval{250};
-// Nothing wakes the link when an operator shortens the lease.
+// The sleep is limited, because nothing wakes the link when an operator shortens the lease.
 constexpr Millis link_sleep_max{2'000};
-// Each report is a commit, so small changes are stored rarely or never.
+// Each report costs a commit, so changes of details are stored rarely, and small clock changes not
+// at all.
 constexpr Millis detail_interval{60'000};
 constexpr std::int64_t clock_offset_step_ms = 100;
 constexpr Millis cleanup_interval{60'000};
@@ -27,7 +28,8 @@ bool differs_only_in_details(const Report& a, const Report& b) {
          a.peer_duties == b.peer_duties && a.in_step == b.in_step;
 }
 
-// Whether the peer still acknowledges nothing new, and still depends on the arbiter for its lease.
+// Returns whether the page shows that the peer has acknowledged nothing further, and still depends
+// on the arbiter for its lease.
 bool is_still_cut_off(const Bytes& encoded, const record::Pairing& pairing) {
   const auto page = record::decode_page(encoded);
   return page && page->pairing == pairing.id && page->acknowledged <= pairing.acknowledged &&
@@ -42,7 +44,8 @@ Work Link::step(const record::StateReader& view, const record::RegionFacts& here
   const bool is_current = parts_ && parts_->pairing == pairing.id;
   Work work;
   work.wake_at = now + unpaired_interval;
-  // Results that belong to an earlier pairing must not reach the new one.
+  // Wait for the outstanding results of an earlier pairing, so that they cannot reach the state of
+  // the current pairing.
   if (!pairing.is_paired() || (!is_current && outstanding_ != 0)) return work;
   if (!is_current) parts_.emplace(pairing.id, options_);
 
@@ -107,8 +110,8 @@ std::optional<record::Command> Link::next_cleanup(const Moment& moment) {
 
 void Link::on_page(std::uint64_t ticket, const Bytes& encoded) {
   --outstanding_;
-  // Each merged page could renew the peer's lease later, so a take-over needs a silence without
-  // any.
+  // The pages of a peer that is cut off are discarded. The acknowledgement of a merged page could
+  // later renew the peer's lease, so a take-over requires a silence period without any merge.
   if (parts_->cut_off && is_still_cut_off(encoded, *parts_->cut_off))
     parts_->replicator.on_fetch_failed(ticket, Fault{Cause::silent, cut_off_detail});
   else

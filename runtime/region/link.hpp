@@ -1,9 +1,10 @@
-// All decisions of one region's end of the link. It does no I/O and reads no clock, so the service
-// `region` and the simulator run the same code.
+// The logic of one region's end of the replication link between two regions. It does no I/O and
+// reads no clock, so the `region` service and the simulator run the same code.
 //
-// Call step() at first, after each on_…(), and at Work::wake_at. Start whatever it returns, and
-// report each result exactly once, with an error if a deadline passes. The view must show all
-// commits whose outcomes were reported. The caller sets the operation ids.
+// Call step() initially, after each on_…() call, and at Work::wake_at. Start all work that it
+// returns, and report each result exactly once. Report an error if a deadline passes. The view must
+// include all commits whose outcomes have been reported. The caller sets the commands' idempotency
+// keys.
 #pragma once
 
 #include <cstddef>
@@ -16,17 +17,20 @@
 namespace mainstay::region {
 
 struct LinkOptions {
-  std::size_t endpoints = 1;  // how many nodes of the peer are known
+  std::size_t endpoints = 1;  // The number of known addresses of the peer's nodes.
   bool has_arbiter = false;
 };
 
 struct Work {
-  std::optional<Fetch> fetch;             // on_page() or on_fetch_failed()
-  std::optional<record::Command> merge;   // on_merged()
-  std::size_t merged_records = 0;         // the changes in `merge`, for metrics
-  std::optional<record::Command> upkeep;  // on_upkeep()
-  std::optional<ArbiterCall> arbiter;     // on_arbiter()
-  bool wants_duties = false;  // on_duties(), but only if the endpoint of `fetch` tells them
+  std::optional<Fetch> fetch;            // Report with on_page() or on_fetch_failed().
+  std::optional<record::Command> merge;  // Report with on_merged().
+  std::size_t merged_records = 0;        // The number of changes in `merge`, for metrics.
+  // A heartbeat, report or cleanup command. Report with on_upkeep().
+  std::optional<record::Command> upkeep;
+  std::optional<ArbiterCall> arbiter;  // Report with on_arbiter().
+  // Asks the caller to request the peer's adapters and services from the endpoint of `fetch`. Call
+  // on_duties() only if that request succeeds.
+  bool wants_duties = false;
   MonotonicTime wake_at{};
 };
 
@@ -37,7 +41,7 @@ class Link {
   Work step(const record::StateReader& view, const record::RegionFacts& here, MonotonicTime now);
 
   void on_page(std::uint64_t ticket, const Bytes& encoded);
-  // For an error of the peer, use fault_of_peer().
+  // If the peer returned an error, convert it with fault_of_peer().
   void on_fetch_failed(std::uint64_t ticket, Fault fault);
   void on_merged(const Result<record::Outcome>& outcome);
   void on_upkeep(const Result<record::Outcome>& outcome);
@@ -53,7 +57,9 @@ class Link {
     std::string pairing;
     Replicator replicator;
     Keeper keeper;
-    std::optional<record::Pairing> cut_off;  // as of the last step, while the peer is cut off
+    // The pairing as of the last step, set only while the peer is cut off (see
+    // ArbiterRounds::is_peer_cut_off()).
+    std::optional<record::Pairing> cut_off;
     std::optional<Duties> peer_duties;
   };
 
@@ -63,10 +69,10 @@ class Link {
 
   const LinkOptions options_;
   std::optional<Parts> parts_;
-  std::size_t outstanding_ = 0;  // results that the caller has yet to report
+  std::size_t outstanding_ = 0;  // The number of results that the caller has yet to report.
   bool is_in_upkeep_ = false;
-  MonotonicTime report_at_{};  // the earliest time for the next report
-  MonotonicTime detail_at_{};  // the same for a report that changes only details
+  MonotonicTime report_at_{};  // The earliest time for the next report.
+  MonotonicTime detail_at_{};  // The earliest time for a report that changes only details.
   MonotonicTime cleanup_at_{};
   MonotonicTime duties_at_{};
 };

@@ -17,7 +17,8 @@ namespace mainstay::region {
 
 namespace {
 
-// The standby assigns its adapters and services to nodes too, although it does not start them.
+// The standby region also assigns its adapters and services to nodes, although it does not start
+// them.
 void add_duties(const record::StateReader& view, const placement::Tables& tables,
                 const placement::Node& node, Duties& duties) {
   for (const placement::Candidate& one : node.candidates) {
@@ -34,7 +35,8 @@ bool is_further_shard(const std::string& duty) {
   return placement::definition_name(duty) != duty;
 }
 
-// A pause can arrive before the peer's next report, which a lost peer never sends.
+// Checks the replicated pause directly. It can arrive before the peer's next report, which a lost
+// peer never sends.
 bool is_paused_in_both(const record::StateReader& view, const std::string& duty) {
   for (const placement::Tables& tables : {placement::adapters, placement::services})
     if (const std::string prefix = fmt::format("{} ", tables.one); duty.starts_with(prefix))
@@ -47,7 +49,8 @@ bool is_paused_in_both(const record::StateReader& view, const std::string& duty)
 
 Duties duties_of(const record::StateReader& view,
                  const std::function<bool(std::uint64_t node)>& is_alive) {
-  // Earlier rows came with the backup, and describe the nodes of another cluster.
+  // Rows from before the last restore came from the backup, and describe the nodes of another
+  // cluster.
   const record::Revision restored = record::last_restore(view.counters().revision);
   Duties duties;
   for (const placement::Tables& tables : {placement::adapters, placement::services})
@@ -70,7 +73,8 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
   if (move.to == pairing.self) needed.swap(*offered);
   std::vector<std::string> missing;
   for (const auto& [name, content] : needed) {
-    // The number of shards is part of the hash, and a differing hash blocks nothing.
+    // Additional shards are skipped. The number of shards is part of the hash, and a different hash
+    // does not block a move.
     if (is_further_shard(name) || content.is_paused || is_paused_in_both(view, name)) continue;
     const auto offer = offered->find(name);
     if (offer == offered->end() || offer->second.is_paused)

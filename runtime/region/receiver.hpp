@@ -1,5 +1,5 @@
-// Whether a region can do the work that would move to it. A hand-over, and thus a drill, the
-// arbiter and the status all use this one check. Pure.
+// Checks whether a region can run the adapters and services (its duties) that would move to it.
+// Hand-overs, drills, the automatic take-over and the status all use this check. Does no I/O.
 #pragma once
 
 #include <functional>
@@ -11,23 +11,26 @@
 
 namespace mainstay::region {
 
-// A peer whose release knows this cluster version serves GET /v1/region/duties.
+// A peer whose release supports this cluster version serves GET /v1/region/duties.
 inline constexpr record::ClusterVersion duties_version = 4;
 
-// What this region runs while it is the primary. Adapters and services do not count if their node
-// fails `is_alive`.
+// Returns the adapters and services that this region runs when it is the primary. Nodes for which
+// `is_alive` returns false are ignored.
 Duties duties_of(const record::StateReader& view,
                  const std::function<bool(std::uint64_t node)>& is_alive = nullptr);
 
+// A move of homes (rights to write) to the region `to`.
 struct Move {
   record::RegionNumber to = 0;
-  bool has_default_home = true;     // so the adapters and services move too
-  bool is_receiver_current = true;  // it has been receiving the writes of the other region
-  // A take-over goes ahead despite a program that cannot start, because the other work can.
+  // If true, the primary role moves, and with it the adapters and services.
+  bool has_default_home = true;
+  bool is_receiver_current = true;  // Whether `to` has kept receiving the other region's writes.
+  // True for a hand-over, which a program that cannot start blocks. A take-over proceeds anyway, so
+  // that the remaining work can run.
   bool is_planned = false;
 };
-// Why the homes must not move, if there is a reason. The duties are compared only if the peer has
-// reported its own.
+// Returns the reason why the homes must not move, if there is one. The duties are compared only if
+// the peer has reported its duties.
 std::optional<Fault> check_receiver(const record::StateReader& view, const record::Pairing& pairing,
                                     const Move& move);
 

@@ -12,9 +12,9 @@ namespace mainstay::region {
 
 namespace {
 
-// The size of a page limits the rate of catching up to one page per round trip.
+// Pages are large, because a region catches up at one page per round trip.
 constexpr std::size_t requested_page_bytes = limits::mib;
-// A larger page may travel for so long that it says little about the peer's clock.
+// A larger page may be in transit for too long to give a useful sample of the peer's clock.
 constexpr std::size_t clock_sample_bytes_max = 64 * limits::kib;
 constexpr std::size_t clock_samples_min = 3;
 constexpr std::size_t clock_samples_max = 8;
@@ -54,7 +54,8 @@ std::optional<record::Command> Replicator::next_merge(const Moment& moment) {
   return record::merge_page(page);
 }
 
-// A merge may have failed or stopped early. The page after it is then of no use.
+// Finishes a merge. If it failed or stopped early, the prefetched page no longer fits and is
+// discarded.
 void Replicator::settle_merge(const Moment& moment) {
   if (merge_ != Stage::finished) return;
   merge_ = Stage::idle;
@@ -64,7 +65,8 @@ void Replicator::settle_merge(const Moment& moment) {
 }
 
 bool Replicator::accept(const Moment& moment, record::Page& page) {
-  // This node may not have applied yet what the peer acknowledges, so the merge checks that.
+  // This node may not have applied the acknowledged revision yet, so that part of the check is left
+  // to the merge.
   const record::Revision acknowledged = page.acknowledged;
   page.acknowledged = std::min(acknowledged, moment.view.counters().revision);
   const auto refusal = record::check_page(moment.view, moment.here, page);
@@ -73,7 +75,8 @@ bool Replicator::accept(const Moment& moment, record::Page& page) {
     if (auto fault = fault_of(*refusal)) note_failure(*std::move(fault));
     return false;
   }
-  // Even a late page ends at or after the position, so it cannot acknowledge less.
+  // Even a late page ends at or after the merged position, so it cannot acknowledge less than
+  // before, unless the peer was rolled back.
   if (page.after == moment.pairing.position &&
       is_before_acknowledged(moment.pairing, acknowledged)) {
     note_failure({Cause::history_changed,
@@ -83,8 +86,9 @@ bool Replicator::accept(const Moment& moment, record::Page& page) {
     return false;
   }
   note_success();
-  // A working region commits heartbeats. A node that has nothing new may have lost its cluster, so
-  // its page must not count as a sign of life, and the next request goes to another node.
+  // A working region commits heartbeats, so a node with no further commits may be disconnected from
+  // its cluster. Its empty page must not count as proof that the peer is alive, and the next
+  // request goes to another node.
   if (page.end == page.after) endpoint_ = (endpoint_ + 1) % endpoints_;
   return page.end != page.after;
 }
@@ -105,7 +109,7 @@ std::optional<Fetch> Replicator::next_fetch(const Moment& moment) {
   fetch.request.bytes = requested_page_bytes;
   if (fetch.request.after == merge_end_) fetch.after_millis = merge_end_millis_;
   asked_after_ = fetch.request.after;
-  // The first commit may have begun before the rejection.
+  // Two commits are required, because the first may have started before the rejection.
   is_position_confirmed_ = disputed_ == asked_after_ && commits_ >= 2;
   return fetch;
 }
@@ -139,8 +143,8 @@ void Replicator::on_merged(const Result<record::Outcome>& outcome) {
   if (merge_fault_) must_back_off_ = true;
 }
 
-// One working endpoint is enough, so a fault is reported only after all of them have been tried. A
-// node that responds tells more than one that does not.
+// One working endpoint is enough, so a fault is reported only after all endpoints have failed. An
+// error response is preferred to `unreachable`, because it is more informative.
 void Replicator::note_failure(Fault fault) {
   endpoint_ = (endpoint_ + 1) % endpoints_;
   if (!worst_failure_ ||
@@ -160,7 +164,7 @@ void Replicator::note_success() {
   has_result_ = true;
 }
 
-// Every delay makes a sample smaller, so the greatest is the best.
+// Network delay only lowers a sample, so the largest sample is the most accurate.
 std::optional<std::int64_t> Replicator::clock_offset_ms() const {
   if (clock_samples_.size() < clock_samples_min) return std::nullopt;
   return std::ranges::max(clock_samples_);

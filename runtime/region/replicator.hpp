@@ -1,5 +1,6 @@
-// The receiving side of the link: asks the peer for pages, checks them and has them merged. It asks
-// for the next page while the last one is being merged. Passive: link.hpp describes how to run it.
+// The receiving side of the link between regions. It fetches pages of commits from the peer, checks
+// them, and returns the commands that merge them. It fetches the next page while the previous page
+// is being merged. It does no I/O itself, and link.hpp describes how it is driven.
 #pragma once
 
 #include <cstddef>
@@ -12,26 +13,28 @@
 
 namespace mainstay::region {
 
-// What one step of the link works with.
+// The inputs of one step of the link.
 struct Moment {
   const record::StateReader& view;
-  const record::Pairing& pairing;  // as `view` shows it
+  const record::Pairing& pairing;  // The pairing as stored in `view`.
   const record::RegionFacts& here;
   MonotonicTime now;
 };
 
-// A request for a page. It must be answered once, by on_page() or on_fetch_failed().
+// A request for a page. Its result must be reported exactly once, with on_page() or
+// on_fetch_failed().
 struct Fetch {
   std::uint64_t ticket = 0;
-  std::size_t endpoint = 0;  // which of the peer's nodes to ask
+  std::size_t endpoint = 0;  // The index of the peer's node to send it to.
   record::PageRequest request;
-  Millis wait{};                   // how long the peer may hold the request if it has no changes
-  std::uint64_t after_millis = 0;  // the time of the peer's commit `request.after`; 0: unknown
+  Millis wait{};  // How long the peer may delay its response if it has no changes.
+  // The time of the peer's commit `request.after`, or 0 if unknown.
+  std::uint64_t after_millis = 0;
 };
 
 class Replicator {
  public:
-  // Near peers are not asked more often than this, so that a page carries many commits.
+  // The minimum time between requests. Even with a nearby peer, a page then carries many commits.
   static constexpr Millis fetch_interval{50};
 
   explicit Replicator(std::size_t endpoints) : endpoints_{endpoints} {}
@@ -42,17 +45,19 @@ class Replicator {
   MonotonicTime wake_at() const;
   std::size_t records_in_merge() const { return records_in_merge_; }
 
-  // Answers to a request that has been given up are ignored.
+  // Responses to an abandoned request are ignored.
   void on_page(std::uint64_t ticket, const Bytes& encoded);
   void on_fetch_failed(std::uint64_t ticket, Fault fault);
   void on_merged(const Result<record::Outcome>& outcome);
-  // Another command of the link has been committed.
+  // Must be called when any other command of the link has been committed.
   void on_committed() { ++commits_; }
 
-  // Whether the link has worked or failed since the start. Until then, fault() means nothing.
+  // Returns whether the link has either worked or failed since the start. Until then, fault() is
+  // meaningless.
   bool has_result() const { return has_result_; }
   const std::optional<Fault>& fault() const { return merge_fault_ ? merge_fault_ : fetch_fault_; }
-  // The peer's time minus this region's. It is too small by the time that a page travels.
+  // Returns the peer's time minus this region's time. The result is too low by a page's transit
+  // time.
   std::optional<std::int64_t> clock_offset_ms() const;
 
  private:
@@ -67,26 +72,28 @@ class Replicator {
   std::size_t endpoint_ = 0;
   std::uint64_t ticket_ = 0;
   bool is_fetching_ = false;
-  MonotonicTime fetch_at_{};  // the earliest time for the next request
+  MonotonicTime fetch_at_{};  // The earliest time for the next request.
   bool must_back_off_ = false;
 
-  std::optional<record::Page> fetched_;  // waits for the merge before it
-  bool must_sample_clock_ = false;       // `fetched_` has just arrived and was small
+  std::optional<record::Page> fetched_;  // A page that is waiting for the previous merge to finish.
+  bool must_sample_clock_ = false;       // True if `fetched_` has just arrived and is small.
   Stage merge_ = Stage::idle;
   record::Revision merge_end_ = 0;
   std::uint64_t merge_end_millis_ = 0;
   std::size_t records_in_merge_ = 0;
 
-  // A node that lags asks from an old position, which looks to the peer like a region that went
-  // back. The peer is believed only if the position is the same after this node has caught up.
+  // If this node lags, it requests an old position, and the peer reports that this region was
+  // rolled back. That report is accepted only if the position is still the same after this node has
+  // caught up.
   record::Revision asked_after_ = 0;
-  std::optional<record::Revision> disputed_;  // the position that the peer has rejected
-  std::uint64_t commits_ = 0;                 // since then
-  bool is_position_confirmed_ = false;        // when the last request was made
+  std::optional<record::Revision> disputed_;  // The position that the peer has rejected.
+  std::uint64_t commits_ = 0;                 // The number of commits since that rejection.
+  // Whether this node had caught up when it last requested `disputed_`.
+  bool is_position_confirmed_ = false;
 
-  std::size_t failures_ = 0;            // endpoints that have failed in a row
-  std::optional<Fault> worst_failure_;  // among those
-  std::optional<Fault> fetch_fault_;    // set when all endpoints have failed
+  std::size_t failures_ = 0;            // The number of consecutive endpoints that have failed.
+  std::optional<Fault> worst_failure_;  // The most informative of these failures.
+  std::optional<Fault> fetch_fault_;    // Set when all endpoints have failed.
   std::optional<Fault> merge_fault_;
   bool has_result_ = false;
   std::deque<std::int64_t> clock_samples_;

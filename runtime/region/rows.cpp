@@ -14,7 +14,8 @@ namespace {
 constexpr const char* report_key = "link";
 constexpr std::size_t detail_bytes_max = 600;
 
-// A region that joins starts with a copy of its peer's rows.
+// Identifies the region that wrote a row. This is needed because a region that joins starts with a
+// copy of its peer's rows.
 std::string owner_of_rows(const record::Pairing& pairing) {
   return pairing.id + "/" + pairing.self_name;
 }
@@ -33,7 +34,7 @@ void set_fault(json::Value& row, const char* name, const std::optional<Fault>& f
                      {"detail", json::Value::string(fault->detail.substr(0, detail_bytes_max))}}));
 }
 
-// A cause that only a newer release knows becomes `unknown`.
+// A cause name that this release does not recognize is replaced by `unknown`.
 std::optional<Fault> stored_fault(const json::Value& row, const char* name, Cause unknown) {
   const json::Value* fault = row.find(name);
   if (fault == nullptr) return std::nullopt;

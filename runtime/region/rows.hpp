@@ -1,5 +1,5 @@
-// The records that the link keeps in the local collection `_regions`, beside those of the state
-// machine. Pure.
+// The records that the region service stores in the local collection `_regions`, in addition to the
+// state machine's records. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,37 +15,42 @@ namespace mainstay::region {
 
 inline constexpr const char* service_kind = "region";
 
-// The time between two heartbeats, which is also how long a page request waits for changes.
+// Returns the time between two heartbeats, which is also how long a page request waits for changes.
 inline Millis heartbeat_interval(const record::Pairing& pairing) {
   return Millis{static_cast<Millis::rep>(pairing.times.lease_ms * 2 / 15)};
 }
 
-// Whether the peer has shown that it exists. Until then, it is no fault that it is unreachable.
+// Returns whether the peer is known to exist. Until then, an unreachable peer is not a fault.
 inline bool peer_exists(const record::Pairing& pairing) {
   return pairing.has_heard_peer() || pairing.has_joined();
 }
 
-// Whether the peer had merged more of this region's commits than `position`. Until the peer
-// acknowledges one, Pairing::acknowledged is only the start of the pairing.
+// Returns whether the peer has already acknowledged a later revision than `position`. Before the
+// first acknowledgement, Pairing::acknowledged holds only the start of the pairing, which does not
+// count.
 inline bool is_before_acknowledged(const record::Pairing& pairing, record::Revision position) {
   return pairing.acknowledged > pairing.started_at && position < pairing.acknowledged;
 }
 
-// This region has every write that the peer made up to this long ago. REQUIRES: has_heard_peer().
+// Returns the replication lag. This region has all writes of the peer that are older than this.
+// REQUIRES: has_heard_peer().
 std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis);
 
+// An adapter or a service that the primary region must run, with the hashes of its code.
 struct Duty : placement::Content {
-  bool is_paused = false;  // Its content is compared, but no region has to run it.
+  bool is_paused = false;  // A paused duty is still compared between the regions, but need not run.
 
   bool operator==(const Duty&) const = default;
 };
-// Adapters and services, such as "adapter shop".
+// The duties by type and name, such as "adapter shop".
 using Duties = std::map<std::string, Duty>;
-// These write and read the fields `duties` and `contents`. Release 0.7 has only the former.
+// These functions write and read the JSON fields `duties` and `contents`. Release 0.7 has only
+// `duties`.
 void set_duties(json::Value& object, const Duties& duties);
 std::optional<Duties> duties_in(const json::Value& object);
 
-// The peer's counter in a record at the arbiter, at a time when this region had the peer's writes.
+// The peer's heartbeat counter at the arbiter, at the last time when this region was up to date
+// with the peer's writes. `arbiter` is the ID of the arbiter's record.
 struct InStep {
   std::string arbiter;
   std::uint64_t counter = 0;
@@ -53,23 +58,26 @@ struct InStep {
   bool operator==(const InStep&) const = default;
 };
 
-// What only the service knows. It is stored so that every node can show it.
+// The state that only the region service can observe. It is stored so that every node can show it.
 struct Report {
   std::optional<Fault> link;
-  std::optional<std::int64_t> clock_offset_ms;  // the peer's time minus this region's
-  bool has_arbiter = false;                     // in the settings of the service
+  std::optional<std::int64_t> clock_offset_ms;  // The peer's time minus this region's time.
+  bool has_arbiter = false;                     // Whether the service's settings name an arbiter.
   std::optional<Fault> arbiter;
-  std::optional<Duties> peer_duties = {};  // as last reported; release 0.6 reports none
+  // As last reported by the peer. Release 0.6 reports none.
+  std::optional<Duties> peer_duties = {};
   InStep in_step = {};
 
   bool operator==(const Report&) const = default;
 };
-// A report of the peer or of an earlier pairing counts as empty.
+// Returns an empty Report if the stored report is from an earlier pairing, or was copied from the
+// peer.
 Report read_report(const record::StateReader& view, const record::Pairing& pairing);
 record::Action put_report(const record::Pairing& pairing, const Report& report);
 
-// An operator has given the lease to a region that depends on an arbiter. While this record exists,
-// the region extends its own lease, because the arbiter may be unreachable.
+// Records that an operator has granted the lease to a region that normally depends on an arbiter.
+// While this record exists, the region extends its own lease, because the arbiter may be
+// unreachable.
 enum class Override : std::uint8_t { none, resume, take_over };
 inline constexpr const char* override_key = "override";
 Override read_override(const record::StateReader& view, const record::Pairing& pairing);

@@ -26,7 +26,7 @@ std::optional<record::Record> live_record(const record::StateReader& view,
   return found;
 }
 
-// Adds a member to the text of an object that is not empty.
+// Appends a field to the JSON text of a non-empty object.
 std::string with_member(std::string object, std::string_view name, std::string_view value) {
   object.pop_back();
   return fmt::format("{},\"{}\":{}}}", object, name, value);
@@ -70,7 +70,7 @@ json::Value conflict_value(const record::Conflict& conflict, const record::Pairi
        {"loser", version_value(conflict.loser, pairing)}});
 }
 
-// The values are copied as text, because they may be nested too deeply to be parsed as a member.
+// The values are copied as text, because as nested fields they could exceed the JSON depth limit.
 std::string conflict_with_values(const record::StateReader& view,
                                  const record::Conflict& conflict) {
   const record::Pairing pairing = record::read_pairing(view);

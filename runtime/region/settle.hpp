@@ -1,4 +1,5 @@
-// Shows conflicts between regions, and plans how an operator settles them. Pure.
+// Formats conflicts between regions for the API, and plans an operator's resolution of them. Does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -8,16 +9,16 @@
 
 namespace mainstay::region {
 
-// A conflict as GET /v1/conflicts lists it.
+// Returns a conflict as GET /v1/conflicts lists it.
 json::Value conflict_value(const record::Conflict& conflict, const record::Pairing& pairing);
-// The same with the losing value and the record as it is now, as JSON text.
+// Returns the JSON text of a conflict, including the losing value and the current record.
 std::string conflict_with_values(const record::StateReader& view, const record::Conflict& conflict);
 
-// Writes the losing version again. With `expected`, the record must have this version, or be absent
-// if it is 0.
+// Plans writing the losing version again. If `expected` is given, the record must have this
+// version, or must be absent if it is 0.
 Plan plan_take(const record::StateReader& view, const record::Conflict& conflict,
                std::optional<record::Version> expected = {});
-// Keeps the record as it is.
+// Plans deleting the conflict and keeping the record unchanged.
 Plan plan_drop(const record::StateReader& view, const record::Conflict& conflict);
 
 }  // namespace mainstay::region

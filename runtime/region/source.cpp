@@ -7,15 +7,15 @@
 
 namespace mainstay::region {
 
-// A long run of commits without changes is sent early. Otherwise the next change could have to wait
-// for several pages.
+// A long run of commits without replicated changes is also sent early. Otherwise the next real
+// change could be delayed by several empty pages.
 bool PageSource::is_worth_sending(const record::Page& page) const {
   return !page.commits.empty() || page.end < page.newest ||
          page.end - request_.after > request_.commits / 2;
 }
 
-// A region that went back gets no page. Its position therefore stays behind, and both regions keep
-// finding the fault.
+// Fails if either region was rolled back to older data. The requesting region then gets no page, so
+// its position does not advance, and both regions keep detecting the fault.
 Result<void> PageSource::check_history(const record::StateReader& view,
                                        const record::Pairing& pairing) const {
   if (!pairing.is_paired() || request_.pairing != pairing.id) return {};
@@ -26,7 +26,7 @@ Result<void> PageSource::check_history(const record::StateReader& view,
                     pairing.peer_name, pairing.acknowledged, after))};
   bool is_lost = false;
   if (after > view.counters().revision) {
-    // Without other evidence, this node may only be lagging.
+    // This node may only be lagging, unless the link has already reported the rollback.
     const std::optional<Fault> fault = read_report(view, pairing).link;
     is_lost = fault && fault->cause == Cause::history_changed;
   } else if (after_millis_ != 0 && after > view.counters().floor) {

@@ -1,4 +1,5 @@
-// The sending side of the link: answers one page request, which may wait for changes. Passive.
+// The sending side of the link between regions. It produces the response to one request for a page
+// of commits, and the request may wait for changes (long polling). It does no I/O itself.
 #pragma once
 
 #include <cstdint>
@@ -9,17 +10,17 @@
 
 namespace mainstay::region {
 
-// A merge is a commit too. If every commit were reported at once, the regions would wake each other
-// without end. A request is therefore held until this region has written something for the peer.
+// A request is held until this region has written something that the peer needs. A merge is itself
+// a commit, so if every commit were sent at once, the regions would trigger each other endlessly.
 class PageSource {
  public:
   // `after_millis` is Fetch::after_millis.
   explicit PageSource(record::PageRequest request, std::uint64_t after_millis = 0)
       : request_{std::move(request)}, after_millis_{after_millis}, scanned_{request_.after} {}
 
-  // The page, or nothing if the caller should wait for a revision after scanned() and look again.
-  // Once the request's wait `is_over`, there is always a page. Errors: as record::make_page,
-  // history_error(), and precondition_failed while the link is paused.
+  // Returns the page, or nullopt if the caller should wait for a revision after scanned() and call
+  // again. If `is_over` is true, the request's wait has ended, and there is always a page. Errors:
+  // those of record::make_page, history_error(), and precondition_failed while the link is paused.
   Result<std::optional<record::Page>> look(const record::StateReader& view,
                                            const record::RegionFacts& here, bool is_over);
 
@@ -31,7 +32,7 @@ class PageSource {
 
   const record::PageRequest request_;
   const std::uint64_t after_millis_;
-  record::Revision scanned_;  // up to here there is nothing for the peer
+  record::Revision scanned_;  // Up to this revision, there are no changes for the peer.
 };
 
 }  // namespace mainstay::region

@@ -23,7 +23,8 @@ bool is_service_running(const Status& status) {
          status.pairing.times.lease_ms;
 }
 
-// The link is up only if pages prove it. The report of the service explains why they do not.
+// The link counts as up only if pages have arrived recently. The region service's report supplies
+// the reason if they have not.
 std::optional<Fault> link_fault_of(const Status& status, const Report& report) {
   const record::Pairing& pairing = status.pairing;
   if (status.now_millis < pairing.paused_until_millis) return Fault{Cause::paused};
@@ -145,7 +146,8 @@ class ProblemFinder {
         "Restore the link before the hold ends. Afterwards, one region must join again");
   }
 
-  // A link that is not up is a problem already. One that is up may work in only one direction.
+  // A link that is not up has already been reported. A link that is up may still work in only one
+  // direction.
   void check_acknowledgements() {
     if (status_.link != LinkState::up || status_.unacknowledged_ms <= lag_ms_max) return;
     const std::uint64_t seconds = status_.unacknowledged_ms / 1000;
@@ -177,7 +179,8 @@ class ProblemFinder {
         "Run `mainstay region hand-over --back` in this region");
   }
 
-  // A region that an operator has promoted uses the arbiter again only after it has left its mark.
+  // After a manual take-over, the peer can become a second primary until this region has marked it
+  // as lost at the arbiter.
   void check_take_over(const record::StateReader& view) {
     const record::Pairing& pairing = status_.pairing;
     if (!pairing.awaits_return() || !status_.taken_over_millis) return;
@@ -288,7 +291,8 @@ Status status_of(const record::StateReader& view, std::uint64_t now_millis, bool
   status.pairing = record::read_pairing(view);
   const record::Pairing& pairing = status.pairing;
   if (!pairing.is_paired()) return status;
-  // The caller's clock may be slightly behind the leader's, which dated the last heartbeat.
+  // The caller's clock may be slightly earlier than that of the leader, which dated the last
+  // heartbeat.
   if (millis_between(now_millis, pairing.beat_millis) <= record::lease_step_back_ms_max)
     status.now_millis = std::max(now_millis, pairing.beat_millis);
   status.homes = record::read_homes(view);

@@ -1,5 +1,5 @@
-// The state of a pair of regions, as the records of one region show it, and what is wrong with it.
-// The API, the metrics and `mainstay doctor` all display this. Pure.
+// Derives the status and the problems of a pair of regions from one region's records. The API, the
+// metrics and `mainstay doctor` all show this status. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ struct Problem {
   std::string remedy;
 };
 
-// If the cluster is not paired, all members after `pairing` are empty.
+// If the cluster is not paired, all fields after `pairing` keep their defaults.
 struct Status {
   std::uint64_t now_millis = 0;
   record::Revision revision = 0;
@@ -35,26 +35,28 @@ struct Status {
   record::Homes homes;
 
   LinkState link = LinkState::waiting;
-  std::optional<Fault> link_fault;  // set unless the link is up or unknown
-  // This region has every write that the peer made up to this long ago. Empty before the first
-  // page.
+  std::optional<Fault> link_fault;  // Set unless the link is up or unknown.
+  // The replication lag. This region has all writes of the peer that are older than this. Empty
+  // before the first page has arrived.
   std::optional<std::uint64_t> lag_ms;
-  std::uint64_t unacknowledged_ms = 0;  // the age of the oldest commit that the peer may lack
+  std::uint64_t unacknowledged_ms = 0;  // The age of the oldest commit that the peer may lack.
   std::optional<std::int64_t> clock_offset_ms;
 
   bool has_arbiter = false;
-  std::optional<Fault> arbiter_fault;  // set unless this region could take over automatically
+  std::optional<Fault> arbiter_fault;  // Set if this region could not take over automatically.
 
-  std::optional<std::uint64_t> taken_over_millis;  // the last take-over by this region
+  std::optional<std::uint64_t> taken_over_millis;  // The time of this region's last take-over.
   record::ConflictCounts conflicts;
   std::vector<Problem> problems;
-  std::string cause = "none";                  // "stale", or the code of the worst problem
-  std::optional<std::uint64_t> report_age_ms;  // since the last heartbeat of the region service
+  std::string cause = "none";  // "none", "stale", or the code of the worst problem.
+  // The time since the region service's last heartbeat.
+  std::optional<std::uint64_t> report_age_ms;
 
   bool is_primary() const;
   bool has_lease() const { return pairing.has_lease(now_millis); }
   std::size_t homes_held_by(record::RegionNumber region) const;
-  // The homes that this region holds although they belong to the peer.
+  // Returns the number of homes (rights to write) that this region holds although they belong to
+  // the peer.
   std::size_t borrowed_homes() const;
   std::uint64_t hold_remaining_ms() const;
 };
@@ -62,7 +64,7 @@ struct Status {
 // `now_millis` is the cluster time. `is_current` is false if the view may lack recent changes.
 Status status_of(const record::StateReader& view, std::uint64_t now_millis, bool is_current = true);
 
-// The response of GET /v1/region. `cluster` is this cluster's id.
+// Returns the response of GET /v1/region. `cluster` is this cluster's ID.
 json::Value to_json(const Status& status, const std::string& cluster = {});
 
 }  // namespace mainstay::region

@@ -1,4 +1,5 @@
-// The JSON form of a status, as schemas/openapi.yaml describes it.
+// Converts the status of a pair of regions to the JSON response of GET /v1/region
+// (schemas/openapi.yaml).
 #include <algorithm>
 
 #include "runtime/base/time_text.hpp"

@@ -1,5 +1,6 @@
-// Notices that the applier has stopped, for example in a read from a dead disk. Raft does not
-// notice this, because the log has a thread of its own. Passive, for one thread.
+// Detects that the applier has stalled, for example in a read from a failed disk. Raft cannot
+// detect this, because the log is written by a separate thread. The class does no I/O and is not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,10 +12,10 @@ namespace mainstay::replica {
 
 class ApplyWatch {
  public:
-  // A slow node still applies something in this time.
+  // Even a slow node applies at least one entry within this time.
   static constexpr std::uint32_t stall_ticks = 10'000 / limits::tick_ms;
 
-  // The applier was given the entries up to `index`.
+  // Records that the entries up to `index` were passed to the applier.
   void handed(consensus::Index index) { handed_ = index; }
   void applied(consensus::Index index) {
     if (index <= applied_) return;
@@ -30,7 +31,7 @@ class ApplyWatch {
  private:
   consensus::Index handed_ = 0;
   consensus::Index applied_ = 0;
-  std::uint32_t waited_ = 0;  // ticks with entries to apply and without progress
+  std::uint32_t waited_ = 0;  // Ticks without progress while entries were waiting.
 };
 
 }  // namespace mainstay::replica

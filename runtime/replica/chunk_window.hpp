@@ -1,5 +1,6 @@
-// Fetching one snapshot file in chunks: a few requests under way at a time, in order, no faster
-// than allowed, resumed from what is staged after a loss, given up after long silence. Pure: the
+// Flow control for downloading one snapshot file in chunks. It keeps a few requests in flight,
+// accepts chunks in order and limits the rate. After a lost message, it resumes from the bytes
+// already staged on disk. It gives up after a long time without progress. It does no I/O, so the
 // caller stages the chunks and sends the requests.
 #pragma once
 
@@ -18,9 +19,9 @@ namespace mainstay::replica {
 struct ChunkWindowOptions {
   std::size_t chunk_bytes = limits::snapshot_chunk_bytes;
   std::size_t in_flight_max = limits::snapshot_chunks_in_flight_max;
-  Millis silence{1000};    // then ask again from what is staged
-  Millis give_up{15'000};  // without progress
-  // asked for between two calls of wake(), in the mean
+  Millis silence{1000};    // After this long without a chunk, the requests are repeated.
+  Millis give_up{15'000};  // The download fails after this long without progress.
+  // The rate limit, as the average number of bytes requested between two calls of wake().
   std::uint64_t bytes_per_wake = 1024 * limits::mib;
 };
 
@@ -40,7 +41,7 @@ class ChunkWindow {
   NodeId source() const { return source_; }
   bool complete() const { return staged_ >= snapshot_.bytes; }
 
-  // What to ask the source for now.
+  // Returns the requests to send to the source next.
   std::vector<wire::SnapshotRequest> requests() {
     std::vector<wire::SnapshotRequest> wanted;
     while (asked_ < snapshot_.bytes &&
@@ -52,19 +53,21 @@ class ChunkWindow {
     return wanted;
   }
 
-  // Is this the chunk to stage next?
+  // Returns whether this is the next chunk to stage.
   bool expects(NodeId from, const wire::SnapshotChunk& chunk) const {
     return from == source_ && chunk.id == snapshot_.id && chunk.offset == staged_ &&
            !chunk.data.empty();
   }
   void staged(std::size_t bytes, MonotonicTime now) {
     staged_ += bytes;
-    // The source may send less than a chunk only at the end of the file.
+    // Normally, only the last chunk is short. After any other short chunk, request again from its
+    // end.
     if (!complete() && staged_ % options_.chunk_bytes != 0) asked_ = staged_;
     heard_ = progressed_ = now;
   }
 
-  // To be called at an even pace. After silence it forgets what was asked. False: hopeless.
+  // Must be called at regular intervals. Refills the rate limit, and restarts the requests after a
+  // silence. Returns false if the download should be abandoned.
   bool wake(MonotonicTime now) {
     const auto more = static_cast<std::int64_t>(options_.bytes_per_wake);
     allowed_ = std::min(allowed_ + more, more);

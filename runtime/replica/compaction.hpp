@@ -1,6 +1,6 @@
-// When a node of release 0.5 makes a snapshot, and how much of the log it forgets afterwards. The
-// simulator uses this rule for such nodes, and programs for those releases may include this header.
-// The current rule is in log_keeper.hpp. Pure.
+// The log compaction rule of release 0.5: when a node takes a snapshot, and how much of the log it
+// then discards. The simulator uses it for nodes of that release, and programs written for that
+// release may include this header. The current rule is in log_keeper.hpp. All functions are pure.
 #pragma once
 
 #include <algorithm>
@@ -11,20 +11,23 @@
 namespace mainstay::replica {
 
 struct CompactionPolicy {
-  std::uint64_t entries_max = 200'000;     // log entries behind which a snapshot is due
-  std::uint64_t bytes_max = 512ULL << 20;  // the same in payload bytes
-  std::uint64_t keep_entries = 20'000;     // left in the log for followers that are a little behind
-  // A member being fed holds all of the log that it needs, until the log takes so much.
+  std::uint64_t entries_max = 200'000;     // A snapshot is due after this many log entries.
+  std::uint64_t bytes_max = 512ULL << 20;  // A snapshot is also due after this many payload bytes.
+  // The number of entries kept for followers that lag slightly.
+  std::uint64_t keep_entries = 20'000;
+  // The log entries that a catching-up member needs are kept, until the log reaches this size.
   std::uint64_t pinned_bytes_max = 4ULL << 30;
-  // A copy takes as long as the records are large. What they have beyond bytes_max, the log has to
-  // grow by this share of it, up to room_max: else the copies of a store that fills up would cost
-  // the square of what is written.
+  // A snapshot takes time proportional to the size of the records. If the records exceed
+  // `bytes_max`, the log must first grow by this fraction of the excess, up to `room_max`.
+  // Otherwise the total cost of snapshots would be quadratic in the data written to a growing
+  // store.
   double records_share = 0.25;
   std::uint64_t room_max = 1ULL << 30;
 };
 
-// All counts in proportion to the one that operators set; in bytes as much as leaves room in the
-// log for what is kept besides.
+// Derives a policy from the operator's settings. The entry counts are proportional to
+// `entries_max`. The byte limits are fractions of the log's maximum size, which leaves room for the
+// retained entries.
 inline CompactionPolicy policy_for(std::uint64_t entries_max, std::uint64_t log_map_bytes) {
   CompactionPolicy policy;
   policy.entries_max = entries_max;
@@ -35,8 +38,8 @@ inline CompactionPolicy policy_for(std::uint64_t entries_max, std::uint64_t log_
   return policy;
 }
 
-// The nodes of a cluster apply the same at the same time, and a copy takes disk and processor from
-// everything else: each waits for a different length of log, so that they do not all copy at once.
+// Returns a policy with thresholds that differ from node to node. All nodes apply the same entries
+// at the same time, and a snapshot uses much disk and CPU, so they should not all take one at once.
 inline CompactionPolicy staggered(CompactionPolicy policy, NodeId node) {
   const std::uint64_t step = node.value % 8;
   policy.entries_max += step * (policy.entries_max / 16);
@@ -46,8 +49,8 @@ inline CompactionPolicy staggered(CompactionPolicy policy, NodeId node) {
   return policy;
 }
 
-// What stays in the log is counted in entries; where they are large, as few of them as bytes_max
-// allows in the same proportion. `entries` of `bytes` in all are those since the last snapshot.
+// Lowers `keep_entries` if the entries are large, so that the retained entries take at most a tenth
+// of `bytes_max`. `entries` and `bytes` are the totals since the last snapshot.
 inline CompactionPolicy fitted(CompactionPolicy policy, std::uint64_t entries,
                                std::uint64_t bytes) {
   if (entries == 0 || bytes < entries) return policy;
@@ -57,10 +60,10 @@ inline CompactionPolicy fitted(CompactionPolicy policy, std::uint64_t entries,
 }
 
 struct LogUse {
-  consensus::Index first = 1;    // of the log, or where the last snapshot was made
-  consensus::Index applied = 0;  // synced
-  std::uint64_t bytes = 0;       // payload bytes applied since the last snapshot
-  std::uint64_t records = 0;     // bytes that a copy would have
+  consensus::Index first = 1;    // The log's first index, or the index of the last snapshot.
+  consensus::Index applied = 0;  // The last index that has been applied and synced to disk.
+  std::uint64_t bytes = 0;       // The payload bytes applied since the last snapshot.
+  std::uint64_t records = 0;     // The size that a snapshot would have, in bytes.
 };
 
 inline bool snapshot_due(const CompactionPolicy& policy, const LogUse& use) {
@@ -71,8 +74,9 @@ inline bool snapshot_due(const CompactionPolicy& policy, const LogUse& use) {
   return use.bytes >= std::min(share, policy.room_max);
 }
 
-// Up to where the log may be forgotten; 0: nothing. Never beyond what is synced and covered by the
-// snapshot, nor what a member is being fed, from `needed_from` on (0: none).
+// Returns the last index that may be discarded from the log, or 0 if there is none. It never
+// exceeds `synced` or `snapshot`. It also stays before `needed_from`, the first index that a
+// catching-up member needs (0 if there is no such member).
 inline consensus::Index compact_to(const CompactionPolicy& policy, consensus::Index synced,
                                    consensus::Index snapshot, consensus::Index needed_from) {
   const consensus::Index covered = std::min(synced, snapshot);

@@ -13,7 +13,8 @@ void Deferral::tick(std::uint32_t periods) {
   is_due_ = true;
 }
 
-// If the leader's own disk is the slowest, the quorum has one more follower.
+// Tracks which followers formed the quorum for the last commit. If the leader's own disk is the
+// slowest, the quorum has one more follower.
 void Deferral::observe(const consensus::Message& message) {
   if (message.type == consensus::MessageType::append_reply && !message.reject)
     nodes_[message.from].acknowledged = message.index;
@@ -35,7 +36,7 @@ bool Deferral::defers_sending(NodeId to, std::span<const consensus::Message> mes
   std::size_t bytes = 0;
   for (const consensus::Message& message : messages) {
     if (message.type != consensus::MessageType::append) return false;
-    if (message.reject) continue;  // It only announces a commit.
+    if (message.reject) continue;  // An append with `reject` set only announces the commit index.
     const bool catches_up = message.entries.empty() || message.index < message.commit;
     if (needs_entries || catches_up) return false;
     for (const consensus::Entry& entry : message.entries) bytes += entry.bytes();

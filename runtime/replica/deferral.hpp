@@ -1,6 +1,7 @@
-// Decides which work of a replica waits for the next tick, because no client waits for it. Each
-// entry would otherwise wake three threads on every node (docs/decisions/0015-fewer-messages.md).
-// To the core, a deferred message is only a slow network, so safety does not depend on this. Pure.
+// Decides which work of a replica can wait for the next tick because no client is waiting for it.
+// Otherwise, each log entry would wake three threads on every node
+// (docs/decisions/0015-fewer-messages.md). To the Raft core, a deferred message is the same as a
+// slow network, so safety does not depend on this class. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -14,49 +15,53 @@
 namespace mainstay::replica {
 
 struct DeferralOptions {
-  // Work is deferred only after a tick that committed so many entries. Fewer would save nothing.
+  // Work is deferred only after a tick that committed at least this many entries. With fewer,
+  // deferring would save nothing.
   std::size_t entries_min = 2;
-  // For so long after a request, its node counts as having clients.
+  // A node counts as having clients for this many ticks after a request.
   std::uint32_t client_ticks = 10;
 };
 
 class Deferral {
  public:
-  // In one of so many ticks, all followers get each entry at once, so that a faster one is found.
+  // In one of this many ticks, all followers get each entry immediately, so that a faster follower
+  // can be discovered.
   static constexpr std::uint32_t race_every_ticks = 32;
-  static constexpr std::size_t deferred_bytes_max = 64 * limits::kib;  // for each follower
+  // The limit for each follower.
+  static constexpr std::size_t deferred_bytes_max = 64 * limits::kib;
 
   explicit Deferral(const DeferralOptions& options) : options_{options} {}
 
   // Nothing is deferred from a tick until the end of the driver's next run.
   void tick(std::uint32_t periods);
   void end_run() { is_due_ = false; }
-  // Nothing is deferred until the next tick.
+  // Stops deferring until the next tick.
   void suspend() { is_active_ = false; }
 
   void count_committed(std::size_t entries) { committed_ += entries; }
-  // A client waits at `node`, which may be this one.
+  // Records that a client is waiting at `node`, which may be this node.
   void note_client(NodeId node) { nodes_[node].clients_until = now_ + options_.client_ticks; }
-  // Takes each message that the core receives or sends.
+  // Must be called with each message that the Raft core receives or sends.
   void observe(const consensus::Message& message);
 
-  // Whether all `messages` for this follower may wait.
+  // Returns whether all `messages` for this follower may be deferred.
   bool defers_sending(NodeId to, std::span<const consensus::Message> messages) const;
   bool defers_applying(NodeId self) const { return may_wait(self); }
 
  private:
   struct Node {
-    std::uint64_t clients_until = 0;  // in ticks
+    std::uint64_t clients_until = 0;  // In ticks.
     consensus::Index acknowledged = 0;
-    bool is_in_quorum = true;  // It had acknowledged the last committed entry before the commit.
+    // True if the node acknowledged the last committed entry before it was committed.
+    bool is_in_quorum = true;
   };
 
   bool may_wait(NodeId node) const;
 
   DeferralOptions options_;
   std::map<NodeId, Node> nodes_;
-  std::uint64_t now_ = 0;      // in ticks
-  std::size_t committed_ = 0;  // entries since the last tick
+  std::uint64_t now_ = 0;      // In ticks.
+  std::size_t committed_ = 0;  // The entries committed since the last tick.
   consensus::Index commit_ = 0;
   bool is_active_ = false;
   bool is_due_ = false;

@@ -21,14 +21,14 @@ using consensus::Ready;
 
 namespace {
 
-// Ticks that were missed while the process was held up are made up only as far as they do no harm:
-// more than this at once could start an election before the leader's waiting messages are read.
+// The maximum number of missed ticks that are replayed after the process has stalled. More could
+// start an election before the leader's queued messages have been read.
 constexpr std::uint32_t catch_up_ticks_max = limits::election_ms_min / limits::tick_ms / 2;
 
-// For so long a cluster counts as new.
+// How long after its creation a cluster may still get its first cluster version automatically.
 constexpr std::uint32_t founding_ticks_max = 30'000 / limits::tick_ms;
 
-// Who gathers behind it waits for the next tick.
+// An index that is never committed. Proposals that wait for it wait until the next tick.
 constexpr consensus::Index never_committed = std::numeric_limits<consensus::Index>::max();
 
 std::size_t bytes_of(const Message& message) {
@@ -37,7 +37,8 @@ std::size_t bytes_of(const Message& message) {
   return bytes;
 }
 
-// An append also carries the commit index.
+// Returns whether `later` makes `earlier` redundant. An append with `reject` set only announces the
+// commit index, which every append carries anyway.
 bool replaces_notice(const Message& later, const Message& earlier) {
   return earlier.type == consensus::MessageType::append && earlier.reject &&
          later.type == earlier.type && later.term == earlier.term && later.index == earlier.index;
@@ -76,7 +77,8 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
   }
   if (postpones_check()) return;
   ticks_to_check_ = options_.check_ticks;
-  // Also when nothing changed, now and then: a scrub may have found what no write touches.
+  // Hashes are occasionally compared even without changes, because a scrub may have found
+  // corruption in data that no write touches.
   const bool due = changed_since_check_ || ++idle_checks_ >= options_.idle_checks_max;
   if (core_->role() != CoreRole::leader || !due || !core_.propose_check()) return;
   changed_since_check_ = false;
@@ -111,7 +113,8 @@ void Driver::receive(NodeId from, wire::Body body) {
     reach_.heard(from, clock->sent_micros == 0);
 }
 
-// What would not decode on every replica must never get into the log.
+// The batch is decoded first, because an entry that replicas cannot decode must never enter the
+// log.
 void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
   deferral_.note_client(from ? from : options_.core.id);
   wire::ProposeReply refusal{id};
@@ -138,8 +141,9 @@ void Driver::ask_read_point(std::uint64_t context) {
   core_.read_index(context);
 }
 
-// The leader, and who has answered it lately and has not lost its link since. Until its first
-// answer a member only passes for active.
+// Returns the leader and the members that have responded to it recently and are still connected. A
+// member counts only after its first acknowledgement, because a new leader initially assumes that
+// all members are active.
 std::vector<NodeId> Driver::answering(const consensus::Status& status) const {
   std::vector<NodeId> nodes{status.id};
   for (const consensus::MemberStatus& member : status.members) {
@@ -153,7 +157,8 @@ std::vector<NodeId> Driver::answering(const consensus::Status& status) const {
 // Errors: busy if waiting will help, and conflict if the operator has to act.
 Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& request) {
   const consensus::Status status = core_->status();
-  // What is not committed may still be lost: neither "done" nor a refusal may follow from it.
+  // An uncommitted membership may still be lost, so neither a success nor a rejection may be based
+  // on it.
   if (!status.membership_committed)
     return fail(Errc::busy, "another membership change is in progress. Retry when it has finished");
   TRY_ASSIGN(auto next, plan_change(status.membership, request, answering(status)));
@@ -164,7 +169,8 @@ Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& req
   return index;
 }
 
-// The joining node repeats its request until the leader feeds it: nothing to answer.
+// No response is sent. The joining node repeats its request until the leader starts replicating to
+// it.
 void Driver::join(NodeId from, const consensus::Member& member) {
   if (core_->role() != CoreRole::leader || from != member.id) return;
   const consensus::Status status = core_->status();
@@ -205,9 +211,9 @@ void Driver::applied(consensus::Index index, const std::vector<store::ApplyResul
   apply_watch_.applied(index);
   if (installing_ != 0 && index >= installing_) {
     installing_ = 0;
-    trust();  // what was damaged is gone
+    trust();  // The snapshot has replaced any corrupted data.
   }
-  if (work_left) {  // the next entry at the next tick, not when somebody writes
+  if (work_left) {  // Propose the next entry at the next tick, without waiting for a write.
     changed_since_check_ = true;
     ticks_to_check_ = 0;
   }
@@ -219,9 +225,10 @@ void Driver::report(consensus::Index index, Hash128 hash) {
   const auto voters = core_->membership().voters();
   const bool others_vote =
       std::any_of(voters.begin(), voters.end(), [self](NodeId voter) { return voter != self; });
-  // What a scrub found must not hide behind a hash that was right when it was added up: the others
-  // decide whether this node is the one that differs. Two damaged nodes do not agree either.
-  // Without another voter, new members would be told that it is they who differ.
+  // The incremental hash can be correct although a scrub has found corruption. A corrupted node
+  // therefore falsifies its hash, so that the majority identifies it as diverged. The node ID is
+  // mixed in, so that two corrupted nodes do not agree. This is skipped if there is no other voter,
+  // because joining members would then count as diverged.
   if (damaged_ && others_vote && !MUTANT(replica_hides_damage)) {
     hash[0] = ~hash[0];
     hash[1] ^= self.value;
@@ -256,7 +263,7 @@ void Driver::peer_up(NodeId peer, record::ClusterVersion version_max, std::strin
   connected_[peer] = version_max;
   if (version_max < options_.first_version) founding_ticks_ = 0;
   std::string& known = releases_[peer];
-  // What it reported so far was the other release's.
+  // The hashes that the peer has reported so far came from its previous release.
   if (!known.empty() && known != release) agreement_ = record::Agreement{};
   known = std::move(release);
   changed_since_check_ = true;
@@ -276,8 +283,8 @@ void Driver::set_draining(bool draining) {
   core_.set_draining(draining_ || applier_stalled_);
 }
 
-// The core treats the node as a draining one: it hands over the leadership, and tells the next
-// leader, which moves the node's services.
+// While the applier is stalled, the core treats this node as draining. The node hands over the
+// leadership and reports the state to the next leader, which moves its services.
 void Driver::watch_applier(std::uint32_t periods) {
   apply_watch_.tick(periods);
   if (applier_stalled_ == apply_watch_.is_stalled()) return;
@@ -330,7 +337,7 @@ void Driver::take_ready() {
   queue(std::move(ready.send_now));
   if (MUTANT(replica_sends_before_stored)) queue(std::exchange(ready.send_after_stored, {}));
   if (!ready.persist.empty()) {
-    // What may leave at once leaves before the disk is busy.
+    // Send the messages that need not wait before the disk write starts.
     flush_messages();
     in_flight_.push_back(
         {ready.persist.mark, std::move(ready.send_after_stored), ready.persist.snapshot});
@@ -348,8 +355,9 @@ void Driver::take_ready() {
   if (ready.pull_snapshot) pull(*ready.pull_snapshot, ready.snapshot_source);
 }
 
-// While a snapshot that the log has switched to is not installed, its staged file must stay: a
-// second one would take its place, and the node could not start again. The leader offers again.
+// Rejects a second snapshot while the log has switched to a snapshot that is not installed yet. The
+// download would replace the staged file of the first snapshot, and the node could not restart. The
+// leader offers the snapshot again later.
 void Driver::pull(const consensus::SnapshotMeta& snapshot, NodeId source) {
   if (installing_ != 0)
     core_.snapshot_received(snapshot, false);
@@ -370,8 +378,9 @@ void Driver::take_committed(std::vector<Entry> entries) {
   apply_held();
 }
 
-// Entries wait behind a snapshot that is not installed yet, and as long as this node is suspect;
-// what is being installed takes the place of what was damaged.
+// Passes the held entries to the applier. They wait while a snapshot is being written to the log,
+// and while this node is suspect. A suspect node that is installing a snapshot need not wait,
+// because the snapshot replaces the corrupted data.
 void Driver::apply_held() {
   const bool waits = (suspect() && installing_ == 0) ||
                      std::any_of(in_flight_.begin(), in_flight_.end(),
@@ -402,7 +411,7 @@ void Driver::flush_messages() {
       send_frames(to, std::exchange(messages, {}));
 }
 
-// All messages to one peer in one frame, several frames where that would be too large.
+// Sends all messages for one peer in one frame, or in several frames if one would be too large.
 void Driver::send_frames(NodeId to, std::vector<Message> messages) {
   wire::ConsensusMessages frame;
   std::size_t bytes = 0;
@@ -425,8 +434,9 @@ void Driver::send_frames(NodeId to, std::vector<Message> messages) {
   effects_.send(to, incarnation, std::move(frame));
 }
 
-// An entry costs every node a flush and several wake-ups, however little it holds. So the next one
-// gathers until it is committed, but not beyond a tick: far or slow members do not bound the rate.
+// Every entry costs each node a flush and several wake-ups, however small it is. Proposals are
+// therefore batched until the previous entry is committed. They wait at most one tick, so that
+// distant or slow members do not limit the rate.
 bool Driver::may_propose() const {
   return !proposals_.empty() && core_->role() == CoreRole::leader &&
          in_flight_.size() < options_.persists_in_flight_max &&
@@ -441,7 +451,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof&
     batches.reserve(entry.size());
     for (const Proposal& proposal : entry) batches.push_back(proposal.batch);
     const auto index = core_.propose(Bytes{wire::encode_log_batch(wall_millis, batches, proof)});
-    if (!index) {  // a transfer runs, or too much is uncommitted: wait here
+    if (!index) {  // A leadership transfer is running, or too much is uncommitted.
       proposals_.put_back(std::move(entry));
       return;
     }
@@ -489,7 +499,8 @@ void Driver::watch_leader() {
 }
 
 void Driver::judge(const std::optional<record::Verdict>& verdict) {
-  // During a conflict the hashes differ for a known reason, and the data may be the only copy.
+  // During a log conflict, the hashes differ for a known reason, and this node's data may be the
+  // only copy.
   if (!verdict || verdict->index < checked_index_ || core_->conflict()) return;
   no_majority_ = verdict->no_majority;
   hashes_agree_ = verdict->differing.empty() && !no_majority_;
@@ -523,8 +534,10 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
   effects_.quarantined(evidence);
 }
 
-// One of two releases applies entries wrongly then, and no majority knows which. The upgrade is
-// taken back, and the nodes compute their records anew (runtime/store/recompute.hpp).
+// Returns whether, during an upgrade, all nodes of the majority run a different release than this
+// node. One of the two releases then applies entries incorrectly, and the majority does not show
+// which. The upgrade is rolled back, and the nodes recompute their records
+// (runtime/store/recompute.hpp).
 bool Driver::is_of_releases(const record::Verdict& verdict) const {
   return options_.upgrading && options_.upgrading() &&
          std::none_of(verdict.agreeing.begin(), verdict.agreeing.end(), [this](NodeId node) {

@@ -1,8 +1,10 @@
-// Drives one Raft core: turns what happens into its inputs, and its Readies into effects in the
-// order that core.hpp demands (persist, send, apply). Passive: no actor, no thread, no clock; the
-// replica actor calls it, and so does the simulator, with effects of its own.
+// The Driver runs one Raft core. It turns events into inputs of the core, and turns the core's
+// output (Ready) into side effects, in the order that core.hpp requires: persist, send, apply. It
+// has no actor, thread or clock of its own. The replica actor and the simulator both call it, each
+// with its own implementation of Effects.
 //
-// Use: any number of inputs, then run() once. run() takes the Readies and calls the effects.
+// To use it, call any number of input functions, and then run() once. run() takes the core's output
+// and calls the Effects.
 #pragma once
 
 #include <deque>
@@ -27,46 +29,60 @@
 
 namespace mainstay::replica {
 
-// Where effects go. Calls come from within Driver::run(), in an order that may be kept by queues of
-// one sender and one receiver each.
+// The side effects of a Driver. They are called from within the Driver's functions. An
+// implementation may queue them, as long as each receiver gets its calls in order.
 class Effects {
  public:
   virtual ~Effects() = default;
-  virtual void persist(consensus::Persist persist) = 0;               // answer: Driver::stored
-  virtual void apply(std::vector<consensus::Entry> entries) = 0;      // answer: Driver::applied
-  virtual void install(const consensus::SnapshotMeta& snapshot) = 0;  // answer: Driver::applied
+  virtual void persist(consensus::Persist persist) = 0;           // Completed by Driver::stored().
+  virtual void apply(std::vector<consensus::Entry> entries) = 0;  // Completed by Driver::applied().
+  // Completed by Driver::applied().
+  virtual void install(const consensus::SnapshotMeta& snapshot) = 0;
   virtual void pull(const consensus::SnapshotMeta& snapshot,
-                    NodeId source) = 0;  // answer: Driver::snapshot_received
+                    NodeId source) = 0;  // Completed by Driver::snapshot_received().
   virtual void send(NodeId to, Incarnation incarnation, wire::Body body) = 0;
-  virtual void batch_answered(const wire::ProposeReply& reply) = 0;  // to this node's gateway
+  // Responds to this node's gateway.
+  virtual void batch_answered(const wire::ProposeReply& reply) = 0;
   virtual void read_points(std::vector<consensus::ReadState> points) = 0;
-  virtual void administered(const wire::AdminReply& reply) = 0;  // to this node's admin
+  // Responds to this node's admin actor.
+  virtual void administered(const wire::AdminReply& reply) = 0;
   virtual void leader_changed(const LeaderChanged& change) = 0;
-  // The node must start over, unless Driver::holds_lost_writes().
+  // The node must discard its data and rejoin, unless Driver::holds_lost_writes() is true.
   virtual void quarantined(const std::string& evidence) = 0;
-  virtual void drain() = 0;  // somebody asked for it
+  virtual void drain() = 0;  // An operator has asked this node to drain.
   virtual void end_drain() {}
 };
 
 struct DriverOptions {
   consensus::CoreOptions core;
-  std::size_t persists_in_flight_max = 2;  // while more wait for the disk, proposals gather
-  std::size_t gathered_bytes_max = 64 * limits::kib;  // so much does not wait for the entry before
+  // While this many log writes are in flight, proposals are queued and batched.
+  std::size_t persists_in_flight_max = 2;
+  // Once this many bytes are queued, they are proposed without waiting for the previous entry.
+  std::size_t gathered_bytes_max = 64 * limits::kib;
   std::uint32_t check_ticks = limits::state_check_ms / limits::tick_ms;
-  std::uint32_t idle_checks_max = 60;  // check after so many periods even if nothing changed
-  // The last process of this node ended at damaged data. This one neither serves nor applies, which
-  // could end it, too, until a majority agrees without it (it starts over then), or nobody decides
-  // for so long, or the records are new or found whole.
+  // The state hashes are compared after this many check periods even if nothing has changed.
+  std::uint32_t idle_checks_max = 60;
+  // True if this node's previous process stopped because of corrupted data. A suspect node does not
+  // serve requests or apply entries, because that could stop it again. This ends in one of these
+  // ways:
+  // - A majority agrees on a state hash without this node, which then discards its data.
+  // - `suspect_ticks_max` passes without a decision.
+  // - A snapshot replaces the records, or a scrub finds them intact.
   bool suspect = false;
-  std::string
-      lost_writes;  // View::lost_writes of an earlier process. The node stays out of service.
+  // View::lost_writes of an earlier process. If it is set, the node stays out of service.
+  std::string lost_writes;
   std::uint32_t suspect_ticks_max = 10'000 / limits::tick_ms;
-  record::ClusterVersion version_max = record::newest_version();  // that this node can apply
-  record::ClusterVersion first_version = 1;  // of a new cluster whose members all know it
-  std::string release;                       // of this node
-  std::function<bool()> upgrading;  // whether the nodes go to another release; empty: never
-  std::function<store::StoreUsage()> log_usage;  // must not block; empty: the log has no limit
-  // False: the node defers nothing and never sleeps, like release 0.7. For the simulator.
+  // The newest cluster version that this node can apply.
+  record::ClusterVersion version_max = record::newest_version();
+  // The version that a new cluster starts with, if all members support it.
+  record::ClusterVersion first_version = 1;
+  std::string release;  // This node's release.
+  // Returns whether a rolling upgrade is in progress. An empty function means never.
+  std::function<bool()> upgrading;
+  // Must not block. An empty function means that the log has no size limit.
+  std::function<store::StoreUsage()> log_usage;
+  // If false, the node defers no work and never skips ticks, like release 0.7. Only the simulator
+  // uses that.
   bool saves_wakeups = true;
   DeferralOptions deferral = {};
 };
@@ -77,78 +93,81 @@ class Driver {
   Driver(const DriverOptions& options, const consensus::InitialState& initial,
          const consensus::LogReader& log, Random& random, Effects& effects);
 
-  // --- inputs ---
-  // `lateness`: how long it waited to be handled.
+  // `lateness` is how long the tick waited before it was handled.
   void tick(std::uint32_t periods, Micros lateness = {});
-  // From a peer: consensus, proposals, state hashes, administration, and clock reports as signs of
-  // life.
+  // Handles a message from a peer: Raft messages, proposals, state hashes, administrative requests,
+  // and clock reports, which serve as liveness signals.
   void receive(NodeId from, wire::Body body);
   void step(std::vector<consensus::Message> messages);
-  // An encoded record::Batch; `from` none: this node's gateway.
+  // Proposes an encoded record::Batch. An empty `from` means this node's gateway.
   void propose(NodeId from, std::uint64_t id, Bytes batch);
-  // Clients of this node wait for entries to be applied, such as those of their forwarded writes.
+  // Signals that clients of this node are waiting for entries to be applied, for example for writes
+  // that were forwarded to the leader.
   void expect_outcomes() { deferral_.note_client(options_.core.id); }
   void ask_read_point(std::uint64_t context);
-  void administer(NodeId from, const wire::AdminRequest& request);  // from none: this node's admin
+  // An empty `from` means this node's admin actor.
+  void administer(NodeId from, const wire::AdminRequest& request);
   void join(NodeId from, const consensus::Member& member);
   void stored(std::uint64_t sequence);
-  // `checks`: the state hashes taken on the way. `work_left`: more entries are of use, also without
-  // anything in them.
+  // Reports the applier's progress. `checks` holds the state hashes that it computed. `work_left`
+  // is true if the state machine has background work that needs further log entries, even empty
+  // ones.
   void applied(consensus::Index index, const std::vector<store::ApplyResult::Check>& checks = {},
                bool work_left = false);
   void snapshot_received(const consensus::SnapshotMeta& snapshot, bool ok);
   void snapshot_lacks_writes(const consensus::SnapshotMeta& snapshot);
   void state_hash(NodeId from, consensus::Index index, const Hash128& hash);
-  // Everything that this node stores was read.
+  // Reports that a scrub has read all stored data. `whole` is true if the data is intact.
   void scrubbed(bool whole);
   void peer_up(NodeId peer, record::ClusterVersion version_max, std::string release = {});
   void peer_down(NodeId peer);
   void set_draining(bool draining);
   void disk_low(bool low);
-  // That of the cluster, as it is applied here.
+  // Sets the cluster version that this node has applied.
   void set_version(record::ClusterVersion version) { version_ = version; }
 
-  // --- effects ---
-  // The cluster time and its proof go into the entries that are proposed now.
+  // Processes the core's output. The cluster time and its proof go into the entries that this call
+  // proposes.
   void run(std::uint64_t wall_millis, const record::TimeProof& proof = {});
-  // After run(): how many ticks may pass before the next call of tick(). This is 1 unless the node
-  // is idle. The ticks that have passed must be delivered before any other input.
+  // Returns how many ticks may pass before the next call of tick(), and must be called after run().
+  // The result is 1 unless the node is idle. The skipped ticks must be delivered before any other
+  // input.
   std::uint32_t ticks_to_sleep() const;
 
-  // --- for people ---
+  // --- status and diagnostics ---
   View view() const;
   bool suspect() const { return suspect_ticks_ > 0; }
   bool damaged() const { return damaged_; }
   bool holds_lost_writes() const { return !lost_writes_.empty(); }
   const consensus::Core& core() const { return *core_; }
-  // The last inputs of the core, for `mainstay-sim --replay-dump`.
+  // Returns the core's most recent inputs, for `mainstay-sim --replay-dump`.
   const consensus::InputRing& inputs() const { return core_.inputs(); }
   std::size_t proposals_waiting() const { return proposals_.size(); }
   std::size_t persists_in_flight() const { return in_flight_.size(); }
 
  protected:
-  // The simulator also asks for what no request can.
+  // Gives the simulator direct access to the core, for inputs that no real request can cause.
   consensus::RecordedCore& recorded_core() { return core_; }
 
  private:
-  // A Persist under way, with what must wait for it.
+  // A log write in progress, with the messages and the snapshot that must wait for it.
   struct InFlight {
     consensus::PersistMark mark;
     std::vector<consensus::Message> messages;
     std::optional<consensus::SnapshotMeta> snapshot;
     std::size_t bytes = 0;
   };
-  // A request for an administrative change that is under way.
+  // An administrative request that is waiting for its result.
   struct AdminWait {
     NodeId from;
     std::uint64_t id = 0;
-    consensus::Index index = 0;  // of the change; 0: a transfer
+    consensus::Index index = 0;  // The log index of the change, or 0 for a leadership transfer.
     consensus::Term term = 0;
-    NodeId target{};                     // of a transfer; none: any other voter
-    record::ClusterVersion version = 0;  // 0 unless the request changes it
+    NodeId target{};                     // The target of a transfer. Empty means any other voter.
+    record::ClusterVersion version = 0;  // 0 unless the request changes the cluster version.
   };
 
-  // Its entry; 0: it is so already.
+  // Returns the index of the proposed entry, or 0 if no change is needed.
   Result<consensus::Index> change_membership(const wire::AdminRequest& request);
   void take_ready();
   void take_committed(std::vector<consensus::Entry> entries);
@@ -169,25 +188,25 @@ class Driver {
   bool is_of_releases(const record::Verdict& verdict) const;
   void trust();
   std::vector<NodeId> answering(const consensus::Status& status) const;
-  // driver_version.cpp
+  // Defined in driver_version.cpp.
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
   void give_first_version();
-  // driver_admin.cpp. An empty result is not known yet.
+  // Defined in driver_admin.cpp. A result of nullopt means that the outcome is not known yet.
   static std::optional<Result<void>> result_of_transfer(const AdminWait& wait,
                                                         const consensus::Status& status);
   std::optional<Result<void>> result_of_change(const AdminWait& wait,
                                                const consensus::Status& status) const;
   void answer_admin(const AdminWait& wait, Result<void> result);
   void finish_admin();
-  // driver_space.cpp
+  // Defined in driver_space.cpp.
   bool log_has_room() const;
   bool admit(const consensus::Message& message);
   bool postpones_check();
   void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
-  // driver_timer.cpp
+  // Defined in driver_timer.cpp.
   void campaign_instead_of(const consensus::Message& pre_vote);
-  // driver_rollback.cpp
+  // Defined in driver_rollback.cpp.
   void keep_lost_writes(const std::string& evidence);
   void watch_conflict();
 
@@ -195,35 +214,39 @@ class Driver {
   Effects& effects_;
   consensus::RecordedCore core_;
   ProposalQueue proposals_;
-  consensus::Index gathers_behind_ = 0;  // the entry that they wait for; 0: none
+  // Queued proposals wait until this entry is committed. 0 means that they need not wait.
+  consensus::Index gathers_behind_ = 0;
   EntryPace pace_;
   LearnerPace learner_pace_;
   Deferral deferral_{options_.deferral};
-  std::uint64_t idle_ticks_ = 0;  // in which nothing happened but heartbeats
+  std::uint64_t idle_ticks_ = 0;  // Consecutive ticks with no activity except heartbeats.
   std::deque<InFlight> in_flight_;
-  std::size_t admitted_bytes_ = 0;      // of received entries that are not in flight yet
-  std::vector<consensus::Entry> held_;  // committed, not to be applied yet
-  consensus::Index installing_ = 0;     // the snapshot that is being installed; 0: none
+  std::size_t admitted_bytes_ = 0;  // The size of received entries whose log write has not started.
+  std::vector<consensus::Entry> held_;  // Committed entries that must not be applied yet.
+  consensus::Index installing_ = 0;     // The index of the snapshot that is being installed, or 0.
   std::map<NodeId, std::vector<consensus::Message>> outgoing_;
   std::vector<AdminWait> admin_;
   record::Agreement agreement_;
-  std::map<NodeId, record::ClusterVersion> connected_;  // that each can apply
-  std::map<NodeId, std::string> releases_;              // as far as peers have been linked
+  // The newest cluster version of each connected peer.
+  std::map<NodeId, record::ClusterVersion> connected_;
+  std::map<NodeId, std::string> releases_;  // The release of each peer that has ever connected.
   record::ClusterVersion version_ = 1;
-  consensus::Index version_known_at_ = 0;  // No later entry of this leader changes the version.
+  // No later entry of this leader changes the cluster version.
+  consensus::Index version_known_at_ = 0;
   LeaderChanged known_leader_;
   std::uint32_t ticks_to_check_ = 0;
   bool changed_since_check_ = true;
   std::uint32_t idle_checks_ = 0;
-  bool has_proposed_ = false;            // writes, since a check was last due
-  std::uint32_t postponed_ticks_ = 0;    // of the check that is due
-  std::uint64_t last_entry_millis_ = 0;  // the time in the last entry that this node proposed
+  bool has_proposed_ = false;  // Whether writes were proposed since a hash check was last due.
+  std::uint32_t postponed_ticks_ = 0;  // For how many ticks the due hash check has been postponed.
+  std::uint64_t last_entry_millis_ = 0;  // The time in the last entry that this node proposed.
   consensus::Index checked_index_ = 0;
   bool hashes_agree_ = true;
   bool no_majority_ = false;
-  std::uint32_t suspect_ticks_;   // left; 0: not suspect
-  std::uint32_t founding_ticks_;  // left to give a new cluster its version; 0: not this node
-  bool damaged_ = false;          // what this node stores
+  std::uint32_t suspect_ticks_;  // The ticks left as a suspect node, or 0 if it is not suspect.
+  // The ticks left in which this node may set a new cluster's first version, or 0.
+  std::uint32_t founding_ticks_;
+  bool damaged_ = false;  // True if a scrub found this node's data corrupted.
   bool quarantined_ = false;
   std::string lost_writes_;
   consensus::Term logged_conflict_ = 0;  // The term of the last conflict that was logged.
@@ -231,7 +254,7 @@ class Driver {
   ApplyWatch apply_watch_;
   bool applier_stalled_ = false;
   Reach reach_;
-  std::uint8_t voters_reached_ = 0;  // As the core knows it.
+  std::uint8_t voters_reached_ = 0;  // The value that was last passed to the core.
 };
 
 }  // namespace mainstay::replica

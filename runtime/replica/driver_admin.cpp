@@ -1,4 +1,5 @@
-// The part of the Driver that answers administrative requests, once their result is known.
+// The part of the Driver that starts administrative requests (drain, leadership transfer,
+// membership and version changes), and responds once their result is known.
 #include <utility>
 
 #include "runtime/replica/driver.hpp"
@@ -9,7 +10,7 @@ using consensus::CoreRole;
 
 void Driver::administer(NodeId from, const wire::AdminRequest& request) {
   AdminWait wait{from, request.id, 0, core_->term()};
-  if (request.kind == wire::AdminRequest::Kind::drain) {  // whoever leads: by the node itself
+  if (request.kind == wire::AdminRequest::Kind::drain) {  // Any node handles this itself.
     effects_.drain();
     return answer_admin(wait, {});
   }
@@ -64,8 +65,8 @@ std::optional<Result<void>> Driver::result_of_transfer(const AdminWait& wait,
                                   ". Retry the request");
 }
 
-// A membership change counts once it is committed, even if it has removed this node. The state
-// machine may still ignore a change of the version.
+// A membership change succeeds once it is committed, even if it has removed this node. A version
+// change must also be applied, because the state machine may still ignore it.
 std::optional<Result<void>> Driver::result_of_change(const AdminWait& wait,
                                                      const consensus::Status& status) const {
   const consensus::Index reached = wait.version == 0 ? status.commit : status.applied;

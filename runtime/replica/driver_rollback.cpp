@@ -1,4 +1,6 @@
-// What a node does when its core finds a conflict with the leader's log (consensus::Conflict).
+// The part of the Driver that handles a conflict between this node's log and the leader's log
+// (consensus::Conflict). Such a conflict means that some node was rolled back to an older copy of
+// its data.
 #include <fmt/format.h>
 
 #include "runtime/base/log.hpp"

@@ -1,4 +1,5 @@
-// The part of the Driver that keeps the stores from filling up.
+// The part of the Driver that keeps the log from filling up, and that proposes the entries which
+// drive the expiry of old rows.
 #include <algorithm>
 #include <utility>
 
@@ -8,10 +9,11 @@
 
 namespace mainstay::replica {
 
-// Keeps the log's entries within storage.log_map_max, although its file may be larger. Entries
-// leave the log only after the next checkpoint of the records. So a burst has to wait for that.
-// Holds end when the log is half full (log_keeper.cpp), which is below both limits. A follower must
-// have room for all that its leader may leave uncommitted.
+// Keeps the log's entries within storage.log_map_max, although its file may be larger. Entries are
+// discarded only after the next checkpoint of the records, so a burst of writes must wait for that.
+// Entries held for other members are released when the log is half full (log_keeper.cpp), which is
+// below both limits here. A follower's limit is higher than the leader's, because it must have room
+// for all entries that the leader may leave uncommitted.
 bool Driver::log_has_room() const {
   if (!options_.log_usage) return true;
   const store::StoreUsage usage = options_.log_usage();
@@ -21,7 +23,8 @@ bool Driver::log_has_room() const {
   return bytes < usage.map_bytes / 16 * sixteenths;
 }
 
-// A follower without room drops further writes, as a network might. The leader sends them again.
+// Returns false to drop an append with further writes if the log has no room. This is like a lost
+// message, and the leader sends the entries again.
 bool Driver::admit(const consensus::Message& message) {
   std::size_t bytes = 0;
   for (const consensus::Entry& entry : message.entries)
@@ -31,8 +34,8 @@ bool Driver::admit(const consensus::Message& message) {
   return true;
 }
 
-// While rows are overdue, a check is due at every tick and expires a large step of them. Clients
-// would wait for each step, so a check gives way to their writes for a few ticks.
+// While expired rows are overdue, a check entry is due at every tick, and each removes a large step
+// of rows. Client writes would wait for each step, so a check yields to them for a few ticks.
 bool Driver::postpones_check() {
   constexpr std::uint32_t postponed_ticks_max = 3;
   const bool postpones = std::exchange(has_proposed_, false) &&
@@ -42,8 +45,8 @@ bool Driver::postpones_check() {
   return postpones;
 }
 
-// Only time that this leader has seen pass counts, so neither a start nor a jump of the clocks
-// causes an entry.
+// Proposes an empty entry after a long time without writes, so that rows keep expiring. Only time
+// that this leader has observed counts, so neither a restart nor a clock jump causes an entry.
 void Driver::advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof) {
   last_entry_millis_ = std::min(last_entry_millis_, wall_millis);
   if (version_ < record::spread_expiry_version || !proof.confirmed ||

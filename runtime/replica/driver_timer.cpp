@@ -1,4 +1,4 @@
-// The part of the Driver that skips or shortens waits for the next tick.
+// The part of the Driver that lets an idle node skip ticks, and that speeds up elections.
 #include <algorithm>
 
 #include "runtime/consensus/quorum.hpp"
@@ -7,9 +7,10 @@
 namespace mainstay::replica {
 
 std::uint32_t Driver::ticks_to_sleep() const {
-  // The view is published in this time, and a busy node keeps measuring how late its ticks are.
+  // The node stays awake this long, so that its view is published and a busy node keeps measuring
+  // the lateness of its ticks.
   constexpr std::uint32_t idle_ticks_min = 6;
-  // A follower that hears each heartbeat needs no timer of its own.
+  // A follower that receives every heartbeat is woken by them before its own timer fires.
   constexpr std::uint32_t sleep_ticks_max = 8;
   const bool is_idle = idle_ticks_ >= idle_ticks_min && in_flight_.empty() && held_.empty() &&
                        proposals_.empty() && admin_.empty() && ticks_to_check_ > 0;
@@ -17,10 +18,11 @@ std::uint32_t Driver::ticks_to_sleep() const {
   return std::min(core_->ticks_until_due(), sleep_ticks_max);
 }
 
-// A follower outside the quorum lacks the last entries, so it cannot win. When it misses the
-// leader, a node that can win lets its own timer run out at once. That node may have asked before,
-// and been rejected because the follower still trusted the leader. It asks again only if these two
-// are a quorum. Otherwise a node that cannot win could make its rival yield in every round.
+// Starts an election at once if a pre-vote comes from a node with a shorter log. That node has lost
+// contact with the leader but cannot win, whereas this node can. This node may already have sent a
+// pre-vote, which was rejected because the other node still followed the leader. It repeats that
+// pre-vote only if the two nodes form a quorum. Otherwise, a node that cannot win could disrupt
+// every round of a viable candidate.
 void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
   const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate &&
                          consensus::majority(core_->membership().voters().size()) <= 2;

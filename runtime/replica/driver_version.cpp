@@ -27,7 +27,8 @@ Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
   return version_known_at_;
 }
 
-// The founder that becomes the leader proposes it, as soon as it is connected to all others.
+// Proposes the first cluster version of a new cluster. The founding node that becomes the leader
+// does this as soon as it is connected to all other members.
 void Driver::give_first_version() {
   if (founding_ticks_ == 0 || core_->role() != consensus::CoreRole::leader) return;
   if (version_ >= options_.first_version || change_version(options_.first_version))

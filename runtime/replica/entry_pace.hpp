@@ -1,6 +1,6 @@
-// When a leader begins only one entry a tick: while its processor is short and most of what it is
-// asked are reads. Writes then wait up to a tick longer, and what their entries would have cost all
-// nodes goes to the reads (docs/decisions/0015-fewer-messages.md). Pure.
+// Decides when a leader limits itself to one log entry per tick. It does so while it is short of
+// CPU time and most of its requests are reads. Writes then wait up to one tick longer, and all
+// nodes can spend the saved time on reads (docs/decisions/0015-fewer-messages.md). Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ class EntryPace {
   void count_read_round() { ++read_rounds_; }
   void count_writes(std::size_t writes) { writes_ += writes; }
 
-  // `lateness`: how long this tick waited to be handled.
+  // `lateness` is how long this tick waited before it was handled.
   void tick(Micros lateness) {
     shortage_.tick(lateness);
     one_a_tick_ = shortage_.is_short() && read_rounds_ >= read_rounds_min &&
@@ -23,14 +23,15 @@ class EntryPace {
     read_rounds_ = writes_ = 0;
   }
 
-  // Until the next tick.
+  // The result is valid until the next tick.
   bool one_a_tick() const { return one_a_tick_; }
 
  private:
   static constexpr int ticks_averaged = 8;
-  // In a tick: more than services and health checks ask for.
+  // The minimum number of read rounds in a tick. It is more than services and health checks cause.
   static constexpr std::size_t read_rounds_min = 4;
-  // The leader does not learn how many reads a round holds; where the processor is short, several.
+  // The maximum number of writes per read round. The leader cannot see how many reads a round
+  // serves, but it is several when CPU time is short.
   static constexpr std::size_t writes_a_round_max = 2;
 
   ProcessorShortage shortage_{ticks_averaged};

@@ -41,15 +41,17 @@ bool LearnerPace::paces(NodeId node, const consensus::Membership& members) const
   return member != nullptr && member->role == consensus::MemberRole::learner;
 }
 
-// An append that overtook the held ones would be rejected.
+// While appends are held for a learner, later appends must be held too. An append that overtook
+// them would be rejected.
 bool LearnerPace::applies_to(const consensus::Message& message,
                              const consensus::Membership& members) const {
   return message.type == consensus::MessageType::append &&
          (learners_.contains(message.to) || paces(message.to, members));
 }
 
-// When the core starts again at another index, it no longer counts the held appends in its window.
-// It also repeats a probe after each heartbeat, which is faster than the probes could leave.
+// An append that does not continue the held appends replaces them. When the core restarts at
+// another index, it no longer counts them in its window. It also repeats a probe after each
+// heartbeat, so probes would otherwise queue up faster than they are sent.
 void LearnerPace::hold(consensus::Message message) {
   Learner& learner = learners_[message.to];
   if (!learner.held.empty() && !continues_append(learner.held.back(), message))

@@ -1,7 +1,7 @@
-// Slows down the entries that a leader sends to a learner, while clients write heavily and the
-// leader is short of processor time. At full speed, a learner that catches up occupies the thread
-// that also serves the voters and the clients. No commit depends on a learner, and to the core a
-// held message is only a slow network. Pure.
+// Throttles the entries that a leader sends to a learner while clients write heavily and the leader
+// is short of CPU time. At full speed, a learner that is catching up would occupy the thread that
+// also serves the voters and the clients. No commit depends on a learner, and to the Raft core a
+// held message is the same as a slow network. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -18,20 +18,20 @@ namespace mainstay::replica {
 
 class LearnerPace {
  public:
-  // A learner receives this multiple of what clients write, plus the base rate. It therefore
+  // A learner receives this multiple of the clients' write rate, plus the base rate. It therefore
   // always catches up.
   static constexpr std::size_t write_factor = 2;
   static constexpr std::size_t base_bytes_per_second = 2 * limits::mib;
   static constexpr std::size_t heavy_bytes_per_second = limits::mib / 2;
 
   void count_written(std::size_t bytes);
-  // `lateness`: how long this tick waited to be handled.
+  // `lateness` is how long this tick waited before it was handled.
   void tick(std::uint32_t periods, Micros lateness);
 
-  // Whether the message must go through hold(). Heartbeats never do.
+  // Returns whether the message must go through hold(). This is never the case for heartbeats.
   bool applies_to(const consensus::Message& message, const consensus::Membership& members) const;
   void hold(consensus::Message message);
-  // The held messages that may leave now, in their order.
+  // Returns the held messages that may be sent, in order.
   std::vector<consensus::Message> release(const consensus::Membership& members);
   void drop(NodeId learner) { learners_.erase(learner); }
 
@@ -39,15 +39,16 @@ class LearnerPace {
   static constexpr int ticks_averaged = 64;
 
   struct Learner {
-    std::deque<consensus::Message> held;  // The core's window limits its size.
-    std::int64_t credit = 0;              // in bytes; negative after a large message
+    std::deque<consensus::Message> held;  // The Raft core's in-flight window limits its size.
+    std::int64_t credit = 0;              // In bytes. It is negative after a large message.
   };
 
   bool paces(NodeId node, const consensus::Membership& members) const;
   void grant(std::size_t bytes);
 
   ProcessorShortage shortage_{ticks_averaged};
-  std::size_t written_ = 0;  // a moving average for each tick, times ticks_averaged
+  // The moving average of the bytes written per tick, times `ticks_averaged`.
+  std::size_t written_ = 0;
   std::map<NodeId, Learner> learners_;
 };
 

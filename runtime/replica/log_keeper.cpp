@@ -8,7 +8,7 @@ namespace mainstay::replica {
 
 namespace {
 
-// The retained bytes are exact to this fraction of RetentionPolicy::bytes_min.
+// The retained size is accurate to this fraction of RetentionPolicy::bytes_min.
 constexpr std::uint64_t marks_per_retention = 64;
 constexpr std::uint64_t store_per_retained_byte = 16;
 
@@ -31,7 +31,7 @@ LogKeeper::LogKeeper(const RetentionPolicy& policy, KeptLog log)
       first_{log.first},
       marks_{Mark{log.first - 1, 0}},
       version_changed_{log.version_changed} {
-  // The sizes of single entries from before the start are unknown, so they count as equal.
+  // The sizes of the entries from before this start are unknown, so they are assumed to be equal.
   for (std::uint64_t entry = 0; entry < log.entries; ++entry)
     count(first_ + entry, log.bytes / log.entries);
 }
@@ -66,7 +66,7 @@ void LogKeeper::serve_older_releases(bool wanted, consensus::Index applied) {
     older_from_ = applied;
 }
 
-// The last entry that the policy does not keep.
+// Returns the last entry that the policy does not retain.
 consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
   const std::uint64_t kept_bytes = std::clamp(needs.record_bytes / store_per_retained_byte,
                                               policy_.bytes_min, policy_.bytes_max);
@@ -76,7 +76,8 @@ consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
       {marks_.front().index, by_entries, older_from_ <= needs.durable ? older_from_ : 0});
 }
 
-// 0: nothing is held.
+// Returns the first entry that a hold keeps, or 0 if there is none. Holds are ignored once the log
+// is too large.
 consensus::Index LogKeeper::first_held(const LogNeeds& needs) const {
   if (needs.log_bytes >
       std::clamp(needs.record_bytes, policy_.held_bytes_min, policy_.held_bytes_max))
@@ -102,8 +103,9 @@ consensus::Index LogKeeper::replayable_from() const {
   return first_ == 1 && older_from_ == 0 ? 1 : 0;
 }
 
-// A node that joined a log without its beginning knows no membership before the first entry that
-// carries one. A snapshot without voters would be refused by everybody it is offered to.
+// A node that joined without the beginning of the log has no membership until an entry carries one.
+// It must not create a snapshot before then, because every node would reject a snapshot without
+// voters.
 bool LogKeeper::lacks_snapshot() const {
   if (copy_under_way() || memberships_.back().second.voters().empty()) return false;
   return snapshot_.index == 0;

@@ -1,6 +1,7 @@
-// How much of its log a node keeps, and which snapshot file belongs to it. The log is forgotten
-// behind the durable checkpoint of the records, so snapshot files are made only on demand
-// (docs/decisions/0017-log-retention.md). Pure: the caller applies entries and makes the files.
+// Decides how much of its Raft log a node keeps, and tracks the snapshot file that matches the log.
+// Entries can be discarded up to the durable checkpoint of the records, so snapshot files are
+// created only on demand (docs/decisions/0017-log-retention.md). It does no I/O, so the caller
+// applies the entries and creates the files.
 #pragma once
 
 #include <cstdint>
@@ -13,35 +14,37 @@
 
 namespace mainstay::replica {
 
-// A snapshot transfer costs as much as the store is large, so both pairs of limits grow with it.
+// The cost of a snapshot transfer is proportional to the size of the record store, so both byte
+// limits grow with that size.
 struct RetentionPolicy {
-  // Applied entries that stay in the log for members that are behind.
+  // The number of applied entries that are kept for lagging members.
   std::uint64_t entries_max = 200'000;
-  // Those entries take at most a sixteenth of the store's size, within these bounds.
+  // These entries may take a sixteenth of the record store's size, clamped to these bounds.
   std::uint64_t bytes_min = 128ULL << 20;
   std::uint64_t bytes_max = 2ULL << 30;
-  // Holds count until the log is as large as the store, within these bounds.
+  // A hold keeps the entries that a member or a service still needs. Holds are honoured until the
+  // log is as large as the record store, clamped to these bounds.
   std::uint64_t held_bytes_min = 4ULL << 30;
   std::uint64_t held_bytes_max = 8ULL << 30;
 };
 
-// The policy for storage.snapshot_entries and storage.log_map_max.
+// Returns the policy for the settings storage.snapshot_entries and storage.log_map_max.
 RetentionPolicy retention_for(std::uint64_t entries_max, std::uint64_t log_map_bytes);
 
-// The log as a node finds it when it starts.
+// The state of the log when the node starts.
 struct KeptLog {
-  consensus::Membership membership;  // as of the applied index
-  consensus::SnapshotMeta snapshot;  // the last one that was made here
+  consensus::Membership membership;  // The membership as of the applied index.
+  consensus::SnapshotMeta snapshot;  // The last snapshot that this node created.
   consensus::Index first = 1;
-  std::uint64_t entries = 0;             // that are applied
-  std::uint64_t bytes = 0;               // what they take
-  consensus::Index version_changed = 0;  // the last entry that changed the cluster's version
+  std::uint64_t entries = 0;             // The number of applied entries in the log.
+  std::uint64_t bytes = 0;               // The size of these entries.
+  consensus::Index version_changed = 0;  // The last entry that changed the cluster version.
 };
 
 struct LogNeeds {
-  consensus::Index durable = 0;    // The records survive a power cut up to this entry.
-  consensus::Index held_from = 0;  // A member or a service needs the log from here; 0: nobody.
-  bool replayable = false;         // The log is needed from LogKeeper::replayable_from().
+  consensus::Index durable = 0;    // The records are durable on disk up to this entry.
+  consensus::Index held_from = 0;  // The first entry that a member or a service needs, or 0.
+  bool replayable = false;         // If true, the log is kept from LogKeeper::replayable_from().
   std::uint64_t log_bytes = 0;
   std::uint64_t record_bytes = 0;
 };
@@ -51,33 +54,38 @@ class LogKeeper {
   LogKeeper(const RetentionPolicy& policy, KeptLog log);
 
   void applied(const std::vector<consensus::Entry>& entries);
-  // Another node's snapshot took the place of the records; a copy under way is of no use any more.
+  // Records that another node's snapshot has replaced the records. A snapshot copy that is in
+  // progress becomes useless.
   void installed(const consensus::SnapshotMeta& snapshot);
 
-  // `wanted`: releases that know no later version of the cluster than the records have could go on
-  // from here, if they could read the log. Then the log is cut at `applied`, whatever the policy
-  // would keep, and an older snapshot is obsolete.
+  // Prepares the log for a rollback to an older release. `wanted` is true if such a release
+  // supports the records' cluster version, and could run if it could read the log. If the log still
+  // contains a version change, it is then discarded up to `applied`, regardless of the policy. An
+  // older snapshot becomes obsolete.
   void serve_older_releases(bool wanted, consensus::Index applied);
 
-  // Up to where the log is to be forgotten; 0: nothing more than before.
+  // Returns the index up to which the log must be discarded, or 0 if no further entries can be.
   consensus::Index forget(const LogNeeds& needs);
   consensus::Index first() const { return first_; }
-  // The entry from which the records could be computed anew: the one after the snapshot, or the
-  // first one of a whole log. 0: they cannot.
+  // Returns the entry from which the records could be recomputed. This is the entry after the
+  // snapshot, or the first entry of a complete log. Returns 0 if they cannot be recomputed.
   consensus::Index replayable_from() const;
 
-  // Whether a copy may begin for somebody who needs a snapshot file.
+  // Returns whether a copy of the records may be started, if a snapshot file is needed.
   bool lacks_snapshot() const;
-  // The records are being copied, as of `applied` or later; entries go on being applied.
+  // Records that the records are being copied to a snapshot file, as of `applied` or later. Entries
+  // continue to be applied meanwhile.
   void copy_begins(consensus::Index applied) { copied_from_ = applied; }
   bool copy_under_way() const { return copied_from_.has_value(); }
   void copy_failed() { copied_from_.reset(); }
-  // The snapshot with its membership, to be offered from now on.
+  // Records the finished copy. Returns the snapshot with its membership filled in, ready to be
+  // offered to other nodes.
   const consensus::SnapshotMeta& copy_made(consensus::SnapshotMeta snapshot);
 
-  // The last one made here; none after an installation, or when it was withdrawn.
+  // Returns the last snapshot that this node created. It is empty after an installation or a
+  // withdrawal.
   const consensus::SnapshotMeta& snapshot() const { return snapshot_; }
-  // The log does not continue the snapshot, or is about to be cut behind it.
+  // Returns whether the entries that follow the snapshot have been discarded, or are about to be.
   bool snapshot_is_obsolete() const;
   void withdraw_snapshot() { snapshot_ = {}; }
 
@@ -93,15 +101,16 @@ class LogKeeper {
   consensus::Index first_held(const LogNeeds& needs) const;
 
   RetentionPolicy policy_;
-  // Since the last copy began, each from its entry on.
+  // The memberships since the last copy began, each with the index from which it applies.
   std::vector<std::pair<consensus::Index, consensus::Membership>> memberships_;
   consensus::SnapshotMeta snapshot_;
-  consensus::Index first_;  // of the log
+  consensus::Index first_;  // The log's first index.
   std::optional<consensus::Index> copied_from_;
   std::uint64_t applied_bytes_ = 0;
-  std::deque<Mark> marks_;  // Never empty; the first one is at or before the retained entries.
+  std::deque<Mark> marks_;  // Never empty. The first mark is at or before the retained entries.
   consensus::Index version_changed_;
-  consensus::Index older_from_ = 0;  // see serve_older_releases(); 0: nothing to do
+  // The index up to which serve_older_releases() discards the log, or 0.
+  consensus::Index older_from_ = 0;
 };
 
 }  // namespace mainstay::replica

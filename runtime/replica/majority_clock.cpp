@@ -71,7 +71,7 @@ void MajorityClock::report(NodeId peer, std::uint64_t wall_millis, MonotonicTime
   }
 }
 
-// In ascending order.
+// Returns the usable clock offsets of the voters, in ascending order.
 std::vector<Micros> MajorityClock::readings(const std::vector<NodeId>& voters,
                                             MonotonicTime now) const {
   std::vector<Micros> clocks;
@@ -97,15 +97,16 @@ void MajorityClock::update(const std::vector<NodeId>& voters, const StoredTime& 
   limit_step(now);
 }
 
-// Before cluster version 3, rows expire as soon as an entry is dated after their retention. A node
-// cannot tell a long stop from wrong clocks, so the entries catch up with the clocks gradually.
+// Before cluster version 3, rows expire as soon as an entry's time is past their retention. A node
+// cannot distinguish a long outage from wrong clocks, so the entries' time catches up with the
+// clocks only gradually.
 void MajorityClock::limit_step(MonotonicTime now) {
   const std::uint64_t millis = millis_at(offset_.value_or(own_), now);
   const std::uint64_t allowed = bound_.bounded(millis, stored_.millis, leads_, now);
   const bool limits = leads_ && offset_ && !stored_.survives_jumps;
   const Millis before = std::exchange(held_back_, Millis{limits ? millis - allowed : 0});
   if (!leads_ || !stored_.survives_jumps || before <= clock_tolerance) return;
-  // The version was raised, so the entries now jump to the cluster time.
+  // The cluster version was raised, so the entries' time jumps to the cluster time.
   steady_since_ = jumped_at_ = now;
   jump_ = before;
   clocks_jumped_ = false;
@@ -115,8 +116,8 @@ void MajorityClock::follow_majority(const std::vector<NodeId>& voters, Monotonic
   const std::vector<Micros> clocks = readings(voters, now);
   const std::size_t quorum = voters.size() / 2 + 1;
   if (clocks.size() < quorum) return;
-  // A quorum says that the time is at least `low`, and a quorum says that it is at most `high`.
-  // With all clocks of an odd number of voters, both are the median.
+  // A quorum of clocks shows at least `low`, and a quorum shows at most `high`. If all clocks of an
+  // odd number of voters are known, both are the median.
   const Micros low = clocks[clocks.size() - quorum];
   const Micros high = clocks[quorum - 1];
   if (MUTANT(time_leader_clock_believed)) {
@@ -132,7 +133,8 @@ void MajorityClock::follow_majority(const std::vector<NodeId>& voters, Monotonic
   }
 }
 
-// Prefers a real clock that is near the result, so that the monotonic clock cannot drift away.
+// Clamps `expected` to the range from `low` to `high`. A real clock near the result is preferred,
+// so that the time does not drift with the monotonic clock.
 Micros MajorityClock::closest_to(Micros expected, Micros low, Micros high) const {
   const Micros allowed = std::clamp(expected, low, high);
   for (const Micros clock : {own_, low, high})
@@ -140,8 +142,9 @@ Micros MajorityClock::closest_to(Micros expected, Micros low, Micros high) const
   return allowed;
 }
 
-// The clocks have disagreed since this node started. A clock before the last write must be wrong.
-// Of the others, the earliest does the least harm, because the time can still move forward.
+// Picks a time when the clocks have disagreed ever since this node started. A clock that is earlier
+// than the last write must be wrong. The earliest remaining clock is the safest choice, because the
+// time can still move forward later.
 Micros MajorityClock::guess(const std::vector<Micros>& clocks, Micros low, Micros high,
                             MonotonicTime now) const {
   const Micros last_write = offset_of_millis(stored_.millis, now) - clock_tolerance;
@@ -164,7 +167,8 @@ void MajorityClock::follow(Micros offset, MonotonicTime now) {
 }
 
 EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
-  // A leader vouches only for its own term, because it may have missed what an earlier one saw.
+  // A leader claims steady time only for its own term, because it may have missed a jump that an
+  // earlier leader saw.
   if (term != term_) steady_since_ = now;
   term_ = term;
   if (!offset_) {

@@ -1,6 +1,7 @@
-// The cluster time as one node knows it: the time that a majority of the voters' clocks confirms.
-// While no majority agrees, the last confirmed time continues on this node's monotonic clock.
-// Passive, for one thread. The design is in docs/decisions/0016-cluster-time.md.
+// Computes the cluster time on one node, which is the time that a majority of the voters' clocks
+// confirms. While no majority agrees, the last confirmed time advances with this node's monotonic
+// clock. The class does no I/O and is not thread-safe. The design is in
+// docs/decisions/0016-cluster-time.md.
 #pragma once
 
 #include <cstdint>
@@ -15,21 +16,22 @@
 
 namespace mainstay::replica {
 
-// What this node's records say about the cluster time. It may be a second old.
+// The state of the cluster time in this node's records. It may be up to a second old.
 struct StoredTime {
-  std::uint64_t millis = 0;  // of the last write, or 0 if there was none
-  // The longest span that the cluster time skipped recently. If the clocks return into this span,
-  // the skip was a mistake.
+  std::uint64_t millis = 0;  // The time of the last write, or 0 if there was none.
+  // The longest span that the cluster time has skipped recently. If the clocks return into this
+  // span, the skip was caused by wrong clocks.
   std::uint64_t gap_from = 0;
   std::uint64_t gap_until = 0;
   // The revision of the last `mainstay time reset`, which acknowledges earlier jumps.
   record::Revision reset = 0;
-  // Whether the cluster version protects retention against a jump. If not, jumps are not followed,
-  // and the first write after a start is at most an hour later than the last one (WallBound).
+  // Whether the cluster version protects retention against a clock jump. If not, the cluster time
+  // does not follow jumps, and the first write after a start is dated at most an hour after the
+  // previous write (WallBound).
   bool survives_jumps = false;
 };
 
-// Everything but `survives_jumps`.
+// Reads all fields except `survives_jumps`.
 StoredTime stored_time_of(const record::StateReader& view);
 
 // The time of a log entry.
@@ -42,7 +44,7 @@ class MajorityClock {
  public:
   explicit MajorityClock(NodeId self) : self_{self} {}
 
-  // A peer has reported its wall clock. Any value is safe to pass.
+  // Records a peer's report of its wall clock. Any value is safe to pass.
   void report(NodeId peer, std::uint64_t wall_millis, MonotonicTime now);
   void forget(NodeId peer) { peers_.erase(peer); }
   void set_leading(bool leads) { leads_ = leads; }
@@ -51,23 +53,26 @@ class MajorityClock {
   void update(const std::vector<NodeId>& voters, const StoredTime& stored, WallTime own,
               MonotonicTime now);
 
-  // The time for an entry that this node proposes now, as the leader of `term`.
+  // Returns the time for an entry that this node proposes as the leader of `term`.
   EntryTime entry_time(std::uint64_t term, MonotonicTime now);
 
-  // The cluster time minus the monotonic time. There is none until a quorum of clocks is known.
+  // Returns the cluster time minus the monotonic time, or nullopt until a quorum of clocks is
+  // known.
   std::optional<Micros> offset() const { return offset_; }
   ClockStatus status(MonotonicTime now) const;
-  // How much earlier than the cluster time this leader dates its entries. The status leaves this
-  // out, because it follows every long stop before cluster version 3 and the clocks may be right.
+  // Returns how much earlier than the cluster time this leader dates its entries. status() omits
+  // this, because before cluster version 3 it happens after every long outage, even with correct
+  // clocks.
   Millis held_back() const { return held_back_; }
 
  private:
-  // Every clock is kept as its offset from this node's monotonic clock, which never steps.
+  // Each clock is stored as its offset from this node's monotonic clock, which never jumps.
   struct Peer {
     Micros offset{};
     MonotonicTime heard{};
-    // A report that is too early may only have been delayed. The peer's clock does not count until
-    // another report shows which it was. This is the offset and the arrival of the first report.
+    // A report with an unexpectedly early time may mean that the peer's clock went back, or only
+    // that the report was delayed. The peer's clock is ignored until a further report decides this.
+    // These fields hold the offset and the arrival time of the first such report.
     std::optional<Micros> earlier;
     MonotonicTime earlier_since{};
   };
@@ -84,16 +89,18 @@ class MajorityClock {
   StoredTime stored_;
   Micros own_{};
   std::optional<Micros> offset_;
-  bool confirmed_ = false;      // a majority has agreed at some time since the process started
-  Micros held_{};               // the size of a jump that is not being followed
-  Micros jump_{};               // the size of the last jump that was followed
-  bool clocks_jumped_ = false;  // false if only the entries jumped, to end held_back()
+  // True if a majority has agreed at least once since the process started.
+  bool confirmed_ = false;
+  Micros held_{};  // The size of a clock jump that is not being followed.
+  Micros jump_{};  // The size of the last jump that was followed.
+  // False if only the entries' time jumped, at the end of held_back().
+  bool clocks_jumped_ = false;
   MonotonicTime jumped_at_{};
   WallBound bound_;
   bool leads_ = false;
   Millis held_back_{};
   std::uint64_t term_ = 0;
-  MonotonicTime steady_since_{};  // the last step of the time, or the start of the term
+  MonotonicTime steady_since_{};  // The last jump of the time, or the start of the term.
 };
 
 }  // namespace mainstay::replica

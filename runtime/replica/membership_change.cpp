@@ -95,8 +95,8 @@ Change plan_request(const Membership& current, const wire::AdminRequest& request
   return fail(Errc::invalid_argument, "expected a request to add, remove or promote a member");
 }
 
-// A membership counts from the moment it is written down: without a majority that answers, nobody
-// could commit it, nor take it back.
+// A membership takes effect as soon as it is appended to the log. Without a responding quorum of
+// its voters, it could be neither committed nor undone.
 Result<void> check_majority(const Membership& next, const std::vector<NodeId>& active) {
   std::string silent;
   const std::vector<NodeId> voters = next.voters();
@@ -132,8 +132,9 @@ Result<std::optional<Membership>> plan_join(const Membership& current, const Mem
                                      " is not a member. Add it with `mainstay member add`");
   if (known->incarnation == joiner.incarnation) {
     if (known->auto_promote) return std::nullopt;
-    // It is a member and does not know: it came without the first membership, which is in no
-    // entry. An entry that repeats the membership tells it; the mark means nothing for a voter.
+    // The node is a member but lacks the initial membership, which is not in any log entry. An
+    // entry that repeats the membership delivers it. Setting `auto_promote` makes the entry differ,
+    // and has no effect on a voter.
     Member told = *known;
     told.auto_promote = true;
     return with(current, std::move(told));

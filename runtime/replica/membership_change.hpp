@@ -1,4 +1,5 @@
-// The next membership for what an operator or a joining node asks for. Pure.
+// Computes the next Raft membership for a request of an operator or a joining node. All functions
+// are pure.
 #pragma once
 
 #include <optional>
@@ -10,19 +11,20 @@
 
 namespace mainstay::replica {
 
-// The membership after the request; nothing when it holds already. A member that is added again
-// gets the addresses given. `active`: those who have answered this leader lately, and the leader.
-// Errors: invalid_argument, not_found, conflict (the last voter; too few voters that answer would
-// be left to commit anything, this change included).
+// Returns the membership after the request, or nullopt if no change is needed. Adding an existing
+// member updates its addresses. `active` lists the leader and the nodes that have responded to it
+// recently. Errors: invalid_argument, not_found, too_large (too many members), conflict (the last
+// voter would be removed, or the responding voters would not be a quorum).
 Result<std::optional<consensus::Membership>> plan_change(const consensus::Membership& current,
                                                          const wire::AdminRequest& request,
                                                          const std::vector<NodeId>& active);
 
-// For a node that asks to be taken in: it must be listed; another incarnation of it is replaced by
-// a learner that becomes a voter by itself. `active`: the member of this id was heard lately. A
-// voter that asks under its own incarnation does not know the membership: it is repeated once.
-// Errors: not_found (not listed: an operator adds it first), conflict (an active voter is not
-// replaced).
+// Returns the membership after a node's request to join, or nullopt if no change is needed. The
+// node must already be listed. If it has a different incarnation, it replaces the listed member as
+// a learner that is promoted automatically. If a voter asks with its listed incarnation, it has not
+// received the membership, which is then proposed once more. `active` is true if the listed member
+// with this ID has responded recently. Errors: not_found (an operator must add the node first),
+// conflict (an active voter cannot be replaced).
 Result<std::optional<consensus::Membership>> plan_join(const consensus::Membership& current,
                                                        const consensus::Member& joiner,
                                                        bool active);

@@ -121,7 +121,8 @@ void ParticipationTracker::lead(const View& view, consensus::Index applied, Mono
   find_needed_space(status);
 }
 
-// A leader rejects writes unless a quorum has free disk space.
+// Finds the voters without which no quorum would have free disk space. A leader rejects writes
+// without such a quorum.
 void ParticipationTracker::find_needed_space(const consensus::Status& status) {
   std::vector<NodeId> with_space = state_.members_taking_part;
   for (const consensus::MemberStatus& member : status.members)

@@ -1,16 +1,16 @@
 // Tracks whether this node has caught up with the leader, and which voters take part in the quorum.
-// Readiness, change feeds and the decision whether a node can be stopped all rest on this.
+// Readiness, change feeds and the check whether a node is safe to stop all depend on this.
 //
-// Only the leader knows its commit index and the progress of each voter. It reports both in fields
-// of its heartbeats that Raft does not use, and that releases before 0.6.0 ignore:
+// Only the leader has its commit index and the progress of each voter. It reports both in heartbeat
+// fields that Raft does not use, and that releases before 0.6.0 ignore:
 //
-//   applied      the leader's commit index (`commit` is limited to what the receiver has stored)
-//   hint_term    the number of voters; 0: the heartbeat carries no report
+//   applied      the leader's commit index (`commit` is capped at the receiver's last entry)
+//   hint_term    the number of voters, or 0 if the heartbeat carries no report
 //   hint_index   the number of voters that take part
-//   forced       the receiver is one of them
-//   disk_low     other voters are low on disk space, so writes depend on the receiver
+//   forced       whether the receiver takes part
+//   disk_low     whether writes depend on the receiver, because other voters lack disk space
 //
-// Owner: the replica actor. Not thread-safe. No I/O and no clock.
+// The replica actor owns the tracker. It is not thread-safe, does no I/O and reads no clock.
 #pragma once
 
 #include <deque>
@@ -23,23 +23,23 @@
 
 namespace mainstay::replica {
 
-// Decides whether one node keeps up with the commit index. It measures the lag in time, because a
-// number of entries means little: under load, a healthy node is always some entries behind.
+// Decides whether one node keeps up with the commit index. It measures the lag in time, not in
+// entries, because even a healthy node always lags by some entries under load.
 class CatchUp {
  public:
-  // The gap between these limits keeps the answer from flapping.
+  // The gap between these limits prevents the result from flapping.
   static constexpr Millis lag_to_enter{2'000};
   static constexpr Millis lag_to_leave{5'000};
 
-  // The leader's commit index was `commit` at the time `at`.
+  // Records that the leader's commit index was `commit` at the time `at`.
   void committed(consensus::Index commit, MonotonicTime at);
-  // The node has applied the log up to `index`.
+  // Records that the node has applied the log up to `index`.
   void applied(consensus::Index index, MonotonicTime now);
-  // The node must prove again that it has caught up.
+  // Discards all progress, so that the node must catch up again.
   void reset();
 
   bool caught_up() const { return caught_up_; }
-  // The node has applied everything that was committed at this time.
+  // The node has applied all entries that were committed at the returned time.
   std::optional<MonotonicTime> current_as_of() const { return current_as_of_; }
 
  private:
@@ -56,12 +56,12 @@ class ParticipationTracker {
   void observe(const wire::Body& body, MonotonicTime now);
   // Call this with every frame that the replica sends. It adds the leader's report to heartbeats.
   void add_report(wire::Body& body) const;
-  // Call this several times a second. `applied` is what the record store shows, which is less than
-  // the core's applied index while a snapshot is being installed.
+  // Call this several times a second. `applied` is the record store's applied index, which is lower
+  // than the core's while a snapshot is being installed.
   const Participation& update(const View& view, consensus::Index applied, MonotonicTime now);
 
  private:
-  // What one node has said as the leader of `term`.
+  // The latest information from one node as the leader of `term`.
   struct Heard {
     consensus::Term term = 0;
     MonotonicTime at{};
@@ -84,8 +84,8 @@ class ParticipationTracker {
   std::optional<MonotonicTime> started_;
   CatchUp self_;
   std::map<NodeId, Heard> heard_;
-  consensus::Term leading_term_ = 0;  // 0 while this node does not lead
-  consensus::Index term_start_ = 0;   // the end of the log when this node became the leader
+  consensus::Term leading_term_ = 0;  // 0 while this node is not the leader.
+  consensus::Index term_start_ = 0;   // The last log index when this node became the leader.
   std::map<NodeId, CatchUp> members_;
   Participation state_;
 };

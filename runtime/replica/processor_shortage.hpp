@@ -1,4 +1,5 @@
-// Whether the processor is short, told by how long ticks wait to be handled. Pure.
+// Detects a shortage of CPU time from how long timer ticks wait before they are handled. Does no
+// I/O.
 #pragma once
 
 #include <algorithm>
@@ -11,18 +12,19 @@ class ProcessorShortage {
  public:
   explicit ProcessorShortage(int ticks_averaged) : ticks_averaged_{ticks_averaged} {}
 
-  // `lateness`: how long this tick waited.
+  // `lateness` is how long this tick waited.
   void tick(Micros lateness) { sum_ += std::min(lateness, counted_max) - sum_ / ticks_averaged_; }
   bool is_short() const { return sum_ >= short_from * ticks_averaged_; }
 
  private:
-  // A thread that finds a free processor is woken in a fraction of this.
+  // The average lateness that counts as a shortage. With a free CPU, a thread wakes up in a
+  // fraction of this time.
   static constexpr Micros short_from{500};
-  // Single stalls say nothing about the processor.
+  // Each sample is capped, because a single long stall does not indicate a CPU shortage.
   static constexpr Micros counted_max{2000};
 
   int ticks_averaged_;
-  Micros sum_{0};  // a moving average, times the ticks
+  Micros sum_{0};  // The moving average of the lateness, times `ticks_averaged_`.
 };
 
 }  // namespace mainstay::replica

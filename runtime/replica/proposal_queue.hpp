@@ -1,6 +1,6 @@
-// Batches that wait to become the next log entry of this leader: those of the local gateway and
-// those that peers sent. All that wait go into one entry, within its limits, as soon as few enough
-// entries are on their way to the disk. Pure.
+// The leader's queue of write batches, from its own gateway and from its peers, that wait to become
+// a log entry. As soon as few enough log writes are in flight, all queued batches go into one
+// entry, up to the entry's size limits. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,15 @@
 namespace mainstay::replica {
 
 struct Proposal {
-  NodeId from;           // none: this node's gateway
-  std::uint64_t id = 0;  // of the asker
-  Bytes batch;           // encoded record::Batch
+  NodeId from;           // The sending node, or empty for this node's gateway.
+  std::uint64_t id = 0;  // The sender's request ID.
+  Bytes batch;           // An encoded record::Batch.
   std::size_t commands = 0;
 };
 
 class ProposalQueue {
  public:
-  // False: full.
+  // Returns false if the queue is full.
   bool push(Proposal proposal) {
     if (!waiting_.empty() && bytes_ + proposal.batch.size() > limits::gateway_buffer_bytes_max)
       return false;
@@ -31,7 +31,8 @@ class ProposalQueue {
     return true;
   }
 
-  // What fits into one entry, oldest first; not empty unless the queue is.
+  // Removes and returns the oldest proposals that fit into one log entry. The result is empty only
+  // if the queue is.
   std::vector<Proposal> take_entry() {
     std::vector<Proposal> entry;
     std::size_t bytes = 0;
@@ -50,7 +51,7 @@ class ProposalQueue {
     return entry;
   }
 
-  // Puts back what take_entry() gave, in front.
+  // Returns the result of take_entry() to the front of the queue.
   void put_back(std::vector<Proposal> entry) {
     for (auto at = entry.rbegin(); at != entry.rend(); ++at) {
       bytes_ += at->batch.size();

@@ -1,6 +1,7 @@
-// Counts the voters that this node hears, for the leader preference. Every node sends each peer a
-// clock report once a second, so missing reports reveal a cut link several seconds before the
-// connection times out. Pure.
+// Counts the voters from which this node has recently received messages, so that well-connected
+// nodes are preferred as the leader. Every node sends each peer a clock report once a second.
+// Missing reports therefore reveal a broken link several seconds before the connection times out.
+// Does no I/O.
 #pragma once
 
 #include <algorithm>

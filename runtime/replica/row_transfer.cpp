@@ -15,10 +15,10 @@ namespace {
 
 constexpr std::size_t row_streams_max = 16;
 constexpr std::size_t chunks_kept = limits::snapshot_chunks_in_flight_max;
-// The offset in a farewell, which is a request for no bytes.
+// The final request (the farewell) asks for 0 bytes, and its offset is one of these values.
 constexpr std::uint64_t farewell_plain = 0, farewell_corrupted = 1;
 
-// The size of a stream is unknown, and its ID differs from that of an earlier attempt.
+// Describes the stream for ChunkWindow. Its size is unknown, and its ID is unique to this attempt.
 consensus::SnapshotMeta stream_for(const consensus::SnapshotMeta& offer, MonotonicTime now) {
   consensus::SnapshotMeta stream;
   stream.id = fmt::format("{}-{:x}", offer.id, now.time_since_epoch().count());
@@ -45,7 +45,8 @@ std::optional<wire::SnapshotChunk> RowServer::answer(NodeId to,
   const std::size_t bytes = std::min<std::size_t>(request.bytes_max, limits::snapshot_chunk_bytes);
   if (!streams_.contains(key)) {
     if (request.offset >= chunks_kept * bytes) return refusal_of(request);
-    if (request.offset != 0) return std::nullopt;  // The first request was lost, and comes again.
+    // The first request was lost and will be repeated.
+    if (request.offset != 0) return std::nullopt;
     if (const auto opened = open(key, bytes); !opened) return refuse(key, request, opened.error());
   }
   Stream& stream = streams_.at(key);
@@ -67,7 +68,8 @@ Result<void> RowServer::open(const Key& key, std::size_t chunk_bytes) {
   return {};
 }
 
-// Empty: the offset is past the end, or outside of the receiver's window.
+// Returns the chunk at `offset`. It is empty if the offset is past the end or outside the
+// receiver's window.
 Result<Bytes> RowServer::read(Stream& stream, std::uint64_t offset) {
   const std::uint64_t number = offset / stream.chunk_bytes;
   if (offset % stream.chunk_bytes != 0 || number >= stream.chunks_read + chunks_kept)

@@ -1,6 +1,6 @@
-// Both ends of a snapshot transfer that streams rows (docs/formats/snapshot.md). It uses the frames
-// of a file transfer, with an ID that no file has. The caller sends the frames and supplies the
-// time. One thread.
+// Both ends of a snapshot transfer that streams the record store's rows instead of a file
+// (docs/formats/snapshot.md). It uses the messages of a file transfer, with an ID that no file has.
+// The caller sends the messages and supplies the time. The classes are not thread-safe.
 #pragma once
 
 #include <deque>
@@ -21,17 +21,18 @@ wire::SnapshotChunk refusal_of(const wire::SnapshotRequest& request);
 // Serves this node's rows to the members that ask for them.
 class RowServer {
  public:
-  // A stream ends when its receiver has been silent for `patience`.
+  // A stream is closed when its receiver has sent no request for the duration `patience`.
   RowServer(store::NodeStore& store, Millis patience) : store_{store}, patience_{patience} {}
 
-  // A request for offset 0 opens a stream. Nothing: the request needs no answer.
+  // Returns the chunk for a request, or nullopt if the request needs no response. A request for
+  // offset 0 opens a stream.
   std::optional<wire::SnapshotChunk> answer(NodeId to, const wire::SnapshotRequest& request,
                                             MonotonicTime now);
   bool is_idle() const { return streams_.empty(); }
-  // Whether this node's rows were found to be corrupted since the last call.
+  // Returns whether this node's rows were found to be corrupted since the last call.
   bool take_doubt() { return std::exchange(doubted_, false); }
 
-  // Ends the streams whose receiver is silent.
+  // Closes the streams that have timed out.
   void expire(MonotonicTime now);
   void close(NodeId receiver);
   void close_all() { streams_.clear(); }
@@ -65,16 +66,19 @@ class RowFetch {
 
   NodeId source() const { return window_.source(); }
   std::vector<wire::SnapshotRequest> requests() { return window_.requests(); }
-  // As ChunkWindow::wake().
+  // See ChunkWindow::wake().
   bool wake(MonotonicTime now) { return window_.wake(now); }
-  // Returns the number of bytes that were used. Errors, which end the transfer: unavailable: the
-  // source has refused; those of store::RowReceiver::write().
+  // Stages a received chunk, and returns the number of bytes used. An error ends the transfer.
+  // Errors: unavailable (the source rejected the request), and those of
+  // store::RowReceiver::write().
   Result<std::size_t> take(NodeId from, const wire::SnapshotChunk& chunk, MonotonicTime now);
 
   bool complete() const { return rows_.complete(); }
-  // The offer, or once complete() the received state under the offer's ID.
+  // Returns the leader's offer. Once complete() is true, it describes the received state instead,
+  // but keeps the offer's ID.
   const consensus::SnapshotMeta& snapshot() const { return snapshot_; }
-  // The last request, which lets the source close its stream, and says whether its rows were bad.
+  // Returns the final request, which lets the source close its stream. It also reports whether the
+  // source's rows were corrupted.
   wire::SnapshotRequest farewell() const;
 
  private:

@@ -1,4 +1,5 @@
-// Whether the cluster can go on to another version (runtime/record/versions/version.hpp). Pure.
+// Checks whether the cluster can change to another cluster version
+// (runtime/record/versions/version.hpp). Does no I/O.
 #pragma once
 
 #include <string>
@@ -8,11 +9,11 @@
 
 namespace mainstay::replica {
 
-// What stands in the way now, each by its name; empty: nothing. As the node of this view knows it:
-// what the leader says counts.
+// Returns a description of each reason that currently prevents the change. The result is based on
+// this node's view, and only the leader's result is authoritative.
 std::vector<std::string> obstacles(const View& view, record::ClusterVersion to);
 
-// Errors: conflict, with all of them.
+// Errors: conflict, listing all obstacles.
 Result<void> check_version(const View& view, record::ClusterVersion to);
 
 }  // namespace mainstay::replica

@@ -1,4 +1,4 @@
-// What a replica shows of itself.
+// The snapshot of its status that a replica publishes to the rest of the node.
 #pragma once
 
 #include <map>
@@ -11,47 +11,51 @@
 
 namespace mainstay::replica {
 
-// Who leads now, as this node knows it. none: nobody.
+// The current leader according to this node. `leader` is empty if there is none.
 struct LeaderChanged {
   NodeId leader;
-  Incarnation incarnation;  // of the leader
+  Incarnation incarnation;  // The leader's incarnation.
   consensus::Term term = 0;
 };
 
-// How this node and the voters keep up with the leader (participation.hpp).
+// How well this node and the voters keep up with the leader (participation.hpp).
 struct Participation {
   bool caught_up = false;
   bool needs_snapshot = false;
-  consensus::Index leader_commit = 0;  // 0: unknown
-  // This node has applied everything that was committed at this time. At first: when it started.
+  consensus::Index leader_commit = 0;  // 0 if unknown.
+  // This node has applied everything that was committed at this time. Initially, it is the node's
+  // start time.
   MonotonicTime current_as_of{};
-  // The leader's report. `voters` is 0 without a leader, and with a leader before release 0.6.0.
+  // The counts that the leader reported. `voters` is 0 if there is no leader, or if the leader runs
+  // a release before 0.6.0.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
   bool takes_part = false;
-  std::vector<NodeId> members_taking_part;  // leaders only
-  // Without this node, too few of the voters that take part have free disk space for a quorum.
+  std::vector<NodeId> members_taking_part;  // Set only on the leader.
+  // True if, without this node, the participating voters with free disk space are not a quorum.
   bool space_needed = false;
-  std::vector<NodeId> members_space_needed;  // leaders only
+  std::vector<NodeId> members_space_needed;  // Set only on the leader.
 };
 
 struct View {
-  Participation participation;  // filled in by the replica actor
+  Participation participation;  // Filled in by the replica actor.
   consensus::Status status;
   ClockStatus clock;
   Incarnation incarnation;
-  // Peers with a live link, and this node; the newest version of the cluster that each can apply.
+  // This node and its connected peers, each with the newest cluster version that it can apply.
   std::map<NodeId, record::ClusterVersion> connected;
-  record::ClusterVersion version = 1;  // of the cluster, as applied here
-  MonotonicTime leader_contact{};      // last time a leader was known
-  MonotonicTime published{};           // when this view was made; old: the replica does not run
+  record::ClusterVersion version = 1;  // The cluster version that this node has applied.
+  MonotonicTime leader_contact{};      // The last time at which a leader was known.
+  // When this view was created. An old value means that the replica is not running.
+  MonotonicTime published{};
   consensus::Index checked_index = 0;
   bool hashes_agree = true;
   bool no_majority = false;
   bool quarantined = false;
-  std::string lost_writes;  // Not empty: why this node keeps writes that the cluster has lost.
+  // If not empty, this node holds writes that the cluster has lost, and the text explains why.
+  std::string lost_writes;
   bool draining = false;
-  bool member = false;  // this (id, incarnation) is in the membership
+  bool member = false;  // Whether the membership contains this node's ID and incarnation.
 };
 
 }  // namespace mainstay::replica

@@ -1,10 +1,11 @@
-// Limits the time of log entries before cluster version 3. MajorityClock uses it.
+// Limits the time that a leader puts into log entries before cluster version 3. MajorityClock uses
+// it.
 //
-// What a leader says the time is. Replicated time never goes back, and rows that guard against
-// repetition go when it passes their retention: one leader whose clock is far ahead would drop all
-// of them at once. So the time it proposes starts from the replicated time, goes on with its
-// monotonic clock, and leaves that only by a margin and a catch-up rate: after a stop of the whole
-// group it is soon right again, and a wrong clock gives retries time to come. Pure.
+// The replicated time never goes back, and idempotency keys expire when it passes their retention.
+// One leader with a clock far in the future could therefore expire all of them at once. To prevent
+// this, the proposed time is capped at the replicated time plus the elapsed monotonic time, a
+// margin and a catch-up allowance. After an outage of the whole cluster, the time is soon correct
+// again. With a wrong clock, retries still have time to arrive.
 #pragma once
 
 #include <algorithm>
@@ -17,10 +18,11 @@ namespace mainstay::replica {
 class WallBound {
  public:
   static constexpr std::uint64_t margin_ms = 60ULL * 60 * 1000;
-  static constexpr std::uint64_t catch_up_rate = 24;  // for each unit of time as the leader
+  // The allowance grows by this multiple of the time spent as the leader.
+  static constexpr std::uint64_t catch_up_rate = 24;
 
-  // `wall_millis`: this node's clock. `replicated_millis`: of the newest entry applied here; 0:
-  // none, then every clock is right.
+  // Returns the time to propose. `wall_millis` is this node's clock. `replicated_millis` is the
+  // time of the newest applied entry. If there is none, it is 0 and any clock is accepted.
   std::uint64_t bounded(std::uint64_t wall_millis, std::uint64_t replicated_millis, bool leads,
                         MonotonicTime now) {
     const bool begins = leads && !leads_;
@@ -38,7 +40,7 @@ class WallBound {
     return std::min(wall_millis, bound);
   }
 
-  // The last answer was not what the clock says.
+  // Returns whether the last call of bounded() limited the time.
   bool held_back() const { return held_back_; }
 
  private:
@@ -46,7 +48,7 @@ class WallBound {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<Millis>(to - from).count());
   }
 
-  std::uint64_t reference_millis_ = 0;  // replicated time before this node led
+  std::uint64_t reference_millis_ = 0;  // The replicated time before this node became the leader.
   MonotonicTime reference_at_{};
   MonotonicTime led_since_{};
   bool leads_ = false;

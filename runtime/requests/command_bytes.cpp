@@ -4,8 +4,8 @@ namespace mainstay::requests {
 
 namespace {
 
-constexpr std::size_t command_share = 256;  // handlers, queues, tables
-constexpr std::size_t part_share = 64;      // of each check and action
+constexpr std::size_t command_share = 256;  // The overhead of handlers, queues and tables.
+constexpr std::size_t part_share = 64;      // The overhead of each check and action.
 
 std::size_t bytes_of(const record::Condition& condition) {
   std::size_t bytes = condition.version_is_not.size() * sizeof(record::Version);

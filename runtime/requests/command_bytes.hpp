@@ -1,4 +1,4 @@
-// What a command weighs while it waits: its content and a share for what holds it. Pure.
+// Estimates the memory that a waiting command uses, which is its content plus a fixed overhead.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// Decides when the readers of the change feed are woken. Each reader costs a wake-up and a read,
-// however little is new. A busy node therefore wakes all readers together once per interval.
-// Otherwise it wakes them with every change. Owner: the gateway actor.
+// Decides when the readers of the change feed are woken. Each wake-up costs a read per reader,
+// however few changes there are. A busy node therefore wakes all readers together once per
+// interval. Otherwise it wakes them at every change. The gateway actor owns this object.
 #pragma once
 
 #include "runtime/base/time.hpp"
@@ -11,7 +11,8 @@ namespace mainstay::requests {
 class FeedPace {
  public:
   static constexpr Millis interval{100};
-  static constexpr record::Revision busy_revisions = 50;  // per interval
+  // A node is busy from this many revisions per interval.
+  static constexpr record::Revision busy_revisions = 50;
 
   FeedPace(record::Revision revision, MonotonicTime now) : revision_{revision}, began_{now} {}
 
@@ -28,7 +29,7 @@ class FeedPace {
   bool is_busy() const { return is_busy_; }
 
  private:
-  record::Revision revision_;  // at the start of the interval
+  record::Revision revision_;  // The revision at the start of the interval.
   MonotonicTime began_;
   bool is_busy_ = false;
 };

@@ -87,7 +87,7 @@ void PendingOperations::accepted(std::uint64_t sequence, std::uint64_t term, std
   at->second.term = term;
   at->second.index = index;
   --unanswered_;
-  // The answer came after the entry was applied here, or overwritten.
+  // The reply arrived after this node had already applied that log position, or a later term.
   if (term < applied_term_ || index <= applied_index_) requeue(sequence, at->second);
 }
 
@@ -100,7 +100,7 @@ void PendingOperations::refused(std::uint64_t sequence, Errc why, MonotonicTime 
   }
   if (why == Errc::invalid_argument) refuse_as_invalid(at->second, sequence);
   requeue(sequence, at->second);
-  // A refused batch is in no log: it needs no memory.
+  // A rejected batch is in no log, so its Flight need not be kept.
   flights_.erase(at);
   not_before_ = now + options_.retry_pause;
 }
@@ -109,7 +109,7 @@ void PendingOperations::leader_changed(MonotonicTime) {
   for (auto& [sequence, flight] : flights_)
     if (flight.state == Flight::State::unanswered) requeue(sequence, flight);
   not_before_ = MonotonicTime{};
-  full_until_ = MonotonicTime{};  // the next leader decides anew
+  full_until_ = MonotonicTime{};  // The next leader checks the disk space again.
 }
 
 std::size_t PendingOperations::applied(std::uint64_t index, std::uint64_t term,
@@ -160,7 +160,7 @@ std::size_t PendingOperations::expire(MonotonicTime now) {
     }
   }
   forget_idle_flights();
-  // Without a leader nobody takes them from the queue.
+  // Without a leader, next_batch() does not run, so finished operations must be removed here.
   if (queue_.size() > 2 * operations_.size() + queued_dead_max)
     std::erase_if(queue_, [this](OperationId id) { return operations_.count(id) == 0; });
   return unknown;
@@ -176,8 +176,9 @@ MonotonicTime PendingOperations::oldest(MonotonicTime now) const {
   return operations_.empty() ? now : operations_.begin()->second.added;
 }
 
-// While most disks are nearly full: what needs space and was never sent is refused, what may
-// have happened waits. False: it needs none.
+// Handles an operation while most disks are nearly full. If it needs space and was never sent, it
+// is rejected. If it was sent, it may have been applied, so it keeps waiting. Returns false if the
+// operation needs no space.
 bool PendingOperations::hold(OperationId id, Operation& operation) {
   if (!record::needs_space(operation.command)) return false;
   if (operation.flights > 0)
@@ -187,8 +188,9 @@ bool PendingOperations::hold(OperationId id, Operation& operation) {
   return true;
 }
 
-// A leader before release 0.7.0 also refuses control and status rows. If they were sent again, the
-// deletes in the same batch would never pass.
+// A leader before release 0.7.0 also rejects writes of Mainstay's control and status rows for lack
+// of space. These must fail here too. If they were sent again, the deletes in the same batch would
+// never be accepted.
 void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t sequence) {
   const bool is_older_leader = std::ranges::all_of(flight.operations, [this](OperationId id) {
     const auto at = operations_.find(id);
@@ -202,11 +204,11 @@ void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t seq
     if (is_older_leader || record::needs_space(operation.command))
       finish(id, fail(Errc::storage_full, disk_full_text));
     else
-      operation.flights = 0;  // It is in no log, so its next refusal is also certain.
+      operation.flights = 0;  // It is in no log, so its next rejection is also definite.
   }
 }
 
-// A copy that was sent before can have been taken no more than this one.
+// The rejection is definite, because any earlier copy of the operation was just as invalid.
 void PendingOperations::refuse_as_invalid(const Flight& flight, std::uint64_t sequence) {
   for (const OperationId id : flight.operations) {
     const auto at = operations_.find(id);
@@ -219,8 +221,8 @@ void PendingOperations::refuse_as_invalid(const Flight& flight, std::uint64_t se
   }
 }
 
-// Its unfinished operations go to the front of the queue, in order. The flight stays known: its
-// copy may be applied yet.
+// Moves the flight's unfinished operations to the front of the queue, in order. The flight is kept,
+// because its batch may still be applied.
 void PendingOperations::requeue(std::uint64_t sequence, Flight& flight) {
   if (flight.state == Flight::State::unanswered) --unanswered_;
   flight.state = Flight::State::superseded;

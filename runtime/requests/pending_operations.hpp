@@ -1,22 +1,23 @@
-// The writes that wait on this node: batched towards the leader, sent again under the same
-// operation ids through elections and lost replies, completed by what this node's own applier says,
-// given up at each request's own deadline (promises P3 and P4). Passive: time and events come in as
-// calls, batches go out as values. Owner: the gateway actor; one thread.
+// Tracks the writes that are waiting on this node (P3 and P4 in docs/guarantees.md). It batches
+// them for the leader, and resends them with the same idempotency keys after an election or a lost
+// reply. A write completes when this node's own applier reports its outcome, or fails at its
+// deadline. The class does no I/O: time and events arrive as calls, and batches are returned as
+// values. The gateway actor owns it, and it is not thread-safe.
 //
-// Commands are told apart by the place they have in their batch, not by their operation id: a fence
-// of an operation that waits here goes to the log as a command of its own, and whichever comes
-// first there decides what both are answered.
+// Commands are identified by their position in a batch, not by their idempotency key. A fence of a
+// waiting write goes to the log as a separate command with the same key. The first of the two in
+// the log determines the outcome of both.
 //
-// Life of a batch (a "flight"):
+// A batch that has been sent is a Flight, with these states:
 //
 //   sent ──► accepted(term, index) ──► applied: the outcomes complete its operations
-//     │                └──► lost for certain: something of a newer term, or beyond its index, was
+//     │                └──► lost: an entry of a later term, or at or after its index, was
 //     │                     applied without it ──► sent again
-//     └──► refused, leader changed, or no reply in time ──► sent again
+//     └──► rejected, leader changed, or no reply in time ──► sent again
 //
-// Should the old copy be applied after all, its outcomes count, and the deduplication table answers
-// the new copy.
-// An outcome that says busy is none: the entry had no time for the operation, which is sent again.
+// If the earlier copy of a resent batch is applied after all, its outcomes count, and the later
+// copy is deduplicated. The outcome `busy` means that the entry had no capacity left for the
+// operation, which is then sent again.
 #pragma once
 
 #include <cstdint>
@@ -37,15 +38,18 @@ namespace mainstay::requests {
 struct PendingOptions {
   NodeId node;
   BootId boot;
-  // above every one used before in this boot (an earlier gateway's)
+  // Must be greater than every sequence number that an earlier gateway used in this boot.
   std::uint64_t first_sequence = 1;
-  std::size_t unanswered_batches_max = 4;  // sent, neither accepted nor refused yet
-  // An unanswered batch is sent again after this. Long: a change of leader and a lost link send it
-  // again at once, and copies would burden a leader that is only slow.
+  // The limit on batches that are sent but not yet accepted or rejected.
+  std::size_t unanswered_batches_max = 4;
+  // A batch without a reply is sent again after this time. It is long, because a leader change or a
+  // lost link triggers an immediate resend, and extra copies would only burden a slow leader.
   Millis reply_timeout{2000};
-  Millis retry_pause{10};  // after a refusal, until the next attempt
-  Millis full_pause{200};  // after a refusal for lack of disk space, until space is asked for again
-  // an accepted batch of which nothing is heard is sent again after this
+  Millis retry_pause{10};  // The pause after a rejection.
+  // The pause after a rejection for lack of disk space, before writes that need space are tried
+  // again.
+  Millis full_pause{200};
+  // An accepted batch that has not been applied is sent again after this time.
   Millis accepted_timeout{2000};
 };
 
@@ -54,14 +58,14 @@ using OutcomeHandler = std::function<void(Result<record::Outcome>)>;
 struct OutgoingBatch {
   std::uint64_t sequence = 0;
   record::Batch batch;
-  bool resent = false;  // holds operations that were sent before
+  bool resent = false;  // True if it contains operations that were sent before.
 };
 
 class PendingOperations {
  public:
   explicit PendingOperations(const PendingOptions& options)
       : options_{options}, next_sequence_{options.first_sequence} {}
-  // Everything still waiting is answered outcome_unknown.
+  // Completes all waiting operations with outcome_unknown.
   ~PendingOperations();
   PendingOperations(const PendingOperations&) = delete;
   PendingOperations& operator=(const PendingOperations&) = delete;
@@ -69,47 +73,55 @@ class PendingOperations {
   // `done` is called exactly once, from a later call on this object.
   void add(record::Command command, MonotonicTime now, MonotonicTime deadline, OutcomeHandler done);
 
-  // The next batch for the leader; nothing when none waits, the window is full, or a refusal asks
-  // for a pause. Call until nothing. `version`: of the cluster, as it is applied here.
+  // Returns the next batch for the leader. Call it until it returns nullopt, which means that
+  // nothing is queued, too many batches have no reply, or a retry pause is in effect. `version` is
+  // the cluster version that this node has applied.
   std::optional<OutgoingBatch> next_batch(MonotonicTime now, record::ClusterVersion version = 1);
 
   void accepted(std::uint64_t sequence, std::uint64_t term, std::uint64_t index, MonotonicTime now);
-  // `why` storage_full: most disks are nearly full. What needs space and was sent only there
-  // is answered so, the rest goes on. invalid_argument: no node takes this batch, now or later. Its
-  // operations are sent one by one, and the one that is refused alone is answered so.
+  // Handles the leader's rejection of a batch, whose operations are normally sent again. There are
+  // two exceptions:
+  // - storage_full means that most disks are nearly full. Operations that need space and were sent
+  //   only in this batch fail with that error.
+  // - invalid_argument means that no node will ever accept this batch. Its operations are sent
+  //   again one by one, and an operation that is rejected on its own fails with that error.
   void refused(std::uint64_t sequence, Errc why, MonotonicTime now);
-  // Unanswered batches went to a node that may not lead any more.
+  // Resends the batches without a reply, because they went to a node that may no longer be the
+  // leader.
   void leader_changed(MonotonicTime now);
 
-  // This node has applied up to `index`, the last entry of `term`; `outcomes` are those of the
-  // batches of this node and boot. Returns how many operations were completed. `jumped`: a snapshot
-  // was installed, entries were skipped.
+  // Reports that this node has applied the log up to `index`, whose entry has the term `term`.
+  // `outcomes` belongs to the batches of this node and boot. `jumped` is true if a snapshot was
+  // installed, so that entries were skipped. Returns the number of completed operations.
   std::size_t applied(std::uint64_t index, std::uint64_t term,
                       const std::vector<record::BatchOutcome>& outcomes, bool jumped,
                       MonotonicTime now);
 
-  // Gives up operations past their deadline and re-sends what got no reply. Call every few
-  // milliseconds while anything waits. Returns how many operations ended without a known outcome.
+  // Fails the operations that are past their deadline, and resends the batches that got no reply.
+  // Call it every few milliseconds while any operation is waiting. Returns the number of operations
+  // that ended with an unknown outcome.
   std::size_t expire(MonotonicTime now);
 
   std::size_t waiting() const { return operations_.size(); }
   std::size_t queued() const { return queue_.size(); }
   std::uint64_t next_sequence() const { return next_sequence_; }
-  // Whether every batch with a lower number has been applied or given up.
+  // Returns whether every batch with a lower sequence number has been applied or abandoned.
   bool is_settled_before(std::uint64_t sequence) const;
-  // When the oldest waiting operation came in; `now` when none waits.
+  // Returns the arrival time of the oldest waiting operation, or `now` if there is none.
   MonotonicTime oldest(MonotonicTime now) const;
 
  private:
-  using OperationId = std::uint64_t;  // counts up with each add()
+  using OperationId = std::uint64_t;  // A local counter that each add() increments.
   struct Operation {
     record::Command command;
     MonotonicTime added;
     MonotonicTime deadline;
     OutcomeHandler done;
-    std::uint64_t flight = 0;   // the newest batch that holds it; 0: queued
-    std::uint32_t flights = 0;  // how often it was sent: it may happen
-    bool alone = false;         // was in a batch that cannot be taken: goes in one of its own
+    // The sequence number of the newest batch that contains it, or 0 while it is queued.
+    std::uint64_t flight = 0;
+    // How often it has been sent. If this is not 0, it may have been applied.
+    std::uint32_t flights = 0;
+    bool alone = false;  // True if it was in an invalid batch, so that it must be sent alone.
   };
   struct Flight {
     std::vector<OperationId> operations;  // in the order of the batch's commands
@@ -134,11 +146,12 @@ class PendingOperations {
   std::uint64_t applied_term_ = 0;
   OperationId next_operation_ = 1;
   MonotonicTime not_before_{};
-  MonotonicTime full_until_{};  // most nodes have no space
+  MonotonicTime full_until_{};  // Until this time, most nodes are assumed to lack disk space.
   std::size_t unanswered_ = 0;
   std::map<OperationId, Operation> operations_;  // oldest first
-  std::deque<OperationId> queue_;                // may hold finished ones; skipped when met
-  std::vector<OperationId> held_;                // within next_batch(): go back to the front
+  std::deque<OperationId> queue_;  // May contain finished operations, which are skipped.
+  // Operations that next_batch() skips and then returns to the front of the queue.
+  std::vector<OperationId> held_;
   std::map<std::uint64_t, Flight> flights_;
 };
 

@@ -86,7 +86,7 @@ void ReadBatcher::take_back() {
   again(std::move(round.reads));
 }
 
-// Before those that came later: they have waited longest.
+// Queues the reads for another round. They go to the front, because they have waited longest.
 void ReadBatcher::again(std::vector<Read> reads) {
   ++repeated_;
   queue_.insert(queue_.begin(), std::make_move_iterator(reads.begin()),

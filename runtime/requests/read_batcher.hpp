@@ -1,10 +1,12 @@
-// The linearizable reads that wait on this node: all that came in before a round share one read
-// point (ReadIndex). One round is asked at a time; those that come in meanwhile wait for the next
-// one, because a read may only use a point that was asked for after the read began. A confirmed
-// round waits until this node has applied that far. A round that was refused or lost is asked again
-// with a new context. The second look: a round whose answer could only be used long after it was
-// asked (this process was paused, or applying lags) is asked once more before its reads are served.
-// Passive; one thread.
+// Batches the linearizable reads that are waiting on this node (Raft's ReadIndex). A round is one
+// request for the leader's commit index, and all reads that arrived before it share the result.
+// Only one round is outstanding at a time. Later reads wait for the next round, because a read may
+// only use an index that was requested after the read began.
+//
+// A confirmed round waits until this node has applied the log up to its index. A rejected or lost
+// round is repeated with a different context number. If a round's result can be used only long
+// after it was requested, because this process was paused or the applier lags, its reads go through
+// one more round. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,14 +21,16 @@
 namespace mainstay::requests {
 
 struct ReadBatcherOptions {
-  std::uint64_t first_context =
-      1;  // above every one used before: an old answer must never fit a new question
-  // An answer that takes longer is taken for lost. After one that was, or was slow, as much more
-  // time as it may have needed: else no read would end where a round takes longer than this.
+  // Must be greater than every context used before, so that an old response cannot match a later
+  // request.
+  std::uint64_t first_context = 1;
+  // A round without a response for this long counts as lost. After a lost or slow round, the
+  // timeout becomes twice that round's duration. Otherwise no read could finish where every round
+  // takes longer than this.
   Millis round_timeout{100};
-  Millis retry_pause{10};  // after a refusal
-  Millis fresh_for{
-      200};  // an answer used later than this after it was asked for needs the second look
+  Millis retry_pause{10};  // The pause after a rejection.
+  // If a round's result is used later than this after its request, its reads need a second round.
+  Millis fresh_for{200};
   Millis round_timeout_max{5'000};
 };
 
@@ -36,7 +40,7 @@ class ReadBatcher {
  public:
   explicit ReadBatcher(const ReadBatcherOptions& options)
       : options_{options}, next_context_{options.first_context}, patience_{options.round_timeout} {}
-  // Everything still waiting is answered not_ready.
+  // Completes all waiting reads with not_ready.
   ~ReadBatcher();
   ReadBatcher(const ReadBatcher&) = delete;
   ReadBatcher& operator=(const ReadBatcher&) = delete;
@@ -44,24 +48,24 @@ class ReadBatcher {
   // `done` is called exactly once, from a later call on this object.
   void add(MonotonicTime deadline, ReadHandler done);
 
-  // The context of a round to ask for now, if any.
+  // Returns the context of the round that the caller must request, if one is due.
   std::optional<std::uint64_t> next_round(MonotonicTime now);
 
-  // The answer to a round; index 0: refused.
+  // Reports the response to a round. An index of 0 means that it was rejected.
   void read_point(std::uint64_t context, std::uint64_t index, MonotonicTime now);
 
-  // The one before may never answer: what was asked of it is asked again.
+  // Repeats the outstanding round, because the previous leader may never respond.
   void leader_changed();
 
-  // This node shows everything up to `index`.
+  // Reports that this node has applied the log up to `index`.
   void applied(std::uint64_t index, MonotonicTime now);
 
-  // Asks again for lost rounds, gives up reads past their deadline. Call every few milliseconds
-  // while anything waits.
+  // Repeats lost rounds, and fails the reads that are past their deadline. Call it every few
+  // milliseconds while any read is waiting.
   void expire(MonotonicTime now);
 
   std::size_t waiting() const;
-  // A round waits for its answer: a read that comes now can do nothing before that.
+  // Returns whether a round is outstanding. A read that arrives meanwhile must wait for it to end.
   bool is_asking() const { return asked_.has_value(); }
   std::uint64_t rounds() const { return rounds_; }
   std::uint64_t repeated() const { return repeated_; }
@@ -89,11 +93,11 @@ class ReadBatcher {
   std::uint64_t applied_ = 0;
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
-  Millis patience_;  // of the round that is asked
+  Millis patience_;  // The timeout of the outstanding round.
   MonotonicTime not_before_{};
   std::vector<Read> queue_;
   std::optional<Round> asked_;
-  std::multimap<std::uint64_t, Round> confirmed_;  // by read index
+  std::multimap<std::uint64_t, Round> confirmed_;  // Keyed by read index.
 };
 
 }  // namespace mainstay::requests

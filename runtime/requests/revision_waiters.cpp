@@ -20,7 +20,8 @@ void RevisionWaiters::add(record::Revision after, MonotonicTime deadline, Late l
 
 void RevisionWaiters::applied(record::Revision revision) {
   revision_ = std::max(revision_, revision);
-  // Those that add themselves again wait for a later one: each is called once for a revision.
+  // A handler that adds itself again waits for a later revision, so each is called once per
+  // revision.
   while (!by_revision_.empty() && by_revision_.begin()->first < revision_)
     take(waiters_.find(by_revision_.begin()->second))(revision_);
 }

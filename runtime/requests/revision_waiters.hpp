@@ -1,7 +1,7 @@
-// Those on this node that wait until it shows a revision: change feeds for anything new, session
-// reads for what their client saw before. One call for each applied revision ends all that it
-// satisfies; the rest costs nothing. Passive: time and revisions come in as calls. Owner: the
-// gateway actor; one thread.
+// Tracks the requests that wait until this node has applied a revision. Change feeds wait for any
+// later revision, and session reads wait for the revision that their client has already seen. A
+// call of applied() completes all satisfied waiters, and costs nothing for the others. The class
+// does no I/O. The gateway actor owns it, and it is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,32 +17,33 @@
 
 namespace mainstay::requests {
 
-// Called exactly once: with the newest applied revision, or an error.
+// Is called exactly once, with the newest applied revision or an error.
 using RevisionHandler = std::function<void(Result<record::Revision>)>;
 
 class RevisionWaiters {
  public:
-  // What becomes of a waiter whose deadline passes.
+  // The result for a waiter whose deadline passes.
   enum class Late {
-    told,    // the newest revision is the answer: a feed with nothing new
-    failed,  // deadline_exceeded: a read that needs the revision
+    told,    // It gets the newest revision, as for a change feed without changes.
+    failed,  // It fails with deadline_exceeded, as for a read that needs the revision.
   };
 
   RevisionWaiters() = default;
-  // Everybody who still waits is answered not_ready.
+  // Completes all remaining waiters with not_ready.
   ~RevisionWaiters();
   RevisionWaiters(const RevisionWaiters&) = delete;
   RevisionWaiters& operator=(const RevisionWaiters&) = delete;
 
-  // Waits for a revision above `after`. `done` may be called at once.
+  // Waits for a revision greater than `after`. `done` may be called immediately.
   void add(record::Revision after, MonotonicTime deadline, Late late, RevisionHandler done);
 
-  // This node shows everything up to `revision`.
+  // Reports that this node has applied everything up to `revision`.
   void applied(record::Revision revision);
 
   void expire(MonotonicTime now);
 
-  // Answers not_ready to every feed: the node stops, they go on at another one.
+  // Completes all change feeds with not_ready when the node stops, so that their clients continue
+  // at another node.
   void end_feeds();
 
   std::size_t waiting() const { return waiters_.size(); }
@@ -60,7 +61,8 @@ class RevisionWaiters {
   };
   using Waiters = std::map<std::uint64_t, Waiter>;
 
-  // Out of every table before anybody is called: a handler may add again.
+  // Removes a waiter from all tables and returns its handler. This must precede the call, because a
+  // handler may call add().
   RevisionHandler take(Waiters::iterator at);
   void give_up(std::uint64_t id);
 

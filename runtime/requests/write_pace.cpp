@@ -6,7 +6,7 @@ namespace mainstay::requests {
 
 namespace {
 
-// The part of `work` that is done within `span`, if all of it takes `took`.
+// Returns the part of `work` that is done within `span`, if all of it takes the time `took`.
 double work_within(Millis span, std::size_t work, std::chrono::duration<double> took) {
   return static_cast<double>(work) * (took > span ? span / took : 1);
 }
@@ -35,7 +35,8 @@ void WritePace::sent(std::size_t work, MonotonicTime now) {
   if (period_) period_->sent += work;
 }
 
-// Slow work counts only in part, because the applier may report a whole window at one moment.
+// Work that took longer than `log_time` earns only partial credit, because the applier may report a
+// whole window at once.
 void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now) {
   in_flight_ -= work;
   credit_ += credits_.emplace_back(now, work_within(log_time, work, now - sent_at)).second;
@@ -52,7 +53,7 @@ void WritePace::end_period(MonotonicTime now) {
   count_empty_time(now);
   const Period ended = *std::exchange(period_, std::nullopt);
   const auto length = now - ended.began;
-  if (ended.empty_for > length / 3) return;  // Its rate is that of the clients.
+  if (ended.empty_for > length / 3) return;  // The clients, not the log, limited the rate.
   last_saturated_ = now;
   queue_max_ = std::clamp(
       static_cast<std::size_t>(work_within(queue_time, ended.sent, length - ended.empty_for)),

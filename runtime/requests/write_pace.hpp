@@ -1,16 +1,18 @@
-// Decides how much work of one class may be in the log, and when its queue is too long.
+// Admission control for one class of writes. It decides how much work may be in the log, and when
+// the class's queue is too long.
 //
-// A write in the log must be applied even if its client has left, and all later reads and writes
-// wait for it. Excess work therefore waits in a queue before the log. The window is the work that
-// has finished within the last `log_time`, plus a constant. It doubles with each round trip until
-// the log holds about `log_time` of work. The constant gives every node and class its share.
+// A write in the log must be applied even if its client has gone, and all later reads and writes
+// wait for it. Excess work therefore waits in a queue before it enters the log. The window of
+// allowed work is the work that finished within the last `log_time`, plus a constant. It doubles
+// with each round trip until the log holds about `log_time` of work. The constant guarantees every
+// node and class a minimum share.
 //
-// The class is overloaded if its queue grows in two periods although writes finish, and is never
-// empty in between. After an election or a stall, the queue shrinks instead. An overloaded queue
-// admits `queue_time` of work. Its rate is measured only while work waits, so no earlier, lighter
-// load can mislead it.
+// The class is overloaded if its queue grows during two periods although writes are finishing, and
+// is never empty in between. After an election or a stall, the queue shrinks instead, so these do
+// not count as overload. An overloaded queue admits `queue_time` of work. Throughput is measured
+// only while work is waiting, so an earlier, lighter load does not distort it.
 //
-// The unit of work is one small write. Passive; one thread.
+// The unit of work is one small write. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -25,11 +27,13 @@ namespace mainstay::requests {
 
 class WritePace {
  public:
-  // A read that waits for more than 200 ms needs a second round, so the log stays well below that.
+  // A linearizable read that waits more than 200 ms must contact the leader again, so `log_time` is
+  // well below that.
   static constexpr Millis log_time{100}, queue_time{250}, period{500};
-  // An overload has ended when the queue has often been empty for this long.
+  // An overload ends when the queue has been frequently empty for this long.
   static constexpr Millis calm_time{2000};
-  // The limit of the queue until an overload is recognized. It is half of the gateway's memory.
+  // The queue's limit until an overload is detected. It corresponds to half of the gateway's buffer
+  // memory.
   static constexpr std::size_t burst_work_max = 16'384;
 
   WritePace(std::size_t window_min, std::size_t queue_min)
@@ -39,7 +43,7 @@ class WritePace {
   void dropped(std::size_t work) { queued_ -= work; }
   bool may_send(MonotonicTime now);
   void sent(std::size_t work, MonotonicTime now);
-  // Sent work ends with one of these two calls.
+  // Each unit of sent work must be reported with either applied() or lost().
   void applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now);
   void lost(std::size_t work) { in_flight_ -= work; }
   // The pause of an election neither starts nor ends an overload.
@@ -61,16 +65,18 @@ class WritePace {
 
   std::size_t window_min_, queue_min_;
   std::size_t queued_ = 0, in_flight_ = 0;
-  std::deque<std::pair<MonotonicTime, double>> credits_;  // recently applied work, oldest first
-  double credit_ = 0;                                     // their sum
-  std::optional<Period> period_;  // It begins and ends when a write is applied.
+  std::deque<std::pair<MonotonicTime, double>> credits_;  // Recently applied work, oldest first.
+  double credit_ = 0;                                     // The sum of `credits_`.
+  // The measurement period, which begins and ends when a write is applied.
+  std::optional<Period> period_;
   int growing_periods_ = 0;
-  std::size_t queue_max_ = 0;  // while overloaded
+  std::size_t queue_max_ = 0;  // The queue's limit during an overload.
   MonotonicTime last_sent_;
-  MonotonicTime last_saturated_;  // the end of the last period in which work mostly waited
+  // The end of the last period in which the queue was mostly non-empty.
+  MonotonicTime last_saturated_;
 };
 
-// Measures for how long a node has been rejecting writes. Passive; one thread at a time.
+// Measures how long a node has been rejecting writes. It is not thread-safe.
 class OverloadSpell {
  public:
   static constexpr Millis gap_max{10'000};
@@ -79,7 +85,7 @@ class OverloadSpell {
     if (now >= ends_) began_ = now;
     ends_ = now + gap_max;
   }
-  // The time from the first to the latest rejection, or 0 if the rejections have ended.
+  // Returns the time from the first to the latest rejection, or 0 if the rejections have ended.
   double seconds(MonotonicTime now) const {
     return now < ends_ ? std::chrono::duration<double>{ends_ - gap_max - began_}.count() : 0;
   }

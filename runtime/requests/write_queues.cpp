@@ -9,7 +9,7 @@ namespace mainstay::requests {
 
 namespace {
 
-// So many bytes cost about as much as one more write.
+// This many bytes cost about as much as one additional write.
 constexpr std::size_t bytes_per_write = 2 * limits::kib;
 static_assert(2 * bytes_per_write * WritePace::burst_work_max <= limits::gateway_buffer_bytes_max);
 // On a saturated host, a write can take several times WritePace::log_time after it leaves its
@@ -63,7 +63,8 @@ void WriteQueues::send(WritePace& pace, QueuedWrite write, MonotonicTime now) {
                   });
 }
 
-// If a timeout freed its slot at once, clients with short deadlines could fill the log.
+// An abandoned write keeps its slot until its batch is settled. Otherwise, clients with short
+// deadlines could fill the log.
 void WriteQueues::free_slots(MonotonicTime now) {
   for (; !abandoned_.empty() && operations_.is_settled_before(abandoned_.front().sequence_end);
        abandoned_.pop_front())
@@ -86,7 +87,7 @@ void WriteQueues::leader_changed(bool has_leader, MonotonicTime now) {
 std::size_t WriteQueues::expire(MonotonicTime now) {
   for (Queue& queue : queues_)
     std::erase_if(queue.writes, [this, &queue, now](const QueuedWrite& write) {
-      // Under overload, the log is kept for writes that can still finish in time.
+      // Under overload, drop a write early if it is unlikely to finish before its deadline.
       const auto reserve =
           std::min<MonotonicTime::duration>(finishing_time, (write.deadline - write.added) / 2);
       if (now < (queue.pace.is_overloaded() ? write.deadline - reserve : write.deadline))

@@ -1,5 +1,6 @@
-// The writes that wait for room in the log (promise P9). Each class has a queue, which hands its
-// writes to PendingOperations in order, as its WritePace allows. Passive. Owner: the gateway actor.
+// Queues the writes that wait for room in the log (P9 in docs/guarantees.md). Each write class has
+// its own queue, which passes its writes to PendingOperations in order, as its WritePace allows.
+// The class does no I/O. The gateway actor owns it.
 #pragma once
 
 #include <array>
@@ -15,7 +16,7 @@ namespace mainstay::requests {
 
 struct QueuedWrite {
   record::Command command;
-  std::size_t bytes = 0;  // including the equivalent of its schema checks
+  std::size_t bytes = 0;  // Its size, plus the cost of its schema checks expressed in bytes.
   MonotonicTime added;
   MonotonicTime deadline;
   OutcomeHandler done;  // It is called exactly once, and must not call the queues.
@@ -24,22 +25,24 @@ struct QueuedWrite {
 class WriteQueues {
  public:
   explicit WriteQueues(const PendingOptions& options) : operations_{options} {}
-  // Queued writes are answered with not_ready.
+  // Completes all queued writes with not_ready.
   ~WriteQueues();
   WriteQueues(const WriteQueues&) = delete;
   WriteQueues& operator=(const WriteQueues&) = delete;
 
-  // The writes that have left their queues.
+  // Returns the writes that have left their queues.
   PendingOperations& operations() { return operations_; }
 
-  // Whether new requests of this class should be rejected. add() accepts them all the same.
+  // Returns whether further requests of this class should be rejected. add() accepts them
+  // regardless.
   bool is_full(WriteClass write_class) const;
   void add(WriteClass write_class, QueuedWrite write, MonotonicTime now);
-  // Moves writes to operations(). Call it before each series of next_batch().
+  // Moves writes to operations(). Call it before each series of PendingOperations::next_batch()
+  // calls.
   void release(MonotonicTime now);
   void leader_changed(bool has_leader, MonotonicTime now);
-  // As PendingOperations::expire(). A write that is still queued ends with busy, or with not_ready
-  // if there is no leader.
+  // Works like PendingOperations::expire(). A write that is still queued fails with busy, or with
+  // not_ready if there is no leader.
   std::size_t expire(MonotonicTime now);
 
   std::size_t waiting() const;
@@ -49,24 +52,26 @@ class WriteQueues {
     WritePace pace;
     std::deque<QueuedWrite> writes = {};
   };
-  // A write's part of the window.
+  // The share of its class's window that one sent write occupies.
   struct Slot {
     WritePace* pace = nullptr;
     std::size_t work = 0;
     MonotonicTime sent_at;
-    std::uint64_t sequence_end = 0;  // of an abandoned write: its batch has a lower number
+    // For an abandoned write, an upper bound (exclusive) on its batch's sequence number.
+    std::uint64_t sequence_end = 0;
   };
   void send(WritePace& pace, QueuedWrite write, MonotonicTime now);
   void free_slots(MonotonicTime now);
 
-  // In the order of WriteClass. Under overload, the classes share the log in proportion to their
-  // smallest windows.
+  // The queues, in the order of WriteClass. Under overload, the classes share the log in proportion
+  // to their minimum windows.
   std::array<Queue, write_classes> queues_{
       {{WritePace{256, 512}}, {WritePace{128, 64}}, {WritePace{128, 64}}, {WritePace{256, 512}}}};
-  std::deque<Slot> applied_;    // since the last release()
-  std::deque<Slot> abandoned_;  // Their clients have left, but the log may still hold them.
+  std::deque<Slot> applied_;    // The writes applied since the last release().
+  std::deque<Slot> abandoned_;  // The writes that timed out, but that may still be in the log.
   bool has_leader_ = false;
-  PendingOperations operations_;  // last, because its destructor calls the handlers
+  // Declared last, because its destructor calls handlers that use the fields above.
+  PendingOperations operations_;
 };
 
 }  // namespace mainstay::requests

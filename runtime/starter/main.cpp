@@ -1,6 +1,7 @@
-// mainstayd as packages install it: starts the release that the node is to run, and is gone then.
-// The releases lie in `../lib/mainstay/releases`; the node's data directory says which one
-// (runtime/upgrade/releases.hpp), and the newest runs where it says nothing.
+// The `mainstayd` launcher that packages install. It selects the release that the node must run,
+// and replaces itself with that release's program. The releases are in `../lib/mainstay/releases`.
+// A file in the node's data directory selects one (runtime/upgrade/releases.hpp), and the default
+// is the newest.
 #include <cstdlib>
 
 #include "runtime/base/journal.hpp"
@@ -34,8 +35,9 @@ bool is_in_use(const sys::Path& directory) {
   return !lock && lock.error().code == Errc::conflict;
 }
 
-// The release for this start. One on trial must accept the configuration first, since whoever
-// starts nodes gives up on one that does not.
+// Returns the release for this start. A release on trial after an upgrade must first accept the
+// configuration, because the service manager does not restart a node that exits with a
+// configuration error.
 std::string choose(const sys::Path& releases, const std::vector<std::string>& installed,
                    const sys::Path& file, const std::vector<std::string>& arguments) {
   const std::string boot = upgrade::boot_of_host();
@@ -46,7 +48,9 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
     const auto good =
         upgrade::check_start(upgrade::program_of(releases, release),
                              upgrade::program_of(releases, choice.settled), arguments);
-    if (good && !*good) return release;  // which says what is wrong: that is no start of it
+    // The settled release rejects the configuration too. The trial release will report the error,
+    // and this does not count as one of its starts.
+    if (good && !*good) return release;
     if (!good) {
       upgrade::take_back(choice, good.error().message);
       release = upgrade::next_start(choice, installed, boot);
@@ -94,7 +98,8 @@ int main(int argc, char** argv) {
     report(LogLevel::error, "no release is installed in " + releases.string());
     return EXIT_FAILURE;
   }
-  // What cannot be read here, the newest release explains; so does it help and versions.
+  // If the command line cannot be parsed, the newest release runs and reports the error. It also
+  // handles the help and version options.
   const auto asked =
       config::parse_command_line(arguments, config::process_environment(), installed.back());
   std::string release = installed.back();

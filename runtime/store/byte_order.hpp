@@ -1,5 +1,5 @@
-// Numbers in stored bytes: little-endian in values, big-endian in keys that sort. For
-// runtime/store and runtime/backup.
+// Encodes and decodes numbers in stored bytes. Values are little-endian, and keys are big-endian so
+// that they sort correctly. runtime/store and runtime/backup use these functions.
 #pragma once
 
 #include <cstdint>

@@ -23,7 +23,8 @@ namespace {
 constexpr std::size_t inbox_bytes_max = 16 * limits::mib;
 constexpr std::uint8_t tracked_tables = static_cast<std::uint8_t>(Table::expiry) + 1;
 
-// Reads notes from the front. The file is this process's own, so a short one is merely unusable.
+// Parses notes sequentially. A truncated file only makes the notes unusable, and is not treated as
+// corruption of the store.
 class NoteReader {
  public:
   explicit NoteReader(std::string_view notes) : rest_{notes} {}
@@ -61,7 +62,7 @@ bool read_noted_rows(std::string_view notes, std::vector<ChangedRow>& rows) {
   return !in.is_damaged();
 }
 
-// The first note of a row tells what it was before all of them.
+// Keeps the first note of each row, which describes the row before all of its changes.
 void keep_first_notes(std::vector<ChangedRow>& rows) {
   std::stable_sort(rows.begin(), rows.end(), [](const ChangedRow& a, const ChangedRow& b) {
     return std::tie(a.table, a.key) < std::tie(b.table, b.key);
@@ -121,7 +122,8 @@ std::optional<ChangedRows> ChangeTracker::between(Index from, Index to) {
     if (!notes) return std::nullopt;
     changed.notes = std::make_unique<std::string>(*std::move(notes));
   }
-  // A snapshot from the leader, or a flush that began before the tracker, leaves a gap.
+  // The notes have a gap if a snapshot was installed, or if a flush began before the tracker was
+  // created.
   Index reached = from;
   for (NoteReader in{*changed.notes}; in.has_more() && reached < to;) {
     const auto before = in.number<Index>();
@@ -155,7 +157,7 @@ bool ChangeTrackers::begin(Index applied) {
   return !receivers_.empty();
 }
 
-// An unreadable row gets a wrong note, which the backup finds when it checks the state hash.
+// An unreadable row gets a wrong hash, which the backup detects when it checks the state hash.
 void ChangeTrackers::note(std::uint8_t table, std::string_view key, std::string_view old) {
   rows_ += static_cast<char>(table);
   append_little(rows_, static_cast<std::uint16_t>(key.size()));

@@ -1,6 +1,6 @@
-// Notes which rows of the record store change, so that a differential backup reads only those. The
-// flusher hands its notes over in memory, and the owner of a tracker moves them to a file without a
-// name. They do not survive a restart.
+// Tracks which rows of the record store change, so that a differential backup reads only these
+// rows. The flusher passes a note for each change in memory, and the tracker's owner moves the
+// notes to an unlinked temporary file. The notes do not survive a restart. Their format is:
 //
 //   notes := flush …
 //   flush := entry before:u64 ∙ last entry:u64 ∙ bytes of the rows:u64 ∙ row …
@@ -23,60 +23,64 @@ namespace mainstay::store {
 
 struct ChangeInbox;
 
-// A row that was written or erased, and what it was before.
+// A row that was written or erased, with the size and hash of its previous value.
 struct ChangedRow {
   std::uint8_t table = 0;
-  std::uint32_t old_bytes = 0;  // of the value; 0: the row did not exist
+  std::uint32_t old_bytes = 0;  // 0 if the row did not exist.
   std::string_view key;
-  Hash128 old_hash{};  // its part in the state hash
+  Hash128 old_hash{};  // The old row's contribution to the state hash.
 };
 
 struct ChangedRows {
-  std::vector<ChangedRow> rows;        // each once, in the order of their tables and keys
-  std::unique_ptr<std::string> notes;  // holds the keys
+  std::vector<ChangedRow> rows;        // Each row appears once, sorted by table and key.
+  std::unique_ptr<std::string> notes;  // Owns the memory of the rows' keys.
 };
 
-// Any thread. A tracker that fails or reaches its limit stops for good, and frees its space.
+// Thread-safe. A tracker that fails or reaches its size limit stops permanently and frees its
+// space.
 class ChangeTracker {
  public:
-  // Tracks the flushes that begin from now on. `file` is created and removed at once.
+  // Tracks all flushes that begin after this call. `file` is created and immediately unlinked.
   ChangeTracker(RecordStore& records, const sys::Path& file, std::uint64_t bytes_max);
 
-  // Moves the notes from memory to the file. To be called every second or so.
+  // Moves the notes from memory to the file. Call it about once a second.
   void flush();
   bool is_running() const;
-  // The rows that the entries after `from`, up to `to`, have changed. Both entries must be those of
-  // LiveRows. Empty if not all of these changes were tracked.
+  // Returns the rows that the log entries after `from`, up to and including `to`, have changed.
+  // Both indexes must come from a LiveRows object. Returns nullopt if some of these changes were
+  // not tracked.
   std::optional<ChangedRows> between(consensus::Index from, consensus::Index to);
 
  private:
   void stop();
 
   const std::uint64_t bytes_max_;
-  mutable std::mutex mutex_;            // guards what follows
-  std::shared_ptr<ChangeInbox> inbox_;  // null once stopped
+  mutable std::mutex mutex_;            // Guards the following fields.
+  std::shared_ptr<ChangeInbox> inbox_;  // Null once the tracker has stopped.
   sys::File file_;
   std::uint64_t bytes_ = 0;
 };
 
-// The flusher's side: all trackers of one store. Private to runtime/store.
+// The flusher's interface to all trackers of one store. It is private to runtime/store.
 class ChangeTrackers {
  public:
-  // Any thread.
+  // May be called from any thread.
   void add(std::weak_ptr<ChangeInbox> inbox);
 
-  // `applied`: the last entry before the flush. Returns whether any tracker wants notes.
+  // Begins a flush. `applied` is the last entry before the flush. Returns whether any tracker needs
+  // notes.
   bool begin(consensus::Index applied);
   // `old` is empty if the row did not exist.
   void note(std::uint8_t table, std::string_view key, std::string_view old);
-  // Before the last commit of the flush, so that the notes of every copy are there.
+  // Must be called before the flush's last commit, so that the notes exist for every state that a
+  // backup can copy.
   void end(consensus::Index applied);
 
  private:
   std::mutex mutex_;  // guards inboxes_
   std::vector<std::weak_ptr<ChangeInbox>> inboxes_;
 
-  // Of the current flush.
+  // The state of the current flush.
   std::vector<std::shared_ptr<ChangeInbox>> receivers_;
   consensus::Index before_ = 0;
   std::string rows_;

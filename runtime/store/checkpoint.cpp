@@ -20,7 +20,8 @@ namespace {
 constexpr std::uint32_t slot_version = 2;
 constexpr std::size_t slot_header_bytes = 24;
 constexpr std::size_t header_pages = 2;
-// Each piece is a round trip to the disk, however few of its pages were written.
+// The file is written back in few, large pieces, because each piece costs a round trip to the disk
+// however few of its pages are dirty.
 constexpr std::uint64_t write_back_bytes_min = 1 << 20;
 constexpr std::uint64_t write_back_pieces_max = 256;
 constexpr std::size_t page_bytes_max = 64 * 1024;
@@ -71,7 +72,7 @@ Result<std::optional<Slot>> newest_slot(const SealedFile& file) {
   TRY_ASSIGN(const std::string content, file.read());
   std::optional<Slot> newest;
   for (const std::uint64_t offset : {std::uint64_t{0}, slot_bytes}) {
-    if (content.size() < offset + slot_bytes) break;  // cut off
+    if (content.size() < offset + slot_bytes) break;  // The file is truncated.
     auto slot = decode_checkpoint_slot(std::string_view{content}.substr(offset, slot_bytes));
     if (slot && (!newest || slot->sequence > newest->sequence)) newest = std::move(slot);
   }
@@ -88,9 +89,9 @@ Result<void> write_slot(SealedFile& file, std::uint64_t sequence, const std::str
   return file.sync();
 }
 
-// What the page cache shows of it may be all there is, if the flush of an earlier life failed: such
-// bytes count as written, and a flush alone would not write them. From here on the pages of the
-// older checkpoint are used again, so this one must be on the disk first.
+// Rewrites the slot to make sure that it is on disk. If a sync failed in an earlier process, the
+// slot may exist only in the page cache. The kernel then treats it as clean, so another sync alone
+// would not write it. The slot must be durable before the pages of the older checkpoint are reused.
 Result<void> write_again(SealedFile& file, const Slot& slot) {
   return write_slot(file, slot.sequence, encode(slot));
 }
@@ -101,7 +102,8 @@ Result<void> put_back(const std::filesystem::path& directory, const Slot& slot) 
   return data.sync();
 }
 
-// All at once, the pages would stand before the journal's next frames in the disk's queue.
+// Writes the dirty pages in pieces. If all were submitted at once, they would delay the journal's
+// next writes in the disk's queue.
 Result<void> write_back(const lmdb::Env& env) {
   TRY_ASSIGN(const sys::File data,
              sys::File::open(env.directory() / "data.mdb", sys::File::Mode::read));
@@ -169,8 +171,8 @@ Result<CheckpointedEnv::Pin> CheckpointedEnv::pin_now() const {
 Result<void> CheckpointedEnv::start(std::string_view note, Haste haste) {
   ASSERT(!running());
   ASSERT(note.size() <= checkpoint_note_bytes_max);
-  // The new reader comes before the old one goes: there is no moment at which neither checkpoint is
-  // pinned.
+  // The previous read transaction is released only in finish(), so at every moment at least one
+  // checkpoint's pages are protected.
   TRY_ASSIGN(next_pin_, pin_now());
   next_note_ = note;
   Slot slot;
@@ -186,8 +188,8 @@ Result<void> CheckpointedEnv::start(std::string_view note, Haste haste) {
   return background_ ? Result<void>{} : finish();
 }
 
-// Runs in the flushing thread: touches only what start() and the owner's calls leave alone until
-// finish().
+// Runs on the flushing thread. It may use only the fields that the owner does not touch between
+// start() and finish().
 Result<void> CheckpointedEnv::flush(std::uint64_t sequence, const std::string& slot) {
   if (!MUTANT(checkpoint_not_synced)) {
     if (background_) TRY(write_back(env_));
@@ -195,7 +197,8 @@ Result<void> CheckpointedEnv::flush(std::uint64_t sequence, const std::string& s
       return Failure{lmdb::error_of(code, "sync", env_.directory())};
   }
   if (file_) return write_slot(*file_, sequence, slot);
-  // The first one takes its name when it is whole: half a file would be taken for a damaged one.
+  // The first checkpoint file is renamed into position only when it is complete, because a partial
+  // file would be treated as corrupted.
   const auto path = env_.directory() / checkpoint_name;
   auto begun = path;
   begun += ".tmp";

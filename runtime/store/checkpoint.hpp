@@ -1,24 +1,27 @@
-// An LMDB environment whose commits wait for no disk: it opens as it was at its last checkpoint,
-// and its owner replays the rest (records from the replicated log, the log from its journal).
-// Private to runtime/store.
+// An LMDB environment whose commits do not wait for the disk. It reopens in the state of its last
+// checkpoint, and its owner replays the later changes. The record store replays the Raft log, and
+// the log store replays its journal. This header is private to runtime/store.
 //
-// How: the environment runs with MDB_NOSYNC. A checkpoint syncs it, keeps a durable copy of its two
-// header pages beside it, and holds a read transaction of that moment until the next one, so that
-// LMDB re-uses no page those headers lead to. Opening puts the copied headers back first: whatever
-// reached the disk of later commits, in whatever order, is unreachable then.
-// docs/decisions/0007-checkpoints.md argues it.
+// The environment runs with MDB_NOSYNC. A checkpoint syncs it and stores a durable copy of LMDB's
+// two header pages in a separate file. It also holds a read transaction until the next checkpoint,
+// so that LMDB reuses no page that these headers refer to. Opening first restores the copied
+// headers. Any pages of later commits that reached the disk are then unreachable. The reasoning is
+// in docs/decisions/0007-checkpoints.md.
 //
-// File "checkpoint": sealed sectors (sealed_file.hpp), the first half of them one slot and the
-// other half another, written in turn; the valid one with the higher sequence counts.
-//   slot := crc32c:u32 (of all that follows) ∙ version:u32 = 2 ∙ sequence:u64 ∙ page_bytes:u32 ∙
-//   note_bytes:u32 ∙ note ∙ header pages Little-endian. `note` is the owner's: where to replay
-//   from.
-// A slot that is not valid although its sectors are sealed was being written when the power went;
-// the other one is whole then, and nothing it leads to was used again. A broken seal is damage, and
-// the file is refused: the slot it stands in may have been the newer one, and behind the older one
-// pages were used again since.
+// The file "checkpoint" consists of checksummed sectors (sealed_file.hpp). Its two halves are
+// slots, which are written alternately. The valid slot with the higher sequence number is used.
+// Numbers are little-endian, and `note` is the owner's record of where to replay from.
 //
-// Owner: the one thread that writes to the environment. Any thread may read through env().
+//   slot := crc32c:u32 (of the rest) ∙ version:u32 = 2 ∙ sequence:u64 ∙ page_bytes:u32 ∙
+//           note_bytes:u32 ∙ note ∙ header pages
+//
+// If a slot is invalid although all sector checksums match, a power failure interrupted its write.
+// The other slot is then intact, and none of its pages has been reused. A wrong sector checksum
+// means corruption, and the whole file is rejected. The corrupted slot may have been the newer
+// slot, in which case pages of the older slot may have been reused.
+//
+// The single thread that writes to the environment owns this object. Any thread may read through
+// env().
 #pragma once
 
 #include <cstdint>
@@ -38,7 +41,8 @@ inline constexpr const char* checkpoint_name = "checkpoint";
 inline constexpr std::uint64_t checkpoint_slot_sectors = 512;
 inline constexpr std::size_t checkpoint_note_bytes_max = 4096;
 
-// Whose checkpoint files these are, beside the two of the journal (0 and 1).
+// Identify the owner and the purpose of a checkpoint file in its sector checksums. The numbers 0
+// and 1 are used by the two journal files.
 inline SealedFile::Place log_checkpoint_of(Incarnation owner) {
   return {owner.value, 2};
 }
@@ -52,16 +56,17 @@ struct CheckpointSlot {
   std::string pages;
 };
 std::string encode(const CheckpointSlot& slot);
-// Nothing: never written, or torn.
+// Returns nullopt if the slot was never written, or only partly.
 std::optional<CheckpointSlot> decode_checkpoint_slot(std::string_view bytes);
 
 class CheckpointedEnv {
  public:
-  // Opens as of the last checkpoint. Without a checkpoint file the environment is taken as it is:
-  // new, or a synced copy put in place; the caller takes a first checkpoint. `options.flags` need
-  // not say MDB_NOSYNC. `background`: flushes run in a thread of their own, so that commits go on
-  // meanwhile; otherwise start() flushes before it returns. `place`: whose checkpoint file it is,
-  // another one's is refused. Errors: corrupt when a seal is broken or no slot is valid, io_error.
+  // Opens the environment in the state of its last checkpoint. Without a checkpoint file, the
+  // environment is used as it is, so it must be new or a synced copy. The caller must then take a
+  // first checkpoint. MDB_NOSYNC is added to `options.flags`. If `background` is set, checkpoints
+  // are flushed on a separate thread while commits continue. Otherwise start() flushes before it
+  // returns. `place` identifies the owner, and another owner's checkpoint file is rejected. Errors:
+  // corrupt (a wrong sector checksum, or no valid slot), io_error.
   static Result<CheckpointedEnv> open(const lmdb::EnvOptions& options, SealedFile::Place place,
                                       bool background);
 
@@ -73,21 +78,22 @@ class CheckpointedEnv {
   lmdb::Env& env() { return env_; }
   const lmdb::Env& env() const { return env_; }
 
-  // The note of the newest durable checkpoint; nothing before the first.
+  // Returns the note of the newest durable checkpoint, or nullopt before the first checkpoint.
   const std::optional<std::string>& note() const { return note_; }
 
-  // Begins to make everything committed so far durable, under `note`. After any error the
-  // environment must not be used any more. REQUIRES: no write transaction is open; none is
-  // running(); note.size() <= checkpoint_note_bytes_max. With `at_leisure` a flush in the
-  // background lets all other requests to the disk go first: for who will not wait for it.
+  // start() begins a checkpoint of everything committed so far, and stores `note` with it. With
+  // `at_leisure`, a background flush has the lowest disk priority, which suits a caller that will
+  // not wait for it. After any error, the environment must not be used. REQUIRES: no write
+  // transaction is open, !running(), and note.size() <= checkpoint_note_bytes_max.
   enum class Haste : std::uint8_t { soon, at_leisure };
   Result<void> start(std::string_view note, Haste haste = Haste::soon);
   bool running() const { return flushing_.valid(); }
-  // Takes note of a flush that has ended meanwhile. Returns whether none is running any more.
+  // Completes the running checkpoint if its flush has ended. Returns true if no checkpoint is
+  // running afterwards.
   Result<bool> poll();
-  // Waits for the one that runs, if any.
+  // Waits for the running checkpoint, if there is one.
   Result<void> finish();
-  // start() and finish(): durable when it returns.
+  // Takes a checkpoint, which is durable when the call returns.
   Result<void> checkpoint(std::string_view note);
 
   void close();
@@ -103,13 +109,14 @@ class CheckpointedEnv {
 
   lmdb::Env env_;
   SealedFile::Place place_;
-  std::optional<SealedFile> file_;  // none before the first checkpoint
+  std::optional<SealedFile> file_;  // Empty before the first checkpoint.
   bool background_ = false;
   std::uint64_t sequence_ = 0;
   std::optional<std::string> note_;
+  // The read transaction that protects the pages of the last checkpoint.
   Pin pin_;
 
-  // Of the checkpoint that runs.
+  // The state of the running checkpoint.
   std::future<Result<void>> flushing_;
   std::string next_note_;
   Pin next_pin_;

@@ -1,10 +1,11 @@
-// After a crash the records return to their last checkpoint, and the log does not say which later
-// entries were committed. A leader that lacks these entries could then replace them unnoticed. The
-// file commit-note.txt therefore names the last applied entry:
+// Records the last applied log entry in the file commit-note.txt. After a crash, the records return
+// to their last checkpoint, and the log does not show which later entries were committed. Without
+// the note, a leader that lacks these entries could replace them undetected.
 //
-//   note := incarnation " " index " " term " " crc32c "\n"     All numbers are hexadecimal.
+//   note := incarnation " " index " " term " " crc32c newline     All numbers are hexadecimal.
 //
-// The file is never synced, and it is used only if it matches the log. A node works without it.
+// The file is never synced, and it is used only if it matches the log. A node also works without
+// it.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,7 @@
 
 namespace mainstay::store {
 
-// Used by the applying thread.
+// Writes the note. Only the applying thread uses this class.
 class CommitNote {
  public:
   explicit CommitNote(const NodeStore& store);
@@ -26,7 +27,8 @@ class CommitNote {
   std::optional<sys::File> file_;  // Empty if the file cannot be opened.
 };
 
-// Whether this incarnation has ever applied a committed entry. The store need not open.
+// Returns whether this incarnation has ever applied a committed entry. It works without opening the
+// store.
 bool has_noted_commit(const sys::Path& directory, Incarnation incarnation);
 
 // Applies the log up to the noted entry, durably. REQUIRES: nothing else applies entries yet.

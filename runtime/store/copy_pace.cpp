@@ -10,10 +10,12 @@ namespace mainstay::store {
 
 namespace {
 
-// The applied index also stands still while the applier works on a large batch.
+// Clients count as writing for this long after the applied index last moved, because the index also
+// stands still during a large batch.
 constexpr Millis counts_as_written_for{500};
 constexpr int looks_averaged = 32;
-// A thread that has a processor to itself waits for a much smaller part of its running time.
+// The CPUs are contended if the thread waits for more than an eighth of its running time. With a
+// CPU to itself, it waits far less.
 constexpr int waiting_divisor = 8;
 
 }  // namespace

@@ -1,7 +1,7 @@
-// Slows down a thread that copies the records, for a backup or for another node, while clients
-// write and the processors are all busy. A low priority is not enough, because it does not count
-// between processes in different scheduling groups, and because the copy also slows the node's
-// other threads through the caches. With a free processor, the copy runs at full speed.
+// Throttles a thread that copies the records, for a backup or for another node, while clients are
+// writing and all CPUs are busy. A low thread priority is not enough. It has no effect between
+// processes in different scheduling groups, and the copy also slows the node's other threads by
+// evicting CPU caches. If a CPU is free, the copy runs at full speed.
 #pragma once
 
 #include <cstdint>
@@ -12,32 +12,34 @@
 
 namespace mainstay::store {
 
-// One object serves one copy.
+// Each copy needs its own object.
 class CopyPace {
  public:
   static constexpr Millis work_time{4};
-  static constexpr int rest_factor = 7;  // The copy then takes an eighth of a processor.
+  static constexpr int rest_factor = 7;  // The copy then uses an eighth of a CPU.
   static constexpr Millis rest_max{250};
-  static constexpr Millis unpaced_time{250};  // A small copy never rests.
+  // A copy that finishes within this CPU time is never throttled.
+  static constexpr Millis unpaced_time{250};
 
-  // The cluster lacks a replica until such a copy ends, so it takes a third of a processor.
+  // Returns the pace for a copy to another node. It may use a third of a CPU, because the cluster
+  // lacks a replica until it ends.
   static CopyPace for_replica() {
     CopyPace pace;
     pace.rest_factor_ = 2;
     return pace;
   }
 
-  // Call it often, always on the same thread. Sleeps when the copy should rest. `applied` is the
-  // node's applied index.
+  // Sleeps if the copy must be throttled. Call it often, and always on the same thread. `applied`
+  // is the node's applied index.
   void rest_if_busy(std::uint64_t applied);
 
-  // The decision without the clock: how long to rest after the work since the previous call.
+  // Returns how long to sleep for the work done since the previous call. It reads no clock itself.
   Micros rest_after(const sys::ThreadTimes& times, std::uint64_t applied, MonotonicTime now);
 
  private:
   int rest_factor_ = rest_factor;
   std::optional<sys::ThreadTimes> previous_;
-  sys::ThreadTimes recent_;  // sums in which older work counts less
+  sys::ThreadTimes recent_;  // Exponentially decaying sums of the thread's times.
   Micros worked_{0};
   std::uint64_t applied_ = 0;
   MonotonicTime written_until_;

@@ -1,5 +1,5 @@
-// Damage as an error, for work on a store that no node runs on: that work ends, not the process.
-// Private to runtime/store.
+// Turns a fatal storage error into an ordinary error, for offline work on a store that no node is
+// using. That work then fails, but the process continues. This header is private to runtime/store.
 #pragma once
 
 #include "runtime/store/fatal.hpp"
@@ -14,7 +14,8 @@ inline FatalHandler throw_damage() {
   return [](const Error& error) { throw DamageMet{error}; };
 }
 
-// What `work` returns, or the damage that a store with such a handler met in it.
+// Returns the result of `work`, or the fatal error of a store that uses throw_damage() as its
+// handler.
 template <class Work>
 auto or_damage(const Work& work) -> decltype(work()) {
   try {

@@ -114,12 +114,13 @@ Result<void> settle_records(const RecordStoreOptions& options, Index log_start) 
   const path& directory = options.data_directory;
   const bool staged = present(directory / next_records_name);
   if (!present(directory / records_name)) {
-    // Between the two renames of a switch; the log had restarted before it began.
+    // The crash came between the two renames of switch_records(), after the log had already been
+    // reset to the snapshot.
     if (!staged) return missing(directory / records_name);
     return switch_records(directory);
   }
-  // Without it the environment would be taken as it is, in part from before a power cut and in part
-  // from behind it.
+  // Without its checkpoint file, the environment would be opened as it is, and could mix pages from
+  // before and after a power failure.
   if (!present(directory / records_name / checkpoint_name))
     return missing(directory / records_name / checkpoint_name);
   TRY_ASSIGN(const Index applied, applied_of(options, records_name));

@@ -1,5 +1,5 @@
-// The data directory as a whole: its parts, and the changes that touch more than one of them.
-// Private to runtime/store.
+// Operations on a node's data directory as a whole, which affect more than one of its parts (log,
+// records, snapshots). This header is private to runtime/store.
 #pragma once
 
 #include "runtime/store/identity.hpp"
@@ -10,32 +10,33 @@
 namespace mainstay::store {
 
 inline constexpr const char* evidence_name = "evidence";
-using sys::lock_name;  // programs made for release 0.5.0 find it here
-// There while a restore writes (row_import.hpp): what lies beside it is half made.
+using sys::lock_name;  // Programs written for release 0.5.0 expect this name here.
+// This file exists while a restore is writing (row_import.hpp). It marks the directory as
+// incomplete.
 inline constexpr const char* restoring_name = "restoring";
 
-// What the parts of a node's directory are made and opened with.
+// Return the options with which the log store and the record store are created and opened.
 LogStoreOptions log_options_of(const StoreOptions& options, const Identity& identity);
 RecordStoreOptions record_options_of(const StoreOptions& options, const Identity& identity);
 
-// A directory without identity.json must be empty of data. Errors: corrupt.
+// Checks that a directory without identity.json contains no data. Errors: corrupt.
 Result<void> check_fresh(const std::filesystem::path& directory);
 
-// Removes what backup services were writing when the last process ended: copies of all records may
-// be among it. Their digests stay.
+// Removes the temporary files that backup services were writing when the last process ended. These
+// can include a copy of all records. The digest files are kept.
 void clear_backups(const std::filesystem::path& directory);
 
-// Removes what an interrupted initialisation may have left. Phase `initialising` only.
+// Removes the remains of an interrupted initialisation. REQUIRES: the phase is `initialising`.
 Result<void> clear_parts(const std::filesystem::path& directory);
 
-// Moves log and records of the given incarnation below evidence/ and forgets older evidence and all
-// snapshots. Phase `starting_over` only; repeatable.
+// Moves the log and the records of this incarnation into evidence/, and deletes older evidence and
+// all snapshots. It is safe to repeat after a crash. REQUIRES: the phase is `starting_over`.
 Result<void> move_to_evidence(const std::filesystem::path& directory, Incarnation incarnation,
                               const std::string& reason);
 
-// Finishes or discards an installation of a snapshot that a crash interrupted: the log's start
-// decides. Neither directory may be open. Errors: corrupt when a part is missing or the records are
-// older than the log's start.
+// Finishes or discards a snapshot installation that a crash interrupted. It is finished if the log
+// already starts at that snapshot. Neither records directory may be open. Errors: corrupt if a part
+// is missing, or if the records end before the log starts.
 Result<void> settle_records(const RecordStoreOptions& options, consensus::Index log_start);
 
 }  // namespace mainstay::store

@@ -58,7 +58,8 @@ Result<void> EarlierRows::update(const std::string& position) {
   return status_;
 }
 
-// Only the first note of a row after the moment counts.
+// Only the first note of a row after `moment_` is kept, because it has the value that the copy
+// needs.
 void EarlierRows::take_notes() {
   std::vector<Note> notes;
   {
@@ -77,7 +78,8 @@ void EarlierRows::take_notes() {
   if (auto moved = move_to_file(); !moved) discard(std::move(moved).error());
 }
 
-// A node clears backups/ when it starts, so a crash in this function leaves nothing behind.
+// The file is created in backups/, which a node clears when it starts. A crash in this function
+// therefore leaves no permanent file.
 Result<void> EarlierRows::open_file() {
   static std::atomic<std::uint64_t> files{0};
   const sys::Path directory = options_.data_directory / "backups" / fmt::format("{}.rows", ++files);
@@ -90,7 +92,7 @@ Result<void> EarlierRows::open_file() {
   return {};
 }
 
-// Each row can make LMDB copy a page, so the transactions are short.
+// The transactions are short, because each row can make LMDB copy a page.
 Result<void> EarlierRows::move_to_file() {
   constexpr std::size_t rows_per_commit = 1024;
   TRY_ASSIGN(const std::uint64_t free, options_.free_bytes(options_.data_directory));

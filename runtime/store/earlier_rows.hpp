@@ -1,6 +1,6 @@
-// The values that rows had when a copy of the records began, for the rows that have changed since
-// (frozen_rows.hpp). They are kept in memory, and beyond a limit in a file without a name. Private
-// to runtime/store. Thread-safe.
+// Stores the values that rows had when a copy of the records began, for the rows that have changed
+// since (frozen_rows.hpp). They are kept in memory up to a limit, and then in an unlinked temporary
+// file. The class is thread-safe and private to runtime/store.
 #pragma once
 
 #include <cstddef>
@@ -22,23 +22,25 @@ inline std::string row_name(std::uint8_t table, std::string_view key) {
 class EarlierRows {
  public:
   struct Row {
-    std::string name;   // the table's number as one byte, and then the key
-    std::string value;  // empty if the row did not exist
+    std::string name;   // The table's number as one byte, followed by the key.
+    std::string value;  // Empty if the row did not exist.
   };
 
   EarlierRows(const RecordStoreOptions& options, std::size_t memory_bytes)
       : options_{options}, memory_bytes_{memory_bytes} {}
 
-  // The flusher is about to change `row`, in a flush that follows the entry `after`. This
-  // waits for the reader or the disk only if the reader has left `memory_bytes` of notes unread.
+  // Records the value of `row` before the flusher changes it, in a flush that follows the log entry
+  // `after`. The call blocks on the reader or the disk only if more than `memory_bytes` of notes
+  // are unprocessed.
   void note(consensus::Index after, Row row);
-  // Frees everything. From now on, update() and first_from() return `why`.
+  // Frees all storage. Afterwards, update() and first_from() return `why`.
   void cancel(Error why);
 
-  // The copy shows the state after the entry `moment`, at which each table ended with this name.
+  // Starts the copy of the state after the log entry `moment`. `last_names` holds the name of each
+  // table's last row in that state.
   void begin(consensus::Index moment, std::vector<std::string> last_names);
-  // Takes in the flusher's notes, and forgets the rows before `position`.
-  // Errors: storage_full; io_error.
+  // Processes the flusher's notes, and discards the rows before `position`, which the copy has
+  // passed. Errors: storage_full, io_error.
   Result<void> update(const std::string& position);
   Result<std::optional<Row>> first_from(const std::string& name);
 
@@ -56,18 +58,18 @@ class EarlierRows {
   const RecordStoreOptions& options_;
   const std::size_t memory_bytes_;
 
-  std::mutex notes_mutex_;  // guards the next two members
+  std::mutex notes_mutex_;  // Guards the next two fields.
   std::vector<Note> notes_;
   std::size_t note_bytes_ = 0;
 
-  std::mutex mutex_;  // guards the rest, and is locked first
+  std::mutex mutex_;  // Guards the remaining fields. It must be locked before `notes_mutex_`.
   Result<void> status_;
   std::optional<consensus::Index> moment_;
   std::vector<std::string> last_names_;
   std::string position_;
   std::map<std::string, std::string> rows_;
   std::size_t row_bytes_ = 0;
-  lmdb::Env file_;  // Its value of a row is older than the one in `rows_`.
+  lmdb::Env file_;  // If a row is both here and in `rows_`, the value here is older and applies.
   MDB_dbi table_ = 0;
 };
 

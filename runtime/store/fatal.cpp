@@ -10,7 +10,7 @@
 namespace mainstay::store {
 
 FatalHandler stop_process(std::filesystem::path data_directory) {
-  // Damage that LMDB meets in its memory maps is returned by no function.
+  // A fault in one of LMDB's memory maps raises a signal instead of returning an error.
   if (!data_directory.empty()) sys::note_map_faults(data_directory / damage_note_name);
   return [directory = std::move(data_directory)](const Error& error) {
     if (error.code == Errc::wrong_version) {

@@ -1,5 +1,5 @@
-// What happens when the disk lies (promise P7): the process stops. The simulator replaces the
-// handler to stop only the simulated node.
+// Handles fatal storage errors, such as corrupted data or a failed write, by stopping the process
+// (P7 in docs/guarantees.md). The simulator replaces the handler, to stop only the simulated node.
 #pragma once
 
 #include <filesystem>
@@ -9,18 +9,17 @@
 
 namespace mainstay::store {
 
-// Must not return: ends the process, or throws in the simulator.
+// A handler must not return. It ends the process or throws.
 using FatalHandler = std::function<void(const Error&)>;
 
-// The process cannot go on from what it stores, and a later release can: its exit code. The data
-// are whole.
+// The exit code if the stored data is intact, but only a later release can use it.
 inline constexpr int later_release_needed = 76;
 
-// In the data directory: the last process met damage, and what it was.
+// This file in the data directory describes the corruption that stopped the last process.
 inline constexpr const char* damage_note_name = "damaged.txt";
 
-// Logs the error and ends the process at once, without destructors. Damage is noted in the data
-// directory, if it is given, for the next start.
+// Returns a handler that logs the error and ends the process immediately, without running
+// destructors. If `data_directory` is given, it also records corruption there for the next start.
 FatalHandler stop_process(std::filesystem::path data_directory = {});
 
 }  // namespace mainstay::store

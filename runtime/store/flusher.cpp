@@ -12,20 +12,23 @@ namespace mainstay::store {
 
 namespace {
 
-// The list of the pages that such a piece frees fits into one page. For a longer list, LMDB would
-// have to search for adjacent free pages.
+// With this many rows, the list of pages that a piece frees fits into one page. For a longer list,
+// LMDB would have to search for adjacent free pages.
 constexpr std::size_t flush_piece_rows = 320;
 constexpr std::size_t flush_piece_bytes = limits::mib;
 // The smallest row takes about 64 bytes in memory, and can cost a page on the disk.
 constexpr std::uint64_t disk_bytes_per_table_byte = 64;
-// A table that gains this many keys in each tick stays active for several ticks.
+// A table that gains `busy_keys_per_tick` keys in each tick stays active for up to
+// `active_ticks_max` ticks.
 constexpr std::size_t busy_keys_per_tick = 128, active_ticks_max = 5;
-// A flush without progress then stops the applier, which is how the replica notices a dead disk.
+// If a flush makes no progress for this many ticks, the applier is blocked. This is how the replica
+// detects a failed disk.
 constexpr std::size_t stalled_ticks_max = 2;
-// When scans have stepped over this many erased rows, a flush is cheaper than further scans.
+// Once scans have skipped this many erased rows, a flush is cheaper than further scans.
 constexpr std::size_t erased_passed_min = 32'000, erased_passed_per_key = 4;
-// A checkpoint of fewer rows lets the journal go to the disk first. A larger one would fall behind,
-// pin ever more pages, and end with a flush so large that the journal stalls.
+// A checkpoint below this size runs at low disk priority, so that the journal's writes go first. A
+// larger checkpoint would then lag, pin more and more pages, and end with a flush so large that the
+// journal stalls.
 constexpr std::size_t leisurely_bytes_max = limits::mib;
 constexpr Millis checkpoint_poll_interval{100};
 
@@ -60,16 +63,17 @@ std::size_t Flusher::table_bytes() const {
                   keeps_tables_small_ ? small_table_bytes : fitting_bytes_);
 }
 
-// The second half of the active table opens in step with the flush. An applier that is faster than
-// the disk therefore waits for one piece at a time, and not for a whole table.
+// The second half of the active table becomes available in proportion to the flush's progress. An
+// applier that is faster than the disk therefore waits for one piece at a time, not for a whole
+// table.
 std::size_t Flusher::active_bytes_max() const {
   if (!flush_) return table_bytes();
   const std::size_t half = table_bytes() / 2;
   return half + half * rows_flushed_ / (published_.frozen.table->keys() + 1);
 }
 
-// All nodes apply the same rows. The first table under load has another size on each node, so that
-// they do not flush at the same time.
+// All nodes apply the same rows. The first table under load therefore gets a different size on each
+// node, so that the nodes do not flush at the same time.
 bool Flusher::is_active_full() const {
   const std::size_t early =
       follows_full_table_ ? 0 : phase_of(store_.options.owner.node, table_bytes());
@@ -141,8 +145,8 @@ Result<void> Flusher::tick() {
 
 // --- readers ---
 
-// The transaction began before this call, so it holds nothing newer than the published rows. But it
-// may lack a table that has been retired since.
+// The transaction began before this call, so it contains nothing newer than the published rows. It
+// may, however, lack the rows of a table that has since been flushed and retired.
 Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   const Guard guard{mutex_};
   if (mdb_txn_id(txn.get()) < flushed_commit_) {
@@ -153,7 +157,8 @@ Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   return published_;
 }
 
-// A single view can hold two full tables, and should not slow down the others.
+// The limit is slightly more than two full tables, so that a single view holding two tables does
+// not slow down the other views.
 bool Flusher::may_pin() {
   const Guard guard{mutex_};
   std::size_t pinned = 0;
@@ -181,7 +186,7 @@ Result<void> Flusher::after_flush(const Action& action) {
   return between_flushes(action);
 }
 
-// The tables that are already large still go in pieces.
+// Tables that are already large are first flushed in pieces.
 Result<void> Flusher::with_whole_commits(const Action& action) {
   const auto set = [this](bool small, bool whole) {
     const Guard guard{mutex_};

@@ -1,14 +1,14 @@
-// Takes applied rows from memory to LMDB, and from there to a checkpoint. Private to runtime/store.
-// docs/decisions/0007-checkpoints.md gives the reasons and the limits.
+// Writes applied rows from the memory tables to LMDB, and takes checkpoints of LMDB. This header is
+// private to runtime/store. docs/decisions/0007-checkpoints.md gives the reasons and the limits.
 //
-// The applier writes to the active memory table. When that table is full or due, it is frozen and
-// flushed in pieces (table_flush.hpp), while the applier fills the next one. Readers lay both
-// tables over LMDB, so it does not matter to them how far the flush has come. Everything that uses
+// The applier writes to the active memory table. When that table is full or old enough, it is
+// frozen and flushed in pieces (table_flush.hpp), while the applier fills the next table. Readers
+// overlay both tables on LMDB, so the progress of a flush does not affect them. Any work that uses
 // LMDB alone, such as a checkpoint or a copy, must begin between two flushes.
 //
-// A serving node flushes on a thread of its own. Without that thread, a caller that would have to
-// wait writes the pieces itself. After a failure, nothing is written any more, and every call of
-// the applier returns that error. Other callers get busy, because only the applier stops the node.
+// A serving node flushes on a background thread. Without that thread, a caller that would have to
+// wait writes the pieces itself. After a failure, nothing more is written, and every call from the
+// applier returns that error. Other callers get `busy`, because only the applier may stop the node.
 #pragma once
 
 #include <condition_variable>
@@ -35,51 +35,60 @@ class Flusher {
   Flusher(const Flusher&) = delete;
   Flusher& operator=(const Flusher&) = delete;
 
-  // --- the applier ---
+  // --- Called by the applier ---
 
-  // LMDB was opened with these counters. REQUIRES: all rows are flushed, and no thread runs.
+  // Sets the counters with which LMDB was opened. REQUIRES: all rows are flushed, and the thread is
+  // not running.
   void reset(const record::Counters& counters);
-  // Rows in memory take no disk space yet, so the tables shrink when `bytes` of space get few.
+  // Limits the size of the memory tables to what `bytes` of free disk space can take when they are
+  // flushed.
   void fit_into(std::uint64_t bytes);
 
   struct Room {
     std::shared_ptr<MemoryTable> table;
-    std::size_t bytes_max = 0;  // When the table reaches this size, publish and begin again.
+    std::size_t bytes_max = 0;  // At this size, the applier must call publish() and begin again.
   };
-  // Waits while the flush lags too far behind. The table stays active until publish().
+  // Returns the table to write to, which stays active until publish(). Blocks while the flush lags
+  // too far.
   Result<Room> begin_applying();
   void publish(const record::Counters& counters, const RecordVersion& version);
 
   // Writes all published rows to LMDB.
   Result<void> flush();
-  // The same, and ends the thread. The caller then owns the environment until its next call.
+  // Works like flush(), and also stops the thread. The caller then owns the environment until its
+  // next call.
   Result<void> flush_and_stop();
-  // Call this about once per second. It starts the flush and the checkpoint that are due.
+  // Call this about once per second. It starts a flush and a checkpoint if they are due.
   Result<void> tick();
 
-  // --- any thread; errors: busy if the flush makes no progress ---
+  // --- Called from any thread. Errors: busy if the flush makes no progress. ---
 
-  // The published rows that go with the read transaction `txn`, which may be renewed for that.
+  // Returns the published rows to overlay on the read transaction `txn`. It renews `txn` if that is
+  // too old.
   Result<MemoryRows> rows_over(const lmdb::Txn& txn);
-  // False while open views hold on to too many flushed tables.
+  // Returns false while open views keep too many flushed tables in memory.
   bool may_pin();
 
   using Action = std::function<Result<void>()>;
-  // Runs `action` while LMDB alone holds a valid state. No flush begins meanwhile, so be quick.
+  // Runs `action` while LMDB by itself holds a consistent state. No flush can begin meanwhile, so
+  // `action` must be short.
   Result<void> between_flushes(const Action& action);
-  // The same, and that state includes all rows that were published before the call.
+  // Works like between_flushes(), and the state includes all rows that were published before the
+  // call.
   Result<void> after_flush(const Action& action);
-  // For a long action that begins its own transaction at an unknown time. Flushes go on, with small
-  // tables and one commit each. One caller at a time.
+  // Runs a long action that begins its own transaction at an unknown time. Flushes continue
+  // meanwhile, but each writes a small table in a single commit, so LMDB is always consistent. Only
+  // one caller may use this at a time.
   Result<void> with_whole_commits(const Action& action);
 
  private:
   using Guard = std::unique_lock<std::mutex>;
-  using Step = std::uint64_t;  // counts the calls of publish()
+  using Step = std::uint64_t;  // Counts the calls of publish().
   enum class Caller : std::uint8_t { applier, other };
   static constexpr std::size_t small_table_bytes = limits::mib;
 
-  // These need the mutex. Those that take the guard release it meanwhile.
+  // These functions require the mutex. The functions that take the guard may release it
+  // temporarily.
   Result<void> await(Guard& guard, Caller caller, const std::function<bool()>& is_reached);
   Result<void> flush(Guard& guard, Caller caller);
   std::size_t table_bytes() const;
@@ -99,39 +108,41 @@ class Flusher {
   void stop_thread();
 
   RecordStore::Impl& store_;
-  std::thread thread_;                     // The applier starts and ends it.
-  consensus::Index becoming_durable_ = 0;  // by the running checkpoint; the thread's own
+  std::thread thread_;  // The applier starts and stops this thread.
+  // The log index of the running checkpoint. Only the flusher thread uses it.
+  consensus::Index becoming_durable_ = 0;
 
-  std::mutex mutex_;  // guards what follows, and is not held while LMDB writes
+  std::mutex mutex_;  // Guards the following fields. It is not held while LMDB writes.
   std::condition_variable work_, progress_;
   Result<void> status_;
   bool has_thread_ = false;
   bool is_stopping_ = false;
 
   MemoryRows published_;
-  RecordVersion version_;  // goes with `published_`
+  RecordVersion version_;  // The version that belongs to `published_`.
   std::shared_ptr<MemoryTable> active_;
   bool is_applying_ = false;
   bool follows_full_table_ = false;
   std::size_t fitting_bytes_ = small_table_bytes;
-  std::size_t active_ticks_ = 0;  // the age of the active table
-  std::size_t keys_at_tick_ = 0;  // its keys at the last tick
+  std::size_t active_ticks_ = 0;  // The age of the active table.
+  std::size_t keys_at_tick_ = 0;  // The active table's key count at the last tick.
 
   Step published_step_ = 0, frozen_step_ = 0, flushed_step_ = 0, checkpoint_step_ = 0;
   Step flush_wanted_ = 0, checkpoint_wanted_ = 0;
 
-  std::unique_ptr<TableFlush> flush_;  // of the frozen table
+  std::unique_ptr<TableFlush> flush_;  // The flush of the frozen table.
   bool is_flushing_ = false;           // LMDB may hold a part of the frozen table.
   bool is_writing_ = false;            // A thread is writing a piece.
   std::size_t rows_flushed_ = 0;
-  std::size_t stalled_ticks_ = 0;  // since the last piece
-  std::size_t holders_ = 0;        // callers of between_flushes()
+  std::size_t stalled_ticks_ = 0;  // The ticks since the last piece was written.
+  std::size_t holders_ = 0;        // The number of callers in between_flushes().
   bool keeps_tables_small_ = false, commits_whole_ = false;
 
-  record::Counters flushed_;        // as of the last complete flush
-  std::size_t flushed_commit_ = 0;  // LMDB's ID of its last commit
+  record::Counters flushed_;        // The counters as of the last complete flush.
+  std::size_t flushed_commit_ = 0;  // The LMDB transaction ID of that flush's last commit.
   std::size_t bytes_since_checkpoint_ = 0;
-  std::vector<std::pair<std::weak_ptr<const MemoryTable>, std::size_t>> retired_;  // with bytes
+  // The flushed tables that views may still hold, with their sizes in bytes.
+  std::vector<std::pair<std::weak_ptr<const MemoryTable>, std::size_t>> retired_;
 };
 
 }  // namespace mainstay::store

@@ -24,7 +24,8 @@ void RecordStore::Impl::cancel_copies() {
 FrozenRows::FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes)
     : store_{store}, earlier_{std::make_shared<EarlierRows>(store.options, memory_bytes)} {}
 
-// The flusher may hold the last reference, and should not have to close a large file.
+// Frees the earlier values here. The flusher may hold the last reference to them, and should not
+// have to close a large file.
 FrozenRows::~FrozenRows() {
   earlier_->cancel(copy_cancelled());
   const std::lock_guard guard{store_.mutex};
@@ -103,7 +104,7 @@ Result<std::vector<FrozenRows::Row>> FrozenRows::next(std::size_t bytes) {
 }
 
 // Merges the current and the earlier rows. The rows are counted, because the state hash would not
-// show that one is missing from an index.
+// reveal a missing index row.
 Result<void> FrozenRows::read_piece(const lmdb::Txn& view, std::size_t bytes,
                                     std::vector<Row>& rows) {
   const std::string_view last = std::string_view{last_names_[table_]}.substr(1);

@@ -1,11 +1,12 @@
-// The rows of a running node as they were at one moment, for a backup or for another node.
+// Reads the rows of a running node as they were at one moment, for a backup or for another node.
 //
-// One long read transaction would show that moment too, but LMDB could then reuse no page, and the
-// record file would grow with every write. So each call opens a short view of the current rows, and
-// corrects it with the earlier values that the flusher has noted (earlier_rows.hpp). The flusher
-// notes a value before it commits the change, so the notes cover whatever a view can show.
+// One long read transaction would do that too, but LMDB could then reuse no pages, and the record
+// file would grow with every write. Instead, each call opens a short view of the current rows, and
+// corrects it with the earlier values that the flusher has recorded (earlier_rows.hpp). The flusher
+// records a value before it commits the change, so every change that a view can show is covered.
 //
-// Private to runtime/store. One thread uses an object, and destroys it before the store.
+// This header is private to runtime/store. An object must be used by one thread, and destroyed
+// before the store.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +22,11 @@
 
 namespace mainstay::store {
 
-// Errors of all calls: busy if the node stops or has installed a snapshot; storage_full if the
-// earlier values do not fit on the disk; corrupt; io_error.
+// All calls can fail with these errors: busy (the node is stopping or has installed a snapshot),
+// storage_full (the earlier values do not fit on the disk), corrupt, io_error.
 class FrozenRows {
  public:
-  static constexpr std::uint8_t tables = RecordTables::count - 1;  // all but "meta"
+  static constexpr std::uint8_t tables = RecordTables::count - 1;  // All tables except "meta".
 
   struct Row {
     std::uint8_t table = 0;
@@ -35,11 +36,12 @@ class FrozenRows {
   struct Moment {
     record::Counters counters;
     RecordVersion version;
-    std::vector<std::uint64_t> counts;  // by table
+    std::vector<std::uint64_t> counts;  // The number of rows in each table.
     std::vector<Row> meta;
   };
 
-  // Includes all applied entries. The earlier values take at most about three times `memory_bytes`.
+  // Starts a copy that includes all applied entries. The earlier values use at most about three
+  // times `memory_bytes` of memory.
   static Result<std::unique_ptr<FrozenRows>> open(RecordStore& records,
                                                   std::size_t memory_bytes = 16 * limits::mib);
   ~FrozenRows();
@@ -47,9 +49,10 @@ class FrozenRows {
   FrozenRows& operator=(const FrozenRows&) = delete;
 
   const Moment& moment() const { return moment_; }
-  // REQUIRES: next() has not passed the row.
+  // Returns one row's value. REQUIRES: next() has not passed the row.
   Result<std::optional<std::string>> get(std::uint8_t table, std::string_view key);
-  // About `bytes` of further rows, by table and then by key. Empty at the end.
+  // Returns about `bytes` of further rows, ordered by table and key. The result is empty at the
+  // end.
   Result<std::vector<Row>> next(std::size_t bytes);
 
  private:
@@ -64,10 +67,11 @@ class FrozenRows {
   RecordStore::Impl& store_;
   const std::shared_ptr<EarlierRows> earlier_;
   Moment moment_;
-  std::vector<std::string> last_names_;  // Rows beyond these were added later.
-  std::uint8_t table_ = 0;               // With `key_`, the least row that next() may still return.
+  // The name of each table's last row. Rows after these were added later.
+  std::vector<std::string> last_names_;
+  std::uint8_t table_ = 0;  // With `key_`, the first row that next() may still return.
   std::string key_;
-  std::uint64_t rows_read_ = 0;  // of that table
+  std::uint64_t rows_read_ = 0;  // The rows returned from `table_` so far.
 };
 
 }  // namespace mainstay::store

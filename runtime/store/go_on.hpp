@@ -1,12 +1,12 @@
-// How the work of minutes learns that it should end.
+// A callback for cancelling long-running work on a store, such as a scrub.
 #pragma once
 
 #include <functional>
 
 namespace mainstay::store {
 
-// Asked every now and then, at least for each piece of limits::scrub_piece_bytes, on the thread
-// that works: false ends it.
+// The working thread calls this regularly, at least once per limits::scrub_piece_bytes. If it
+// returns false, the work stops.
 using GoOn = std::function<bool()>;
 
 inline bool always() {

@@ -21,8 +21,8 @@ Failure damaged(std::string_view why) {
   return fail(Errc::corrupt, fmt::format("identity.json is corrupted: {}", why));
 }
 
-// Over the values as they are written, each behind a character that no value of a fixed form
-// contains.
+// Returns the checksum of the formatted values. They are separated by newlines, which only the last
+// value can contain.
 std::string check_of(std::uint32_t format, const IdentityFile& file) {
   const std::string all =
       fmt::format("{}\n{}\n{}\n{:016x}\n{}\n{}", format, to_string(file.identity.cluster),

@@ -1,7 +1,7 @@
-// identity.json: who the owner of a data directory is, and how far a change of the directory as a
-// whole has come. Private to runtime/store. Written by write-sync-rename, and once more as
-// identity-copy.json; a check value over all fields makes damage visible.
-// docs/formats/data-directory.md.
+// Reads and writes identity.json, which names the owner of a data directory and the phase of any
+// change to the whole directory (docs/formats/data-directory.md). The file is replaced atomically
+// (write, sync, rename), and is duplicated as identity-copy.json. A checksum over all fields
+// reveals corruption. This header is private to runtime/store.
 #pragma once
 
 #include <optional>
@@ -13,31 +13,32 @@ namespace mainstay::store {
 
 inline constexpr std::uint32_t directory_format = 1;
 
-// Each change of phase is one durable replacement of the file; a crash repeats the phase it finds.
+// Each change of phase is one durable replacement of the file. After a crash, the stored phase is
+// repeated.
 enum class Phase : std::uint8_t {
-  initialising,   // log/ and records/ may be missing or half made, and hold nothing yet
-  ready,          // both are there
-  starting_over,  // both go to evidence/, then a new incarnation initialises
+  initialising,   // log/ and records/ may be missing or incomplete, and hold no data yet.
+  ready,          // log/ and records/ both exist.
+  starting_over,  // Both are moved to evidence/, and then a new incarnation is initialised.
 };
 
 struct IdentityFile {
   Identity identity;
   Phase phase = Phase::initialising;
-  std::string reason;  // starting_over: why
+  std::string reason;  // The reason for the phase `starting_over`.
 };
 
 std::string format_identity(const IdentityFile& file);
 // Errors: corrupt, wrong_version.
 Result<IdentityFile> parse_identity(const std::string& text);
 
-// nullopt: there is no such file. Where only one of the two is whole, or of `node`, that one
-// counts.
+// Returns nullopt if neither file exists. If only one of the two files is intact, or only one
+// belongs to `node`, that file is used.
 Result<std::optional<IdentityFile>> read_identity(const std::filesystem::path& directory,
                                                   NodeId node = {});
 Result<void> write_identity(const std::filesystem::path& directory, const IdentityFile& file);
-// For a directory that is initialised.
+// Returns a random, nonzero incarnation for a directory that is being initialised.
 Incarnation draw_incarnation(Random& random);
-// Whether both files say this.
+// Returns whether both files contain exactly this identity.
 bool is_written(const std::filesystem::path& directory, const IdentityFile& file);
 
 }  // namespace mainstay::store

@@ -19,7 +19,7 @@ constexpr std::size_t padded(std::size_t bytes) {
   return (bytes + alignment - 1) / alignment * alignment;
 }
 
-// Where a frame has the size of its body.
+// A mark has this value in the field where a frame has its body's size.
 constexpr std::uint32_t mark_size = UINT32_MAX;
 
 void append_header(std::string& out, std::uint32_t size, const Journal::Position& at) {
@@ -29,7 +29,7 @@ void append_header(std::string& out, std::uint32_t size, const Journal::Position
   append_little(out, at.sequence);
 }
 
-// The checksum of what stands behind it.
+// Stores the checksum of all following bytes in the first four bytes.
 void close_header(std::string& out) {
   put_little(out.data(), crc32c(std::string_view{out}.substr(4)));
 }
@@ -39,7 +39,7 @@ struct Frame {
   std::string_view body;
 };
 
-// Nothing when no valid frame of this generation begins at `offset`.
+// Returns nullopt if no valid frame of this generation begins at `offset`.
 std::optional<Frame> frame_at(std::string_view file, std::size_t offset, std::uint64_t generation) {
   if (file.size() < offset + header_bytes) return std::nullopt;
   const char* header = file.data() + offset;
@@ -51,7 +51,7 @@ std::optional<Frame> frame_at(std::string_view file, std::size_t offset, std::ui
   return Frame{get_little<std::uint64_t>(header + 16), file.substr(offset + header_bytes, bytes)};
 }
 
-// The sequence in a mark of this generation at `offset`, if there is one.
+// Returns the sequence number of the mark at `offset`, if it is a valid mark of this generation.
 std::optional<std::uint64_t> mark_at(std::string_view file, std::size_t offset,
                                      std::uint64_t generation) {
   if (file.size() < offset + header_bytes) return std::nullopt;

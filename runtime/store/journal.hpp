@@ -1,29 +1,31 @@
-// The write-ahead journal of a CheckpointedEnv: what was committed since its checkpoint, one flush
-// a commit. Private to runtime/store.
+// The write-ahead journal of a CheckpointedEnv. It holds the commits since the last checkpoint,
+// with one disk flush per commit. This header is private to runtime/store.
 //
-// Frames belong to generations. The checkpoint's note names the generation to replay from; taking a
-// checkpoint begins the next one in the other of two files, so that commits go on while the
-// checkpoint is flushed. At most two generations are alive: the noted one, and the next.
+// Each commit is a frame, and frames belong to generations. The checkpoint's note names the
+// generation to replay from. Taking a checkpoint starts the next generation in the other of two
+// files, so that commits continue while the checkpoint is flushed. At most two generations are
+// needed: the one in the note and the next.
 //
-//   files "journal.0", "journal.1", of their full size from the start on, so that a flush writes no
-//   metadata; each sector sealed (sealed_file.hpp). Generation g is in file g mod 2, from its
-//   beginning; of the content:
-//   frame := crc32c:u32 (of all that follows) ∙ bytes:u32 (of the body) ∙ generation:u64 ∙
+// The files "journal.0" and "journal.1" are created at their full size, so that a flush writes no
+// file system metadata. Each sector is checksummed (sealed_file.hpp). Generation g starts at the
+// beginning of file g mod 2. Numbers are little-endian.
+//
+//   frame := crc32c:u32 (of the rest) ∙ bytes:u32 (of the body) ∙ generation:u64 ∙
 //            sequence:u64 ∙ body ∙ zeros to a multiple of 8
-//   mark  := crc32c:u32 (of all that follows) ∙ ffffffff:u32 ∙ generation:u64 ∙ sequence:u64
-//   Little-endian.
+//   mark  := crc32c:u32 (of the rest) ∙ ffffffff:u32 ∙ generation:u64 ∙ sequence:u64
 //
-// Behind a frame that became durable stands the mark with its sequence, until the next frame takes
-// its place. The mark is not flushed: a power cut may take it, the end of the process does not.
+// Once a frame is durable, a mark with its sequence number is written after it. The next frame
+// overwrites the mark. The mark is not flushed, so it survives a process crash but may be lost in a
+// power failure.
 //
-// Reading ends at the first frame that is not valid. One that was being written when the power went
-// was never acknowledged: nothing can follow it, because a frame is written only after the one
-// before is durable. A valid frame of the generation further on, or the mark of a frame that is not
-// found, therefore means damage; and so does any sector whose seal is broken, since a power cut
-// leaves each as it was or as it was to be. Were the last frame taken for one that was never whole
-// because it is damaged, the node would forget what it acknowledged.
+// Reading ends at the first invalid frame. A frame that a power failure interrupted was never
+// acknowledged. No frame can follow it, because each frame is written only after the previous frame
+// is durable. A later valid frame of the same generation, or the mark of a missing frame, therefore
+// means corruption. So does a wrong sector checksum, because sector writes are atomic. If a
+// corrupted last frame were mistaken for an interrupted write, the node would lose an acknowledged
+// write.
 //
-// Owner: the writer thread of the environment.
+// The environment's writer thread owns the journal.
 #pragma once
 
 #include <array>
@@ -43,32 +45,32 @@ class Journal {
  public:
   using Replay = std::function<Result<void>(std::string_view body)>;
 
-  // Makes both files; `file_bytes` is the size of each. `owner`: whose journal it is; another
-  // node's is refused.
+  // Creates both files, each of size `file_bytes`. The files are tied to `owner`, so another node's
+  // journal is rejected.
   static Result<Journal> create(const std::filesystem::path& directory, Incarnation owner,
                                 std::uint64_t file_bytes);
-  // Errors: corrupt (a file is missing or cut off), io_error.
+  // Errors: corrupt (a file is missing or truncated), io_error.
   static Result<Journal> open(const std::filesystem::path& directory, Incarnation owner);
 
-  // Where a replay begins.
+  // The position at which a replay begins.
   struct Position {
     std::uint64_t generation = 0;
-    std::uint64_t sequence = 0;  // of its first frame
+    std::uint64_t sequence = 0;  // The sequence number of the generation's first frame.
   };
 
-  // Calls `replay` for each body from `from` on, oldest first; returns where the next generation
-  // begins, of which nothing is written yet. Errors: corrupt, and what `replay` returns.
+  // Calls `replay` for each frame's body from `from` on, oldest first. Returns the start of the
+  // next generation, which has no frames yet. Errors: corrupt, and any error from `replay`.
   Result<Position> read(Position from, const Replay& replay) const;
 
-  // From now on append() writes from the beginning of this generation's file.
-  // REQUIRES: what the file holds is of no generation that a replay still needs.
+  // Makes append() write from the beginning of this generation's file. REQUIRES: the file holds no
+  // generation that a replay still needs.
   void begin(Position at);
-  // Where the next generation would begin.
+  // Returns the position at which the next generation would begin.
   Position next() const { return {at_.generation + 1, at_.sequence}; }
 
   bool fits(std::size_t body_bytes) const;
-  // Durable when it returns ok: one flush. Errors: io_error; nothing may follow it. REQUIRES:
-  // fits(body.size()).
+  // Appends a frame with one disk flush, so it is durable on success. Errors: io_error, after which
+  // nothing more may be appended. REQUIRES: fits(body.size()).
   Result<void> append(std::string_view body);
 
  private:
@@ -79,8 +81,8 @@ class Journal {
   const SealedFile& file() const { return files_[at_.generation % files_.size()]; }
 
   std::array<SealedFile, 2> files_;
-  Position at_;        // the generation written, and the sequence of the next frame
-  std::string frame_;  // kept for its memory
+  Position at_;        // The current generation, and the sequence number of the next frame.
+  std::string frame_;  // A reused buffer.
 };
 
 }  // namespace mainstay::store

@@ -1,5 +1,5 @@
-// What two mutants write one transaction too late (tests/sim/mutants.def). Nothing of it is in a
-// normal build.
+// Supports two mutants (bugs injected for tests, see tests/sim/mutants.def), which write certain
+// rows one transaction too late. A normal build does not use this code.
 #pragma once
 
 #include <map>
@@ -14,15 +14,16 @@ namespace mainstay::store {
 struct RecordTables;
 
 struct LateRows {
-  std::map<std::string, record::Operation, std::less<>> operations;  // dedup_outside_transaction
-  std::vector<record::Commit> commits;                               // timeline_outside_transaction
+  // For the mutant dedup_outside_transaction.
+  std::map<std::string, record::Operation, std::less<>> operations;
+  std::vector<record::Commit> commits;  // For the mutant timeline_outside_transaction.
 };
 
 inline bool writes_late() {
   return MUTANT(dedup_outside_transaction) || MUTANT(timeline_outside_transaction);
 }
 
-// Of the store with these tables.
+// Returns the delayed rows of the store that has these tables.
 inline LateRows& late_rows(const RecordTables& tables) {
   static std::map<const RecordTables*, LateRows> all;
   return all[&tables];
