@@ -37,9 +37,7 @@ inline bool carries_page(const Command& command) {
 
 // The time and revision of the commit that will store the new state.
 struct RegionMoment {
-  std::uint64_t millis =
-      // The time of the log entry. It keeps advancing even while `stamp` is ahead of the clocks.
-      0;
+  std::uint64_t millis = 0;  // The log entry's time, which advances even if `stamp` does not.
   bool is_confirmed = true;  // Whether a majority of the clocks has confirmed the time.
   HlcStamp stamp;
   Revision revision = 0;
