@@ -1,4 +1,6 @@
-// The handlers of the accounts. They refuse mail that breaks a promise, which leaves a dead letter.
+// The actor program of the torture test's accounts (see accounts.hpp). Each handler checks a
+// guarantee of durable actors, such as the order of messages. On a violation, it rejects the
+// message. That creates a dead letter, which the test finds later.
 #include <csignal>
 #include <cstdint>
 #include <string>
@@ -12,6 +14,8 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis account_timer_after{500};
+// The worker process kills itself during the first transfer after this time, to test recovery from
+// a crash in the middle of a turn.
 constexpr Millis account_worker_lives{15'000};
 
 std::int64_t add_to(actor::Turn& turn, const std::string& field, std::int64_t more) {
@@ -19,7 +23,8 @@ std::int64_t add_to(actor::Turn& turn, const std::string& field, std::int64_t mo
   return turn.state.integer(field);
 }
 
-// All accounts compete for one dock, whose bookings are records beside their states.
+// Tests the isolation of turns. All accounts compete for one dock, which at most one may have
+// booked. A booking is a separate record in the same collection as the actors' states.
 void book_or_free_dock(actor::Turn& turn) {
   const auto bookings = turn.list(account_kind, "dock/");
   if (bookings.size() > 1) turn.refuse("two turns found the dock free, and both booked it");

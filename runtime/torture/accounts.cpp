@@ -26,7 +26,8 @@ std::string account_path(std::size_t account) {
   return fmt::format("/v1/actors/{}/{}", account_kind, account);
 }
 
-// Its calls are not in the timeline, because they must wait while a shard moves.
+// A client that calls the accounts. Its calls are not counted in the timeline of response times,
+// because they must wait while a shard moves to another node.
 class AccountCaller final : public Worker {
  public:
   AccountCaller(Courier& courier, Evidence& evidence, AccountBook& book, std::string name,
@@ -38,7 +39,8 @@ class AccountCaller final : public Worker {
     has_started_ =
         has_started_ || courier_.ask_quietly({http::Method::get, account_path(0)}).good();
     if (!has_started_) return;
-    if (reply_ && random_.between(0, 4) != 0) call_.reset();  // Otherwise it repeats the last call.
+    // In one case of five, the last call is repeated to test its deduplication.
+    if (reply_ && random_.between(0, 4) != 0) call_.reset();
     if (!call_) choose();
     attempt(account_call_patience);
   }
@@ -61,7 +63,7 @@ class AccountCaller final : public Worker {
     began_ = sys::monotonic_now();
   }
 
-  // A call stays open until a retry gets its reply.
+  // Sends the current call. Without a definite response, the call stays open and is retried later.
   void attempt(Millis patience) {
     const Answer answer = courier_.ask_quietly(*call_, patience);
     if (answer.status == 0 || answer.status >= 500) return;
@@ -98,7 +100,8 @@ void AccountBook::acknowledge(const Transfer& transfer, std::int64_t number, Mil
   if (!numbers_.at(transfer.from).insert(number).second || number <= transfer.after)
     evidence_.wrong(check::turns, fmt::format("account {} gave the number {} twice or out of order",
                                               transfer.from, number));
-  // A later fault may restart a shard that hangs, so the final state would not show it.
+  // Checks for a hung shard here. A later fault may restart it, so the final state would not show
+  // the hang.
   if (took > accounts_rest_within)
     evidence_.wrong(check::turns,
                     fmt::format("account {} did not reply for {} ms", transfer.from, took.count()));
@@ -146,7 +149,8 @@ void AccountBook::compare(Courier& courier, const std::atomic<bool>& interrupted
   }
 }
 
-// A frozen node or a busy machine must not make a turn fail, so it may take longer than usual.
+// The time limit of a turn is raised, so that a frozen node or a busy machine does not make a turn
+// fail.
 Result<void> define_accounts(const std::filesystem::path& services,
                              const std::filesystem::path& tool) {
   std::error_code error;

@@ -1,5 +1,6 @@
-// The workload of durable actors. Each actor is an account that numbers its calls, sends money to
-// other accounts, books a dock and sets timers. The tool itself is their worker program.
+// The torture test's workload for durable actors. Each actor is an account that numbers its calls,
+// sends money to other accounts, books a dock and sets timers. The `mainstay` tool itself serves as
+// their worker program.
 #pragma once
 
 #include <array>
@@ -24,7 +25,8 @@ inline constexpr const char* turns = "actors: each turn once, in order";
 
 inline constexpr const char* account_kind = "torture-account";
 
-// What the callers were told. Thread-safe.
+// Records the replies that the callers received, and the account states that follow from them.
+// Thread-safe.
 class AccountBook {
  public:
   explicit AccountBook(Evidence& evidence) : evidence_{evidence} {}
@@ -35,11 +37,13 @@ class AccountBook {
     std::int64_t after = 0;  // The value of last_number(from) before the call began.
   };
   std::int64_t last_number(std::size_t account) const;
-  // The calls are linearizable if their numbers are unique, have no gap, and exceed `after`.
+  // Records a transfer that the account acknowledged as its call `number`. The calls are
+  // linearizable if their numbers are unique, have no gap, and exceed `transfer.after`.
   void acknowledge(const Transfer& transfer, std::int64_t number, Millis took = {});
-  // Compares a response of GET /v1/actors/KIND/KEY. It returns "" if the actor agrees and is idle.
+  // Compares the response of GET /v1/actors/KIND/KEY with the expected state, and describes the
+  // first difference. Returns "" if the actor matches and has no pending messages or timers.
   std::string difference(std::size_t account, const json::Value& actor) const;
-  // Waits for the remaining mail and timers, and reports the differences that last.
+  // Waits for the remaining messages and timers, and then reports the differences that persist.
   void compare(Courier& courier, const std::atomic<bool>& interrupted) const;
 
  private:
@@ -50,7 +54,8 @@ class AccountBook {
   Millis longest_{0};
 };
 
-// Writes the definition into the nodes' services.directory. Errors: io_error.
+// Writes the actor kind's definition into `services`, the nodes' `services.directory`. Fails with
+// `io_error`.
 Result<void> define_accounts(const std::filesystem::path& services,
                              const std::filesystem::path& tool);
 std::unique_ptr<Worker> account_caller(Courier& courier, Evidence& evidence, AccountBook& book,

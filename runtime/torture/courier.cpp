@@ -11,7 +11,7 @@ namespace mainstay::torture {
 
 namespace {
 
-// A node that takes longer is not waited for any more: the next one is asked.
+// If a node takes longer than this, the request goes to the next node.
 constexpr Millis attempt_max{350};
 
 client::Options options_of(std::vector<config::Endpoint> endpoints, std::size_t home) {
@@ -55,7 +55,8 @@ Answer answer_of(http::Reply reply) {
   return answer;
 }
 
-// What is not there, and a condition that is not met, are answers that a client reckons with.
+// Classifies a response for the timeline. A missing record and a failed condition are normal
+// responses, not errors.
 RequestEnd end_of(const Ask& ask, const Answer& answer) {
   const bool read = ask.method == http::Method::get;
   if (answer.status == 0) return RequestEnd::nothing;

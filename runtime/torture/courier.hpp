@@ -1,5 +1,6 @@
-// How the load asks the cluster: as every client does, but first the node that it belongs to, and
-// without patience for one that does not answer soon. Every request is put into the timeline.
+// The HTTP client of the torture test's load. It fails over between nodes like any other client,
+// but prefers its own home node and gives up on a slow node quickly. It records its requests in the
+// Timeline.
 #pragma once
 
 #include <cstdint>
@@ -15,46 +16,51 @@
 
 namespace mainstay::torture {
 
+// The response to a request.
 struct Answer {
-  int status = 0;  // 0: none that is definite; the request may have been carried out, or may yet be
+  // The HTTP status, or 0 if there was no definite response. The request may then have been
+  // applied, or may still be applied later.
+  int status = 0;
   std::string body;
-  std::uint64_t version = 0;   // of the record, as the ETag says; 0: none
-  std::uint64_t revision = 0;  // of the commit
-  std::uint64_t began = 0;     // nanoseconds, of one clock for all
+  std::uint64_t version = 0;   // The record's version from the ETag header, or 0.
+  std::uint64_t revision = 0;  // The revision of the commit, or 0.
+  // The start time in nanoseconds, on the monotonic clock that all clients share.
+  std::uint64_t began = 0;
   std::uint64_t ended = 0;
-  std::uint32_t node = 0;  // that answered
+  std::uint32_t node = 0;  // The node that responded.
 
   bool good() const { return status >= 200 && status < 300; }
 };
 
+// A request.
 struct Ask {
   http::Method method = http::Method::get;
   std::string target;
   std::string body = {};
-  std::string operation = {};  // of a write
+  std::string operation = {};  // The idempotency key of a write.
   std::vector<std::pair<std::string, std::string>> headers = {};
 };
 
-// Thread-safe.
+// Sends requests to the cluster under test. Thread-safe.
 class Courier {
  public:
-  // `home`: from 0, the place of its node among `endpoints`.
+  // `home` is the index in `endpoints` of the node to try first.
   Courier(std::vector<config::Endpoint> endpoints, std::size_t home, Timeline& timeline);
 
   std::uint32_t nodes() const { return static_cast<std::uint32_t>(session_.endpoints().size()); }
 
-  // Blocks for at most `patience`.
+  // Sends the request, with retries, and records it in the timeline. Blocks for at most `patience`.
   Answer ask(const Ask& ask, Millis patience = Millis{10'000});
-  // The same, not counted: of checks, not of the load.
+  // Like ask(), but does not record the request. The checks use this for their own requests.
   Answer ask_quietly(const Ask& ask, Millis patience = Millis{10'000});
-  // Counts a request that was asked quietly.
+  // Records a request in the timeline that was sent with ask_quietly().
   void count(const Ask& ask, const Answer& answer);
-  // Of one node alone, once.
+  // Sends the request once to one node, without retries.
   Answer ask_node(std::uint32_t node, const Ask& ask, Millis wait = Millis{1000});
 
   enum class Fate : std::uint8_t { committed, refused, never, unknown };
-  // What became of an operation without an answer; from then on it cannot happen any more. Waits
-  // until there is a quorum again, at most `patience`.
+  // Determines the outcome of a write that got no response. It fences the write, so that it cannot
+  // be applied later. It waits at most `patience` for the cluster to have a quorum.
   Fate settle(const std::string& operation, Millis patience = Millis{60'000});
 
  private:
@@ -67,8 +73,9 @@ class Courier {
 bool for_each_listed(const std::function<Answer(const Ask&)>& ask, const std::string& target,
                      std::string_view member, const std::function<void(const json::Value&)>& take);
 
-std::int64_t signed_in(std::string_view text);  // 0: no number
-// The object that a body holds; null: none.
+// Parses a signed integer. Returns 0 if the text is not a number.
+std::int64_t signed_in(std::string_view text);
+// Parses a body as a JSON object. Returns an empty object if it is not one.
 json::Value object_in(const std::string& body);
 
 }  // namespace mainstay::torture

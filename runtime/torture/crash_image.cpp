@@ -33,7 +33,7 @@ bool is_below(const std::string& path, const std::string& directory) {
          path.compare(0, directory.size(), directory) == 0;
 }
 
-// The name itself, and all below it.
+// Renames the path `from`, and all paths below it.
 void rename_in(Names& names, const std::string& from, const std::string& to) {
   Names moved;
   for (auto at = names.begin(); at != names.end();) {
@@ -98,7 +98,7 @@ Result<CrashImages> CrashImages::open(const fs::path& recording, const fs::path&
 
 CrashImages::~CrashImages() {
   if (work_.empty()) return;
-  std::error_code ignored;  // a directory of ours in a place that is removed as a whole
+  std::error_code ignored;  // A failure is harmless, because the parent directory is removed later.
   fs::remove_all(work_, ignored);
 }
 
@@ -129,7 +129,7 @@ Result<void> CrashImages::advance(std::uint64_t records) {
     if (header.bytes > 0) {
       TRY_ASSIGN(body, file.read_at(offset_ + sizeof header, header.bytes));
     }
-    if (body.size() < header.bytes) {  // the process was killed within it
+    if (body.size() < header.bytes) {  // The process was killed while writing this operation.
       size_ = offset_;
       break;
     }
@@ -186,7 +186,8 @@ Result<void> CrashImages::carry_out(const RecordHeader& header, const std::strin
                                  "file lists a disk operation of an unknown type");
 }
 
-// The file may be one of the base, or new.
+// Handles the operation that assigns an ID to a path. The file is either known already, for example
+// from the base copy, or newly created.
 Result<void> CrashImages::see_file(const RecordHeader& header, const std::string& body) {
   const std::string name = relative(body);
   files_[header.file];
@@ -201,8 +202,8 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   }
   TRY(sys::File::open(content(header.file), sys::File::Mode::create));
   live_names_[name] = header.file;
-  // Where it is now may be behind renames that are not durable yet: it is there under that name
-  // whatever becomes of them.
+  // The path may depend on renames that are not durable yet. The file is stored under this path
+  // whether or not they survive.
   names_[name] = header.file;
   return resize(content(header.file), header.offset);
 }
@@ -228,6 +229,7 @@ Result<void> CrashImages::finish_sync(std::uint32_t number, std::uint64_t sync) 
   return {};
 }
 
+// Makes the pending directory operations durable, up to the last one that affects `directory`.
 void CrashImages::finish_directory_sync(const std::string& directory) {
   const std::string wanted = directory == "." ? std::string{} : directory;
   const auto last = std::find_if(namings_.rbegin(), namings_.rend(), [&](const Naming& naming) {
@@ -249,17 +251,20 @@ std::uint64_t CrashImages::unsynced() const {
 
 namespace {
 
-// How many of the writes to one block reached the disk, and whether a part of the next one did.
+// For one block, `kept` is the number of its writes that reach the disk, and `seen` counts its
+// writes so far. If `torn` is true, a part of the next write reaches the disk too.
 struct BlockFate {
   std::uint64_t kept = 0, seen = 0;
   bool torn = false;
 };
 
+// Decides at random which unsynced writes to one file survive.
 class Fates {
  public:
   Fates(Kept kept, Random& random) : kept_{kept}, random_{random} {}
 
-  // Whether this sector of the next write to its block is kept.
+  // Returns true if the sector at `offset` survives, for the write that next_write() announced
+  // last.
   bool keep(std::uint64_t offset) {
     if (kept_ != Kept::some) return kept_ == Kept::everything;
     const BlockFate& fate = blocks_.at(offset / image_block_bytes);

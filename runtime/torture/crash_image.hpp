@@ -1,11 +1,14 @@
-// What a power cut would have left of a directory: built from a copy of it and the recording of
-// everything that was done to it since (hook/recording.hpp). At any moment of the recording, what a
-// sync has covered is there; of everything else any part may be: of each block as many of its
-// writes as a disk would have got to, the next one torn at a sector; of the changes of names a
-// beginning in order, as journals do.
+// Builds crash images, which are copies of a directory as a power failure could have left it. The
+// inputs are an earlier copy of the directory and a recording of all later file operations (see
+// hook/recording.hpp).
 //
-// Names of new files count as durable once the file is (as ext4 has it); mapped memory is not seen,
-// and LMDB writes no page through it.
+// At any point of the recording, all synced data is in the image. Any part of the unsynced data may
+// be in it too. For each block, the image has a prefix of its unsynced writes, and the next write
+// may be torn at sector boundaries. Of the unsynced directory changes, it has a prefix, as in a
+// journaling file system.
+//
+// The name of a new file counts as durable as soon as the file is, as on ext4. Writes through
+// mapped memory are not recorded, but LMDB writes no pages that way.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +27,15 @@ namespace mainstay::torture {
 inline constexpr std::uint64_t image_block_bytes = 4096;
 inline constexpr std::uint64_t image_sector_bytes = 512;
 
-// How much of what no sync has covered an image keeps.
+// How much of the unsynced data an image keeps.
 enum class Kept : std::uint8_t { nothing, everything, some };
 
-// Goes through a recording once, forwards. One thread.
+// Replays a recording once from start to end, and builds images along the way. Not thread-safe.
 class CrashImages {
  public:
-  // `root` is the recorded directory's path, `base` what it held when the recording began, and
-  // `work` a directory for the state of the disk (made, and removed at the end). Errors: io_error.
+  // `root` is the path of the recorded directory. `base` is a copy of that directory from when the
+  // recording began. `work` is a directory for the simulated disk, which this object creates and
+  // removes. Fails with `io_error`.
   static Result<CrashImages> open(const std::filesystem::path& recording,
                                   const std::filesystem::path& root,
                                   const std::filesystem::path& base,
@@ -40,29 +44,32 @@ class CrashImages {
   CrashImages& operator=(CrashImages&&) = default;
   ~CrashImages();
 
-  // Goes on until `records` of them are done, or all there are. Errors: corrupt (not a recording),
-  // io_error.
+  // Replays the recording until `records` operations in total are done, or until it ends. Fails
+  // with `corrupt` if the recording is invalid, or with `io_error`.
   Result<void> advance(std::uint64_t records);
   std::uint64_t position() const { return position_; }
   bool at_end() const;
 
-  // Writes into `directory`, which must not exist, what the power could have left at this position.
+  // Writes an image of a power failure at the current position into `directory`, which must not
+  // exist.
   Result<void> build(const std::filesystem::path& directory, Kept kept, Random& random) const;
 
-  std::uint64_t unsynced() const;  // writes that no sync has covered
+  std::uint64_t unsynced() const;  // The number of writes that are not synced yet.
 
  private:
-  struct Change {  // of a file's content
+  struct Change {  // An unsynced write to a file, or a change of its size.
     bool resize = false;
-    std::uint64_t offset = 0;  // resize: the new size
+    std::uint64_t offset = 0;  // For a resize, this is the new size.
     std::string data;
     std::uint64_t record = 0;
   };
   struct File {
     std::vector<Change> pending;
-    std::map<std::uint64_t, std::uint64_t> syncs;  // number -> records done when it began
+    // The syncs in progress. Each sync's number maps to the position in the recording at which it
+    // began.
+    std::map<std::uint64_t, std::uint64_t> syncs;
   };
-  struct Naming {  // a change of names
+  struct Naming {  // A directory operation, such as a rename or an unlink.
     RecordKind kind;
     std::string from, to;
   };
@@ -77,11 +84,14 @@ class CrashImages {
   std::filesystem::path recording_, root_, work_;
   std::uint64_t position_ = 0, offset_ = 0, size_ = 0;
   std::map<std::uint32_t, File> files_;
-  std::map<std::string, std::uint32_t> names_;       // as of what is durable
-  std::map<std::string, std::uint32_t> live_names_;  // as the process saw them
+  std::map<std::string, std::uint32_t> names_;  // The file ID of each path, as stored durably.
+  // The file ID of each path, as the process sees it.
+  std::map<std::string, std::uint32_t> live_names_;
   std::vector<std::string> directories_;
-  std::vector<Naming> namings_;               // that no sync has covered
-  std::uint32_t next_base_file_ = 1'000'000;  // of the base, not seen in the recording yet
+  std::vector<Naming> namings_;  // The directory operations that are not synced yet.
+  // The next provisional ID for a file of the base copy. The recording replaces it when it names
+  // the file.
+  std::uint32_t next_base_file_ = 1'000'000;
 };
 
 }  // namespace mainstay::torture

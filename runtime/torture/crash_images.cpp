@@ -1,5 +1,6 @@
-// The fault "crash images": a node's writes are recorded while others see what it promises; then
-// disks are built as power cuts would have left them, and opened by the real store.
+// The fault "crash images". It records a node's disk writes, and notes which log entries the node
+// has acknowledged at each point. It then builds data directories as power failures would have left
+// them, and opens each with the real store. No acknowledged data may be missing.
 #include <algorithm>
 #include <fstream>
 #include <system_error>
@@ -20,12 +21,14 @@ namespace {
 
 constexpr Millis open_within{60'000};
 constexpr Millis ready_within{20'000};
-constexpr std::uint64_t images_bytes_max = 6ULL << 30U;  // memory that is used as it is written
+// The size of a tmpfs, which uses memory only as it fills.
+constexpr std::uint64_t images_bytes_max = 6ULL << 30U;
 
-// In a process of its own: the tool, asked to open one image.
+// Opens an image in a child process of this tool, because the store ends its process if it finds
+// corruption.
 Result<Opened> open_elsewhere(const fs::path& tool, const fs::path& image, std::uint32_t node,
                               const fs::path& output) {
-  std::error_code ignored;  // it may not be there
+  std::error_code ignored;  // The file may not exist.
   fs::remove(output, ignored);
   Command command{{tool.string(), "torture", "--open-image", image.string(), "--image-node",
                    std::to_string(node)}};
@@ -55,7 +58,8 @@ void Nemesis::crash_images(Struck& struck) {
   std::error_code error;
   fs::remove_all(work, error);
   fs::create_directories(work, error);
-  // In memory, where that is permitted: the copies must not make the nodes' own disk slow.
+  // The images are kept in memory where that is permitted, so that copying them does not slow down
+  // the nodes' disk.
   const bool mounted =
       lab_.network() != nullptr && mount_memory(work.string(), images_bytes_max).has_value();
   lab_.kill(node);
@@ -79,8 +83,9 @@ void Nemesis::crash_images(Struck& struck) {
   fs::remove_all(work, error);
 }
 
-// What a leader says that this node has stored was promised to it; and a node that leads or follows
-// a term has stored that term.
+// Polls the leader for `lasts`, and collects what `node` must have stored durably. The leader's
+// match index for the node is a log index that the node has acknowledged. A node that leads or
+// follows in a term must also have stored that term.
 std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis lasts) {
   const Control* const control = lab_.control(node);
   ASSERT_MSG(control != nullptr, "a crash image needs the hook");
@@ -96,9 +101,11 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
         if (number_at(member, "id") != node) continue;
         promise.index = std::min(number_at(member, "match"), number_at(*seen, "commit"));
       }
-      if (other == node) promise.index = 0;  // its own log may be behind what the others stored
+      // A leader may commit entries before its own log has them.
+      if (other == node) promise.index = 0;
       if (promise.index > 0 || other == node) promise.term = number_at(*seen, "term");
-      promise.position = control->recorded;  // behind all that came before the answer
+      // Read after the response, so it includes all writes that preceded the acknowledgement.
+      promise.position = control->recorded;
       if (promise.term > 0) promises.push_back(promise);
     }
     idle(Millis{40});
@@ -144,7 +151,7 @@ void Nemesis::check_images(Struck& struck, const std::vector<Promise>& promises,
     places.push_back(random_.between(1, std::max<std::uint64_t>(1, end)));
   std::sort(places.begin(), places.end());
   std::uint64_t built = 0, lost = 0;
-  Opened before;  // the least that an earlier moment had made durable
+  Opened before;  // The state that was already durable at an earlier position.
   for (const std::uint64_t place : places) {
     if (interrupted_) break;
     if (const auto advanced = images->advance(place); !advanced) {
@@ -162,7 +169,7 @@ void Nemesis::check_images(Struck& struck, const std::vector<Promise>& promises,
       std::error_code error;
       fs::remove_all(image, error);
       if (const auto made = images->build(image, kept, random_); !made) {
-        // No room for it.
+        // There is no room for the image.
         (built == 0 ? struck.left_out : struck.note) = fmt::format(
             "the test could simulate only {} power failures: {}", built, made.error().message);
         return;

@@ -1,5 +1,6 @@
-// What the checks looked at and what they found wrong, by the name of the check: what the verdict
-// is made of. Bounded: of each check the first findings in words, the others counted. Thread-safe.
+// Collects the results of the torture test's checks, by the name of the check. The final verdict is
+// made from them. For each check, it counts the examined items and the violations, and keeps the
+// text of only the first few violations. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -10,32 +11,36 @@
 
 namespace mainstay::torture {
 
-inline constexpr std::size_t findings_told_max = 20;  // of one check
+// The number of violations per check whose text is kept.
+inline constexpr std::size_t findings_told_max = 20;
 
 struct Check {
   std::string name;
-  std::string unit;  // of what was looked at: "calls", "records"
+  std::string unit;  // The kind of item that is examined, such as "calls" or "records".
+  // The number of items that were examined.
   std::uint64_t looked = 0;
   std::uint64_t wrong = 0;
-  std::string note;  // more about it, in one line
+  std::string note;  // One line of additional information.
   std::vector<std::string> findings;
-  bool spared = false;  // there was nothing to look at
+  bool spared = false;  // True if the check had nothing to examine in this run.
 
-  // One that should have looked at something and did not has shown nothing.
+  // A check that should have examined something but did not proves nothing, so it does not pass.
   bool passed() const { return wrong == 0 && (looked > 0 || spared); }
   std::string_view verdict() const { return wrong > 0 ? "FAIL" : (looked > 0 ? "PASS" : "NONE"); }
 };
 
 class Evidence {
  public:
-  // Every check there will be, in the order of the verdict; one that never looked at anything
-  // shows, and does not pass.
+  // Registers a check. The verdict lists the checks in the order of these calls. A registered check
+  // that never examines anything does not pass.
   void expect(std::string_view name, std::string_view unit);
-  // REQUIRES: expected.
+  // These functions count examined items, report a violation and set the note. The check must have
+  // been registered with expect().
   void looked(std::string_view name, std::uint64_t count = 1);
   void wrong(std::string_view name, std::string finding);
   void note(std::string_view name, std::string note);
-  // It passes though it looked at nothing: what it is about did not happen.
+  // Lets a check pass although it examined nothing, because its situation did not occur in this
+  // run.
   void spare(std::string_view name);
 
   std::vector<Check> checks() const;

@@ -1,4 +1,5 @@
-// A reader of the change feed: whatever node answers, it sees each change once and in order.
+// A client of the torture test that reads the change feed. It checks that it sees each change
+// exactly once and in order, whichever node responds.
 #include <unordered_map>
 
 #include <fmt/format.h>
@@ -10,7 +11,7 @@ namespace mainstay::torture {
 
 namespace {
 
-constexpr int wait_ms = 200;  // of the long poll
+constexpr int wait_ms = 200;  // The wait time of each long poll.
 
 class FeedReader final : public Worker {
  public:
@@ -44,7 +45,8 @@ class FeedReader final : public Worker {
   }
 
  private:
-  // The last change that was seen of each record is the last one there was up to `revision`.
+  // Checks that the last change seen for each record is that record's latest change up to
+  // `revision`.
   void compare_ends(const std::string& collection, std::uint64_t revision) {
     std::string after;
     do {
@@ -72,14 +74,15 @@ class FeedReader final : public Worker {
     }
   }
 
-  // One page; what is behind `last` is left out. False: there was none.
+  // Reads one page, and ignores the changes after revision `last`. Returns false if the node
+  // rejected the request.
   bool read(std::uint64_t last) {
     const Answer answer = courier_.ask(
         {http::Method::get,
          fmt::format("/v1/changes?collection=torture-registers,torture-set,torture-counters,"
                      "torture-pairs,torture-ledger&limit=500&after={}&wait={}",
                      next_, wait_ms)});
-    if (answer.status == 0) return true;  // nobody could serve: once more, from the same place
+    if (answer.status == 0) return true;  // No node responded, so the next call retries.
     if (!answer.good()) {
       evidence_.wrong(check::feed,
                       fmt::format("{} could not read the feed after revision {}: {} {:.200}", name_,
@@ -99,7 +102,8 @@ class FeedReader final : public Worker {
     const std::uint64_t of = number_at(change, "of");
     if (revision > last) return;
     evidence_.looked(check::feed);
-    // Behind a whole commit comes position 0 of a later one; within it, the next position.
+    // After a complete commit, the next change must be position 0 of a later revision. Within a
+    // commit, it must have the next position.
     const bool in_order = left_ == 0 ? revision > revision_ && position == 0
                                      : revision == revision_ && position == position_ + 1;
     if (!in_order)
@@ -109,7 +113,7 @@ class FeedReader final : public Worker {
                       "position {} of {}. The previous change was revision {}, position {}, and "
                       "that revision had {} changes left",
                       name_, node, revision, position, of, revision_, position_, left_));
-    // Every write of a record gives it the next version, removals too.
+    // Every write increases the record's version by one, including a deletion.
     const std::uint64_t version = number_at(change, "version");
     std::uint64_t& seen = versions_[text_of(change, "collection") + " " + text_of(change, "key")];
     if (version != seen + 1)
@@ -136,8 +140,8 @@ class FeedReader final : public Worker {
   std::uint64_t next_ = 0;
   std::uint64_t revision_ = 0, position_ = 0, left_ = 0;
   std::uint64_t changes_ = 0, set_changes_ = 0;
-  std::unordered_map<std::string, std::uint64_t>
-      versions_;  // of each record, as far as it was seen
+  // The latest version seen of each record.
+  std::unordered_map<std::string, std::uint64_t> versions_;
   Hash128Stream hash_;
 };
 

@@ -17,7 +17,7 @@ namespace {
 constexpr Millis settle_max{90'000};
 constexpr int files_look_ms = 50;
 
-// After the example of the sample plant (config/examples/plant), orders alone.
+// These definitions follow the sample plant (config/examples/plant), but handle only orders.
 constexpr const char* erp_definition = R"(kind = "file"
 [settings]
 directory = "../erp"
@@ -109,8 +109,8 @@ class PlantFiles final : public Worker {
     if (!error) ++sold_;
   }
 
-  // As the warehouse does: what is taken goes to `done`. What comes a second time is a second
-  // effect.
+  // Collects the exported files and moves them to `done`, as a warehouse would. A second file for
+  // the same order is a duplicate delivery.
   void take_effects() {
     std::error_code error;
     for (const auto& entry : fs::directory_iterator{directory_ / "wms/out", error}) {

@@ -1,6 +1,6 @@
-// The counterparts of the sample plant, as files: an ERP that puts orders into a folder, and a
-// warehouse that takes what comes out of another. Between them the nodes' own adapters and mappings
-// carry each order, at whatever node they run.
+// Simulates two external systems that exchange files with the cluster under test. An ERP puts
+// orders into one folder, and a warehouse collects them from another. The cluster's own adapters
+// and mappings must carry each order across exactly once, on whichever node they run.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,8 @@
 
 namespace mainstay::torture {
 
-// Of every adapter that sends effects: soon again after each fault.
+// The delivery settings of every adapter that sends outbound operations ("effects"). The delays are
+// short, so that delivery resumes soon after each fault.
 inline constexpr const char* effects_definition = R"([effects]
 lanes = 2
 backoff_min = "50ms"
@@ -23,8 +24,8 @@ call_timeout = "5s"
 settle = "200ms"
 )";
 
-// The folders and the definitions of both adapters below `directory`; returns the folder of the
-// definitions, for adapters.directory. Errors: io_error.
+// Creates the folders and the definitions of both adapters in `directory`. Returns the folder of
+// the definitions, for the setting `adapters.directory`. Fails with `io_error`.
 Result<std::filesystem::path> make_plant(const std::filesystem::path& directory);
 
 std::unique_ptr<Worker> plant_files(Courier& courier, Evidence& evidence,

@@ -25,9 +25,11 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* cluster_name = "torture";
-constexpr std::uint16_t api_port = 7400, peer_port = 7401;  // of each host
-constexpr std::uint64_t small_disk_bytes = 2ULL << 30U;     // memory that is used as it is written
-constexpr std::uint64_t small_disk_rest = 64ULL << 10U;     // what is left when it is full
+constexpr std::uint16_t api_port = 7400, peer_port = 7401;  // The same on every simulated host.
+// The size of a tmpfs, which uses memory only as it fills.
+constexpr std::uint64_t small_disk_bytes = 2ULL << 30U;
+// The free space that a "full" disk still has.
+constexpr std::uint64_t small_disk_rest = 64ULL << 10U;
 constexpr std::uint64_t free_bytes_min = 16ULL << 20U;
 
 constexpr std::uint32_t clients_host = 100;
@@ -36,7 +38,7 @@ Address address_of_host(std::uint32_t node) {
   return address_of(10, 77, 0, static_cast<std::uint8_t>(node));
 }
 
-// Ports on loopback that nobody listens on now.
+// Returns loopback ports that are free at the moment.
 Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   std::vector<std::uint16_t> ports;
   std::vector<int> held;
@@ -128,7 +130,7 @@ Result<void> Lab::choose_ports() {
 
 Result<void> Lab::make_certificates() {
   const fs::path directory = options_.directory / "certs";
-  // Valid for clocks that are set back or ahead by years.
+  // The certificates are backdated, so that they stay valid when a clock is wrong by years.
   const WallTime now = sys::system_clock().wall() - std::chrono::days{4 * 365};
   TRY(tls::make_authority(directory, cluster_name, now));
   for (std::uint32_t node = 1; node <= options_.nodes; ++node)
@@ -153,7 +155,7 @@ Result<void> Lab::make_hook_pages() {
 
 void Lab::make_small_disk() {
   if (!switch_) {
-    abilities_.no_mount = abilities_.no_network;  // the mounts are in the same namespaces
+    abilities_.no_mount = abilities_.no_network;  // Mounting needs the same namespaces.
     return;
   }
   const std::uint32_t node = options_.nodes;
@@ -186,7 +188,7 @@ fs::path Lab::services(std::uint32_t region) const {
   return options_.directory / "regions" / region_name(region);
 }
 
-// Continues the section [node].
+// Returns the zone or region settings. The text is inserted at the end of the section [node].
 std::string Lab::site_settings(std::uint32_t node) const {
   const std::uint32_t site = sites().site_of(node);
   if (options_.layout == Layout::zones)

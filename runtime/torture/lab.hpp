@@ -1,6 +1,7 @@
-// A cluster of real nodes on one machine, as the faults need it: each mainstayd a process, on a
-// host of its own where that is permitted (namespaces.hpp, packet_switch.hpp), else all on
-// loopback; with a hook between it and the disk and the clock; one of them on a small disk.
+// A Lab is a cluster of real mainstayd processes on one machine, prepared for fault injection.
+// Where permitted, each node runs on its own simulated host (see namespaces.hpp and
+// packet_switch.hpp). Otherwise, all nodes use the loopback interface. A preloaded library, the
+// hook, injects disk and clock faults. One node has a small disk that can be filled.
 #pragma once
 
 #include <cstdint>
@@ -23,41 +24,44 @@
 
 namespace mainstay::torture {
 
-// What can be done on this machine; each reason is "" if it can.
+// The reasons why certain faults cannot be injected on this machine. An empty string means that
+// they can.
 struct Abilities {
-  std::string no_network;  // why there are no hosts: faults of the network are left out
-  std::string no_hook;     // faults of disk and clock, and crash images
-  std::string no_mount;    // full disk
+  std::string no_network;  // Why there are no simulated hosts for network faults.
+  std::string no_hook;     // Why disk faults, clock faults and crash images are unavailable.
+  std::string no_mount;    // Why a full disk cannot be simulated.
 };
 
 struct LabOptions {
   std::filesystem::path directory;
-  std::filesystem::path daemon;        // mainstayd
-  std::filesystem::path other_daemon;  // of another release; "": none
-  std::filesystem::path hook;          // the library to preload; "" or missing: without
+  std::filesystem::path daemon;        // The mainstayd executable.
+  std::filesystem::path other_daemon;  // The mainstayd of another release. It may be empty.
+  // The library to preload. If it is empty or missing, the nodes run without it.
+  std::filesystem::path hook;
   std::uint32_t nodes = 3;
   std::uint64_t seed = 1;
-  bool loopback = false;               // do without hosts even if they are permitted
-  std::filesystem::path adapters;      // definitions; "": none
-  std::vector<std::string> flags;      // of mainstayd, over its configuration
+  bool loopback = false;               // Use loopback even if simulated hosts are permitted.
+  std::filesystem::path adapters;      // The directory of adapter definitions. It may be empty.
+  std::vector<std::string> flags;      // Flags for mainstayd, which override its configuration.
   std::uint32_t log_entries = 20'000;  // The setting storage.snapshot_entries.
   Layout layout = Layout::one_site;
 };
 
-// Nodes are 1 to nodes(). One thread, which must outlive it (process.hpp); what is const, any.
+// The nodes are numbered from 1 to nodes(). Any thread may call the const functions. Only one
+// thread may call the others, and it must outlive the Lab (see process.hpp).
 class Lab {
  public:
-  // Hosts, certificates, configuration; no process yet. REQUIRES: this process has one thread.
-  // Errors: io_error, unavailable.
+  // Creates the hosts, certificates and configuration files, but starts no node. The calling
+  // process must have only one thread. Fails with `io_error` or `unavailable`.
   static Result<std::unique_ptr<Lab>> make(const LabOptions& options);
-  ~Lab();  // every process is gone afterwards
+  ~Lab();  // Kills all nodes.
 
   std::uint32_t nodes() const { return options_.nodes; }
   Sites sites() const { return {options_.layout, options_.nodes}; }
   const Abilities& abilities() const { return abilities_; }
   config::Endpoint endpoint(std::uint32_t node) const;
   std::vector<config::Endpoint> endpoints(const std::vector<std::uint32_t>& nodes) const;
-  // Where nodes reach this process.
+  // Returns the IP address at which the nodes can reach this process.
   std::string clients_address() const;
   std::filesystem::path home(std::uint32_t node) const;
   std::filesystem::path data(std::uint32_t node) const { return home(node) / "data"; }
@@ -67,26 +71,29 @@ class Lab {
   // The directory of a region's service definitions.
   std::filesystem::path services(std::uint32_t region) const;
 
-  // Starts it; with `recording` its writes go there.
+  // Starts a node. If `recording` is given, the node's disk writes are recorded in that file.
   Result<void> start(std::uint32_t node, const std::filesystem::path& recording = {});
-  // Whether its next start is of the other daemon. REQUIRES: there is one.
+  // Chooses whether the node's next start uses `other_daemon`. If `other` is true, that option must
+  // be set.
   void choose_other(std::uint32_t node, bool other);
   bool runs_other(std::uint32_t node) const { return others_.contains(node); }
-  Process* process(std::uint32_t node);  // null: not running
+  Process* process(std::uint32_t node);  // Returns null if the node is not running.
   void kill(std::uint32_t node);
-  // A node that ended though nobody ended it: its exit code, once.
+  // If the node has exited by itself, returns its exit code. Each exit is reported only once.
   std::optional<int> take_end(std::uint32_t node);
 
-  // The hook's page of a node; null without the hook.
+  // Returns the shared memory page that controls a node's hook, or null if there is no hook.
   Control* control(std::uint32_t node);
-  // Null without hosts. Host n-1 is node n, host nodes() the clients.
+  // Returns null if there are no simulated hosts. In the switch, host n-1 is node n, and host
+  // nodes() is this process with its clients.
   PacketSwitch* network() { return switch_.get(); }
-  // The node whose disk can be filled; 0: none.
+  // Returns the node whose disk can be filled, or 0 if there is none.
   std::uint32_t small_disk() const { return small_disk_; }
   Result<void> fill_disk();
   Result<void> free_disk();
-  // A copy of what that disk holds, beside it, for people: it goes with this process. Ends its
-  // node, which would write to the files meanwhile.
+  // Copies the small disk's contents to `data.kept` for later inspection, because that disk
+  // disappears with this process. It first kills the node, which would otherwise write during the
+  // copy.
   Result<void> keep_small_disk();
 
  private:
@@ -108,8 +115,8 @@ class Lab {
   std::vector<Control*> controls_;
   std::uint32_t small_disk_ = 0;
   std::map<std::uint32_t, Process> processes_;
-  std::set<std::uint32_t> others_,
-      next_others_;  // nodes: as they run, and from their next start on
+  // The nodes that run `other_daemon`, and the nodes that will run it from their next start.
+  std::set<std::uint32_t> others_, next_others_;
 };
 
 }  // namespace mainstay::torture

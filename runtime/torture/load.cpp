@@ -39,7 +39,7 @@ ClusterLoad::ClusterLoad(const std::vector<config::Endpoint>& endpoints, Timelin
     workers_.push_back(
         feed_reader(courier, evidence, feed_sums_, fmt::format("reader {}", node), interrupted));
   }
-  // The second finishes when the cluster holds all orders of the first.
+  // The order matters. The MES check runs after the file check has waited for all orders to arrive.
   workers_.push_back(plant_files(*couriers_.front(), evidence, plant));
   workers_.push_back(mes_orders(*couriers_.front(), evidence, mes));
 }
@@ -62,7 +62,7 @@ void Load::start() {
 }
 
 void Load::run(Worker& worker, std::size_t number) {
-  // Not all in the same moment.
+  // The workers' first steps are staggered.
   Millis wait{static_cast<std::int64_t>(number) * (pace_ / pace) % pace_.count()};
   std::unique_lock lock{mutex_};
   for (; !stopped_.wait_for(lock, wait, [this] { return stopping_; }); wait = pace_) {

@@ -1,4 +1,5 @@
-// The load: every worker on a thread of its own, a client of each node.
+// The client load of the torture test. Each Worker is one simulated client that runs on its own
+// thread. Every node has its own set of clients.
 #pragma once
 
 #include <atomic>
@@ -20,7 +21,7 @@
 
 namespace mainstay::torture {
 
-// A subclass adds the workers, and must call stop() in its destructor.
+// Runs the workers' threads. A subclass adds the workers, and must call stop() in its destructor.
 class Load {
  public:
   explicit Load(Millis client_pace) : pace_{client_pace} {}
@@ -28,13 +29,15 @@ class Load {
   Load(const Load&) = delete;
   Load& operator=(const Load&) = delete;
 
-  // Takes a write for acknowledged that nobody sends. Before start().
+  // Makes the workers count a write as acknowledged that was never sent, to prove that the checks
+  // detect lost writes. Call it before start().
   void plant_lost_write();
   void start();
-  // With true, returns when no worker is in a step. They continue after a call with false.
+  // pause(true) returns when no worker is in the middle of a step. pause(false) lets them continue.
   void pause(bool paused);
-  void stop();  // returns when the last request has its answer, or its patience has ended
-  // After stop(), with all nodes well: everything that was acknowledged is demanded.
+  void stop();  // Returns when every request has got its response or timed out.
+  // Verifies that the cluster has everything that it acknowledged. Call it after stop(), when all
+  // nodes are healthy.
   virtual void check() = 0;
 
  protected:
@@ -53,10 +56,11 @@ class Load {
   std::vector<std::thread> threads_;
 };
 
-// The load of one cluster.
+// The load for a test of a single cluster, as opposed to a pair of regions.
 class ClusterLoad final : public Load {
  public:
-  // `plant`: the folder of plant_files. `mes` must outlive it. `interrupted` ends check() early.
+  // `plant` is the directory for plant_files(). `mes` must outlive this object. Setting
+  // `interrupted` ends check() early.
   ClusterLoad(const std::vector<config::Endpoint>& endpoints, Timeline& timeline,
               Evidence& evidence, std::uint64_t seed, const std::filesystem::path& plant,
               const Mes& mes, const std::atomic<bool>& interrupted);
@@ -73,7 +77,7 @@ class ClusterLoad final : public Load {
   std::unique_ptr<AccountBook> accounts_;
   FeedSums feed_sums_;
   RegisterHistory registers_;
-  std::vector<std::unique_ptr<Courier>> couriers_;  // of node 1, 2, ...
+  std::vector<std::unique_ptr<Courier>> couriers_;  // One for each node, in node order.
 };
 
 }  // namespace mainstay::torture

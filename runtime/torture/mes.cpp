@@ -16,8 +16,8 @@ namespace {
 constexpr Millis jobs_settle_max{90'000};
 constexpr int jobs_look_ms = 100;
 
-// After the example of the sample plant (config/examples/plant/http). Its numbers grow; a poll goes
-// back over the last hundred.
+// This definition follows the sample plant (config/examples/plant/http). The reports have
+// increasing numbers, and each poll reads the last hundred again.
 constexpr const char* mes_definition = R"(kind = "http"
 [settings]
 url = "http://{}:{}"

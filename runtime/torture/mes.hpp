@@ -1,6 +1,7 @@
-// The MES of the sample plant, over HTTP: it takes a job for each order, whatever node's adapter
-// brings it, and says that it is done. Like an MES that knows the keys of its requests, it does
-// nothing twice for one; a second job under another key it would do.
+// A simulated manufacturing execution system (MES) with an HTTP API, for the torture test. The
+// cluster's adapter sends it a job for each order, and polls it for a report on each job. The MES
+// ignores a repeated request with the same key. A second job for the same order under another key
+// counts as a duplicate.
 #pragma once
 
 #include <cstdint>
@@ -20,16 +21,16 @@ namespace mainstay::torture {
 
 class Mes {
  public:
-  // Listens at this address, on a free port. Errors: unavailable.
+  // Listens on a free port of `host`. Fails with `unavailable`.
   static Result<std::unique_ptr<Mes>> start(const std::string& host);
 
   config::Endpoint endpoint() const { return server_->endpoint(); }
-  // Definition and mappings of the adapter that talks to it. Errors: io_error.
+  // Writes the definition and the mappings of the adapter for this MES. Fails with `io_error`.
   Result<void> define(const std::filesystem::path& adapters) const;
 
   struct Jobs {
-    std::uint64_t orders = 0;          // that have a job
-    std::vector<std::string> doubled;  // that have more
+    std::uint64_t orders = 0;          // The number of orders that have a job.
+    std::vector<std::string> doubled;  // The orders that have more than one job.
   };
   Jobs jobs() const;
 
@@ -38,12 +39,13 @@ class Mes {
   http::Response answer(const http::Request& request);
 
   mutable std::mutex mutex_;
-  std::map<std::string, std::set<std::string>> jobs_;  // of each order
-  std::vector<std::string> done_;                      // orders, as they were done
-  std::unique_ptr<http::Server> server_;               // ends first
+  std::map<std::string, std::set<std::string>> jobs_;  // The job keys of each order.
+  std::vector<std::string> done_;         // The order of each finished job, oldest first.
+  std::unique_ptr<http::Server> server_;  // Declared last, so that it stops first.
 };
 
-// At the end demands a job and a report for each order that the cluster holds.
+// Returns a worker that checks, at the end of the run, that each order in the cluster has exactly
+// one job and one report.
 std::unique_ptr<Worker> mes_orders(Courier& courier, Evidence& evidence, const Mes& mes);
 
 }  // namespace mainstay::torture

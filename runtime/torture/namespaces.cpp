@@ -25,14 +25,15 @@ namespace mainstay::torture {
 
 namespace {
 
-constexpr int packet_bytes = 9000;  // jumbo frames: fewer of them to carry
+// The MTU. Jumbo frames reduce the number of packets to forward.
+constexpr int packet_bytes = 9000;
 constexpr const char* device_name = "mainstay0";
 
 Failure refused(const std::string& what) {
   return fail(Errc::unavailable, what + ": " + std::strerror(errno));
 }
 
-// Descriptors that close themselves.
+// Owns a file descriptor, and closes it on destruction.
 class Descriptor {
  public:
   explicit Descriptor(int number) : number_{number} {}
@@ -88,7 +89,7 @@ Result<void> bring_up(int socket, const char* name) {
   return {};
 }
 
-// In the namespace of the calling thread.
+// Creates and configures a TUN device in the network namespace of the calling thread.
 Result<int> make_device(Address address) {
   Descriptor device{::open("/dev/net/tun", O_RDWR | O_CLOEXEC | O_NONBLOCK)};
   if (device.get() < 0) return refused("/dev/net/tun cannot be opened");
@@ -118,7 +119,8 @@ Result<void> enter_own_namespaces() {
   if (::geteuid() != 0) TRY(become_root_of_a_user_namespace());
   if (::unshare(CLONE_NEWNET | CLONE_NEWNS) != 0)
     return refused("network and mount namespaces are not permitted");
-  // At once: without a TUN device, loopback is all there is.
+  // Loopback is brought up at once, because the nodes fall back to it if no TUN device can be
+  // created.
   const Descriptor socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   TRY(bring_up(socket.get(), "lo"));
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
@@ -133,7 +135,8 @@ Result<Host> Host::here(Address address) {
 
 Result<Host> Host::make(Address address) {
   std::optional<Result<Host>> made;
-  // A namespace belongs to a thread; this one ends, and the descriptor keeps it.
+  // unshare() affects only the calling thread, so a temporary thread creates the namespace. The
+  // open descriptor keeps the namespace alive after that thread ends.
   std::thread{[&made, address] {
     if (::unshare(CLONE_NEWNET) != 0) {
       made = refused("cannot create another network namespace");

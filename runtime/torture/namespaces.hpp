@@ -1,6 +1,7 @@
-// Hosts on one machine: network namespaces, each with a TUN device whose packets the lab carries
-// (packet_switch.hpp). They live as long as descriptors to them are open, so that nothing is left
-// behind however the program ends. Nothing outside of the namespaces made here is touched.
+// Simulates several hosts on one machine. Each host is a Linux network namespace with a TUN device,
+// and a PacketSwitch (packet_switch.hpp) forwards the packets between them. A namespace exists only
+// while a descriptor to it is open, so nothing is left behind however the program ends. Nothing
+// outside these namespaces is changed.
 #pragma once
 
 #include <string>
@@ -10,17 +11,19 @@
 
 namespace mainstay::torture {
 
-// Puts this process into namespaces of its own for network and mounts (and users, when it is not
-// root), so that what it mounts and connects to is seen by itself and its children alone.
-// REQUIRES: no other thread runs. Errors: unavailable, saying what is not permitted here.
+// Moves this process into new network and mount namespaces, and into a new user namespace unless it
+// runs as root. Its mounts and connections are then visible only to itself and its children. No
+// other thread may be running. Fails with `unavailable`, naming the operation that is not
+// permitted.
 Result<void> enter_own_namespaces();
 
-// Descriptors of a host; closed with it.
+// One simulated host. It owns the descriptors of its TUN device and its network namespace.
 class Host {
  public:
-  // A new host with this address; it reaches all of the lab. Errors: unavailable.
+  // Creates a host with this address in a new network namespace. It can reach all other hosts.
+  // Fails with `unavailable`.
   static Result<Host> make(Address address);
-  // The host that this process is in, given a device.
+  // Adds a TUN device with this address to the namespace that this process is in.
   static Result<Host> here(Address address);
 
   Host(Host&& other) noexcept;
@@ -28,8 +31,8 @@ class Host {
   ~Host();
 
   Address address() const { return address_; }
-  int device() const { return device_; }            // for PacketSwitch
-  int network_namespace() const { return space_; }  // for setns
+  int device() const { return device_; }            // The descriptor for PacketSwitch.
+  int network_namespace() const { return space_; }  // The descriptor for setns().
  private:
   Host(Address address, int device, int space)
       : address_{address}, device_{device}, space_{space} {}
@@ -38,11 +41,12 @@ class Host {
   int space_ = -1;
 };
 
-std::string to_text(Address address);  // "10.77.0.1"
+std::string to_text(Address address);  // Formats an address, as in "10.77.0.1".
 
-// A file system in memory, seen by this process and its children only; gone with them.
+// Mounts a tmpfs that only this process and its children can see. It disappears when they exit.
 Result<void> mount_memory(const std::string& directory, std::uint64_t bytes);
-// Another size for it, not below what it holds: how a disk is filled and freed.
+// Changes the size of that tmpfs, which simulates filling or freeing a disk. The size must not be
+// less than its contents.
 Result<void> resize_memory(const std::string& directory, std::uint64_t bytes);
 void unmount_memory(const std::string& directory);
 

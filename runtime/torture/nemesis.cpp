@@ -21,11 +21,11 @@ constexpr int look_ms = 10;
 constexpr Millis restart_after{200};
 constexpr Millis well_within{30'000};
 constexpr Millis drained_within{30'000};
-constexpr Millis version_within{120'000};  // every record is converted
-constexpr Millis ends_within{5000};        // after a sync that failed
-constexpr int exit_no_start = 1;           // as long as the disk is full
-constexpr int exit_io_error = 74;  // a failed write or sync ends a node (docs/guarantees.md, P7)
-constexpr int exit_rejoin = 75;    // a node that was rolled back sets its data aside and restarts
+constexpr Millis version_within{120'000};  // A version change converts every record.
+constexpr Millis ends_within{5000};        // The time for a node to exit after a failed sync.
+constexpr int exit_no_start = 1;           // A node cannot start while its disk is full.
+constexpr int exit_io_error = 74;  // A failed write or sync ends a node (docs/guarantees.md, P7).
+constexpr int exit_rejoin = 75;    // A node that was rolled back sets its data aside and restarts.
 
 std::vector<std::uint32_t> all_nodes(const Lab& lab) {
   std::vector<std::uint32_t> nodes(lab.nodes());
@@ -57,7 +57,7 @@ Nemesis::Nemesis(Lab& lab, Courier& courier, Evidence& evidence, const Timeline&
 
 Nemesis::~Nemesis() = default;
 
-// --- time, and what a service manager does ---
+// --- Waiting, and restarting nodes that exit ---
 
 void Nemesis::supervise() {
   for (std::uint32_t node = 1; node <= lab_.nodes(); ++node) {
@@ -105,7 +105,7 @@ void Nemesis::idle_until(Millis since_begin) {
   idle(since_begin - timeline_.since_begin(sys::monotonic_now()));
 }
 
-// --- looking ---
+// --- Querying the nodes ---
 
 std::optional<json::Value> Nemesis::view(std::uint32_t node) {
   const Answer answer = courier_.ask_node(node, {http::Method::get, "/v1/cluster"}, Millis{500});
@@ -158,7 +158,8 @@ bool Nemesis::make_well(Millis patience) {
   const bool well = wait_until(patience, [&] {
     for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
       if (!ready(node)) return false;
-    // A node that was added again may be a learner still: the next fault would find no majority.
+    // A node that was added again may still be a learner. The next fault could then break the
+    // quorum.
     return all_voters() && std::ranges::all_of(clusters, has_caught_up);
   });
   if (well) faulty_disk_ = rolled_back_ = 0;
@@ -202,7 +203,7 @@ bool Nemesis::all_voters() {
   return true;
 }
 
-// --- one fault ---
+// --- Injecting one fault ---
 
 std::string Nemesis::obstacle(const Fault& fault) const {
   const Abilities& abilities = lab_.abilities();
@@ -337,7 +338,7 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& str
     if (interrupted_) return false;
     drain(node, struck);
     if (make_well(well_within)) continue;
-    // The next one would take the majority along.
+    // Draining another node could break the quorum.
     evidence_.wrong(
         check::recovers,
         fmt::format("at least one node was still behind or not ready {} s after the test drained "
@@ -383,7 +384,7 @@ void Nemesis::membership(Struck& struck) {
                     struck.node));
 }
 
-// --- the version of the cluster ---
+// --- Changing the cluster version ---
 
 std::uint64_t Nemesis::newest_version() {
   const auto seen = view(1);
@@ -392,7 +393,7 @@ std::uint64_t Nemesis::newest_version() {
   std::uint64_t newest = std::numeric_limits<std::uint64_t>::max();
   for (const json::Value& member : members->items()) {
     if (!flag_at(member, "connected")) return 0;
-    // Release 0.5.0 does not tell, and knows the first one.
+    // Release 0.5.0 does not report this field, and supports only version 1.
     newest = std::min(newest, std::max<std::uint64_t>(1, number_at(member, "cluster_version_max")));
   }
   return newest;
@@ -415,7 +416,7 @@ bool Nemesis::go_to_version(std::uint64_t to) {
                 {},
                 {{"Content-Type", "application/json"}}};
   std::string said;
-  // Refused as long as a member is not linked.
+  // The request is rejected while any member is disconnected, so it is retried.
   const auto accepted = [&] {
     const Answer answer = courier_.ask_quietly(ask, Millis{2000});
     said = answer.body;
@@ -450,7 +451,7 @@ void Nemesis::finalize(Struck& struck) {
 
 bool Nemesis::allow_first_release() {
   Struck unseen;
-  // The leader may still be about to raise it.
+  // The leader may still be about to raise the version, so wait until it has.
   wait_until(well_within, [this] { return all_have(newest_version()) || interrupted_; });
   for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
   return go_to_version(1) && drain_in_turn(all_nodes(lab_), unseen);
@@ -465,14 +466,16 @@ void Nemesis::downgrade(Struck& struck) {
   drain_in_turn(back, struck);
 }
 
-// --- disk and clock ---
+// --- Disk and clock faults ---
 
 SyncFailure fail_next_sync(Process& process, Control& control, Millis within) {
   control.sync_error = EIO;
   SyncFailure failure;
   failure.code = process.wait(within);
-  failure.met = control.sync_error.exchange(0) == 0;  // the hook takes it when a sync fails with it
-  if (!failure.code && failure.met) failure.code = process.wait(within);  // that may be just now
+  // The hook resets the field when it makes a sync fail.
+  failure.met = control.sync_error.exchange(0) == 0;
+  // The sync may have failed only a moment ago.
+  if (!failure.code && failure.met) failure.code = process.wait(within);
   return failure;
 }
 

@@ -1,6 +1,6 @@
-// Carries out the plan: does each fault to the lab when its moment comes, undoes it, waits until
-// every node is well again, and keeps what happened. Also what a service manager does: a node that
-// ends is started again.
+// The Nemesis injects the faults of a plan (plan.hpp) into a Lab. It starts each fault at its
+// scheduled time, undoes it, waits until all nodes are healthy again, and records the result. Like
+// a service manager, it also restarts any node that exits.
 #pragma once
 
 #include <atomic>
@@ -36,75 +36,86 @@ inline constexpr const char* converges = "regions catch up after each fault";
 inline constexpr const char* moves = "homes move when they are told to";
 }  // namespace check
 
-// A fault as it happened.
+// The record of one injected fault.
 struct Struck {
   Fault fault;
-  std::uint32_t node = 0;  // that it was done to; 0: all
+  std::uint32_t node = 0;  // The affected node, or 0 for all nodes.
+  // The times since the start of the run at which the fault began, was undone, and all nodes were
+  // healthy again.
   Millis from{}, healed{}, well{};
-  std::string left_out;  // why, if it was
+  std::string left_out;  // If the fault was skipped, the reason.
   std::string note;
-  std::string site;                   // the zone or region that it was done to; "": none
-  std::vector<std::string> releases;  // that the nodes ran then
+  std::string site;                   // The affected zone or region, if any.
+  std::vector<std::string> releases;  // The release that each node ran afterwards.
 
   bool happened() const { return left_out.empty(); }
-  std::string target() const;  // "node 2", "east" or "all"
+  std::string target() const;  // Returns a text such as "node 2", "east" or "all".
 };
 
 struct SyncFailure {
-  bool met = false;         // a sync of the process failed
-  std::optional<int> code;  // how it ended; none: it went on
+  bool met = false;         // True if the process made a sync, which then failed.
+  std::optional<int> code;  // The exit code, or nullopt if the process kept running.
 };
-// Lets the next sync of a hooked process fail, and waits for that and for its end, `within` each.
+// Makes the next disk sync of a process fail, through the preloaded hook. Waits at most `within`
+// for that sync, and as long again for the process to exit.
 SyncFailure fail_next_sync(Process& process, Control& control, Millis within);
 
 class RegionPair;
 
 struct NemesisOptions {
-  std::filesystem::path directory;  // for recordings and images
-  std::filesystem::path tool;       // this program, to open images
+  std::filesystem::path directory;  // The directory for recordings and crash images.
+  std::filesystem::path tool;       // The path of this program, which opens the images.
   std::uint64_t seed = 1;
-  std::uint32_t images = 8;  // places of a recording at which disks are built, three each
+  // The number of positions in a recording at which crash images are built. Each position gets
+  // three images.
+  std::uint32_t images = 8;
   bool two_programs = false;
-  // With true, returns when no client has a request under way. With false, the clients continue.
+  // Pauses or resumes the client load. With true, it returns when no request is in flight.
   std::function<void(bool)> pause_load = [](bool) {};
-  RegionPair* regions = nullptr;  // must outlive the nemesis; null: the lab has one cluster
-  bool judges_timing = true;      // False on a machine that has other work.
+  // Null if the lab has a single cluster. Otherwise, it must outlive the Nemesis.
+  RegionPair* regions = nullptr;
+  // If false, checks that depend on timing are skipped, for a busy machine.
+  bool judges_timing = true;
 };
 
 class TimeProbe;
 
-// One thread: the one that made the lab.
+// Only the thread that created the Lab may use this class.
 class Nemesis {
  public:
   Nemesis(Lab& lab, Courier& courier, Evidence& evidence, const Timeline& timeline,
           const std::atomic<bool>& interrupted, const NemesisOptions& options);
   ~Nemesis();
 
-  // Waits for its moment, does it, and returns when all is well again; false: it is not, or the run
-  // was interrupted.
+  // Waits for the fault's scheduled time, injects it, and waits for recovery. Returns false if the
+  // nodes did not recover or the run was interrupted.
   bool strike(const Fault& fault);
-  // Waits until then, and starts nodes that end.
+  // Waits until this time after the start of the run. Meanwhile, it restarts nodes that exit.
   void idle_until(Millis since_begin);
-  // Everything as it was; true when all nodes are ready voters that have caught up, within
-  // `patience`.
+  // Undoes all faults. Returns true if, within `patience`, all nodes are ready voters that have
+  // caught up.
   bool make_well(Millis patience);
-  // Takes a new cluster to version 1, so that any release can start on its nodes; false: it did
-  // not.
+  // Lowers a new cluster to cluster version 1, so that any release can start on its nodes. Returns
+  // false on failure.
   bool allow_first_release();
-  // All nodes hold the same by their own word: voters all, applied equally, hashes agreed.
+  // Returns true if, within `patience`, all nodes report that they are voters and that their state
+  // hashes match at the same log index.
   bool agreed(Millis patience);
-  // What each node says that it runs; "?": it says nothing.
+  // Returns the release that each node reports, or "?" for a node that does not respond.
   std::vector<std::string> releases();
 
-  // Waits for a leader in the zone with the highest priority, and reports if none comes.
+  // Waits for a leader in the zone with the highest priority, and reports a violation if none is
+  // elected.
   void check_preferred_leader();
-  // Starts north, and lets south join it from a backup. Errors: unavailable, io_error.
+  // Starts region north, and creates region south from a backup of it. Fails with `unavailable` or
+  // `io_error`.
   Result<void> pair_regions();
 
   const std::vector<Struck>& struck() const { return struck_; }
 
  private:
   using Act = std::function<void(Struck&)>;
+  // Returns the reason why the fault must be skipped, or "" if it can be injected.
   std::string obstacle(const Fault& fault) const;
   void choose_programs(const Struck& struck);
   void act(Struck& struck);
@@ -114,58 +125,63 @@ class Nemesis {
 
   void kill_all(Struck& struck);
   void drain(std::uint32_t node, Struck& struck);
-  // One after the other, each when all are well. False: they were not, and the next were spared.
+  // Drains and restarts the nodes one by one, waiting for recovery after each. Returns false if the
+  // cluster did not recover, and then skips the remaining nodes.
   bool drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& struck);
   void membership(Struck& struck);
   void flap(Struck& struck);
   void sync_error(Struck& struck);
 
-  // The version of the cluster.
+  // Faults that change the cluster version.
   void finalize(Struck& struck);
   void downgrade(Struck& struck);
   bool go_to_version(std::uint64_t to);
-  std::uint64_t newest_version();        // that all members can apply; 0: one of them is not linked
-  bool all_have(std::uint64_t version);  // and hold nothing of a later one
+  // Returns the highest cluster version that all members support, or 0 if a member is disconnected.
+  std::uint64_t newest_version();
+  // Returns true if all nodes run this cluster version and store no data of a later one.
+  bool all_have(std::uint64_t version);
 
   // Crash images (crash_images.cpp).
+  // A log index and a term that a node has acknowledged, and that must therefore survive a crash.
   struct Promise {
-    std::uint64_t position = 0;  // of the recording: from here on it holds
+    std::uint64_t position = 0;  // The position in the recording from which this must hold.
     std::uint64_t index = 0, term = 0;
   };
   void crash_images(Struck& struck);
   std::vector<Promise> watch_promises(std::uint32_t node, Millis lasts);
   void check_images(Struck& struck, const std::vector<Promise>& promises,
                     const std::filesystem::path& base, const std::filesystem::path& recording);
-  // `before`: the least that an earlier moment had made durable.
+  // Checks one opened image. `before` is the state that was already durable at an earlier position.
   void judge_image(const std::string& where, const Result<Opened>& opened, const Promise& promised,
                    const Opened& before);
 
-  // Days and years (time_faults.cpp).
+  // Faults that shift clocks by days or years (time_faults.cpp).
   void clock_jump(Struck& struck);
   void skip_time(Struck& struck);
   void set_true_clocks();
-  // Checks the timestamps of new writes for this long, and then the retries of earlier writes.
+  // For the duration `time`, checks the timestamps of new writes. It then checks the retries of
+  // earlier writes.
   void probe_for(Millis time);
 
-  // An earlier disk image (rollback.cpp).
+  // Rolling a node back to an earlier disk image (rollback.cpp).
   void rollback(Struck& struck);
-  // Returns why there is no image, or "".
+  // Copies the node's data to `image`. Returns the reason for a failure, or "" on success.
   std::string take_disk_image(std::uint32_t node, const std::filesystem::path& image);
   void roll_back(Struck& struck, const std::filesystem::path& image);
-  // Waits until all other nodes hold every committed entry. Returns the index of such an entry, or
-  // 0 if they do not get there.
+  // Waits until all nodes except `absent` have every committed entry. Returns the index of such an
+  // entry, or 0 if they do not catch up.
   std::uint64_t replicate_without(std::uint32_t absent);
   std::uint64_t applied_by(std::uint32_t node);
 
-  void overload(Struck& struck);  // overload.cpp
+  void overload(Struck& struck);  // Defined in overload.cpp.
 
-  // A lost disk (replacement.cpp).
+  // Replacing a node whose disk is lost (replacement.cpp).
   void replace(Struck& struck);
-  // Makes sure that no node can send the beginning of the log any more.
+  // Makes all nodes discard the beginning of their logs, so that an empty node needs a snapshot.
   bool cut_logs();
   std::int64_t metric_of(std::uint32_t node, std::string_view name);
 
-  // Zones and regions (site_faults.cpp).
+  // Faults of zones and regions (site_faults.cpp).
   void act_on_site(Struck& struck);
   void link_sites(std::uint32_t from, std::uint32_t to, const Link& link);
   void cut_site(std::uint32_t site, bool in, bool out);
@@ -173,23 +189,24 @@ class Nemesis {
   void cut_zone_link(Struck& struck, std::uint32_t zone);
   void hand_over(Struck& struck);
   void take_over(Struck& struck);
-  // Reports unless this region becomes the primary and accepts writes to its homes.
+  // Waits until this region is the primary and accepts writes to the collections that it owns (its
+  // homes). Reports a violation otherwise.
   void await_primary(Struck& struck, std::uint32_t region);
   void await_regions(const Struck& struck);
-  // The only cluster, or the primary region.
+  // Returns the nodes of the only cluster, or of the primary region.
   std::vector<std::uint32_t> leading_cluster() const;
 
-  // The operator of two regions (pairing.cpp).
+  // The operator's commands for a pair of regions (pairing.cpp).
   Result<void> start_region(std::uint32_t region);
-  // Runs this program against a region, and returns its output. Errors: unavailable.
+  // Runs the `mainstay` tool against a region, and returns its output. Fails with `unavailable`.
   Result<std::string> run_tool(std::uint32_t region, const std::vector<std::string>& words);
-  // Repeats the command until it succeeds. Errors: that of the last attempt.
+  // Repeats the command until it succeeds or times out. Returns the error of the last attempt.
   Result<void> insist(std::uint32_t region, const std::vector<std::string>& words);
 
   std::optional<json::Value> view(std::uint32_t node);
-  std::uint32_t leader(Millis patience);  // 0: none
+  std::uint32_t leader(Millis patience);  // Returns 0 if no leader is found in time.
   bool ready(std::uint32_t node);
-  bool all_voters();  // by every node's word
+  bool all_voters();  // Returns true if every node reports that all members are voters.
   void start(std::uint32_t node, const std::filesystem::path& recording = {});
   void supervise();
   bool wait_until(Millis patience, const std::function<bool()>& done);
@@ -206,13 +223,16 @@ class Nemesis {
   const NemesisOptions options_;
   SeededRandom random_;
   std::vector<Struck> struck_;
-  std::string one_version_;  // why the cluster's version cannot change; "": it can
-  // Nodes whose data may hold something of a later version than 1: no earlier release starts there.
+  std::string one_version_;  // Why the cluster version cannot be changed. It is empty if it can.
+  // The nodes that may store data of a cluster version above 1. An earlier release cannot start on
+  // them.
   std::set<std::uint32_t> later_data_;
-  std::uint32_t faulty_disk_ = 0;  // the node that may end because of it; 0: none
-  std::uint32_t rolled_back_ = 0;  // the node that may exit to set its data aside; 0: none
-  std::uint32_t primary_ = north;  // the region that should hold the homes
-  Millis skipped_{0};              // how far the true time of the nodes is ahead of this machine's
+  // The node that may exit because of an injected disk fault, or 0.
+  std::uint32_t faulty_disk_ = 0;
+  // The node that may exit to set its rolled-back data aside, or 0.
+  std::uint32_t rolled_back_ = 0;
+  std::uint32_t primary_ = north;  // The region that should currently be the primary.
+  Millis skipped_{0};  // How far the simulated time of all nodes is ahead of this machine's clock.
   const std::unique_ptr<TimeProbe> probe_;
   std::map<std::uint32_t, MonotonicTime> start_again_;
 };

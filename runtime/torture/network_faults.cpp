@@ -1,4 +1,5 @@
-// The faults of the network between nodes.
+// The part of Nemesis that injects network faults between nodes, such as partitions, packet loss
+// and delays.
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/nemesis.hpp"
 
@@ -15,7 +16,8 @@ void Nemesis::link_pair(std::uint32_t a, std::uint32_t b, const Link& link) {
   lab_.network()->set_link(b - 1, a - 1, link);
 }
 
-// With regions, only the link between them is affected.
+// Applies `link` between all nodes. With two regions, it affects only the links between the
+// regions.
 void Nemesis::link_all(const Link& link) {
   const Sites sites = lab_.sites();
   for (std::uint32_t a = 1; a <= lab_.nodes(); ++a)
@@ -66,7 +68,8 @@ void Nemesis::act_on_network(Struck& struck) {
       cut_from_others(struck.node, fault.deaf, !fault.deaf);
       break;
     case FaultKind::bridge: {
-      // Every other node but the bridge, in turn on its left and on its right.
+      // Splits the other nodes into two halves that cannot reach each other. The chosen node still
+      // reaches both.
       link.cut = true;
       std::vector<std::uint32_t> left, right;
       for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)

@@ -4,6 +4,9 @@
 
 #include "runtime/torture/worker.hpp"
 
+// Implements Numbered (see worker.hpp), which generates the sequentially numbered names that a
+// client writes. It compares them with the names that the cluster lists, to find lost and
+// unexpected writes.
 namespace mainstay::torture {
 
 std::string Numbered::name(std::uint64_t number) const {
@@ -33,7 +36,8 @@ void Numbered::Comparison::see(const std::string& name) {
   std::uint64_t number = 0;
   const std::size_t at = made_.prefix_.size() + 1;
   if (name.size() > at) std::from_chars(name.data() + at, name.data() + name.size(), number);
-  // Not one of those that it made, one that it made and that never happened, or one out of order.
+  // The name is unexpected if it is out of order, was never generated, or belongs to a write that
+  // is known to have failed.
   if (number < next_ || number > made_.tried_ || name != made_.name(number) ||
       made_.dropped_.contains(number)) {
     foreign_.push_back(name);

@@ -1,6 +1,7 @@
-// What the real store makes of a data directory: opened as a starting node opens it, every entry of
-// the log read and compared with its checksum and chain, every row of the records with the state
-// hash. In a process of its own, since a store that meets damage ends its process.
+// Verifies a crash image with the real store. It opens the data directory as a starting node would.
+// It then checks every log entry against its checksum and hash chain, and all records against the
+// state hash. Call it in a separate process, because the store ends the process when it finds
+// corruption.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +12,20 @@
 
 namespace mainstay::torture {
 
+// The Raft state that was found in a data directory.
 struct Opened {
   std::uint64_t term = 0;
-  std::uint64_t vote = 0;        // 0: none in this term
-  std::uint64_t last_index = 0;  // of the log
-  std::uint64_t applied = 0;     // of the records
+  std::uint64_t vote = 0;        // The node that it voted for in this term, or 0.
+  std::uint64_t last_index = 0;  // The index of the last log entry.
+  std::uint64_t applied = 0;     // The index of the last entry applied to the records.
   bool operator==(const Opened&) const = default;
 };
 
-// Errors: those of the store.
+// Fails with the error of the store if the directory cannot be opened or verified.
 Result<Opened> open_image(const std::filesystem::path& directory, std::uint32_t node);
 
-// The same as one line, and back. Errors of parsing: invalid_argument.
+// Convert an Opened to one line of text and back, to pass it between processes. Parsing fails with
+// `invalid_argument`.
 std::string to_line(const Opened& opened);
 Result<Opened> opened_of(const std::string& line);
 

@@ -1,5 +1,5 @@
-// The fault "overload": a bulk writer offers every node more than the cluster can apply. The checks
-// of the ordinary load show whether other clients are still served.
+// The fault "overload", in which a bulk writer sends every node more writes than the cluster can
+// apply. The checks of the ordinary load show whether other clients are still served.
 #include <atomic>
 
 #include <fmt/format.h>
@@ -28,7 +28,8 @@ http::Call flood_batch() {
           true};
 }
 
-// Counts batches. The client's thread writes, and the nemesis reads.
+// Counts the outcomes of the batches. The HTTP client's thread writes the counters, and the Nemesis
+// reads them.
 struct FloodTally {
   std::atomic<std::uint64_t> written{0}, rejected{0}, wrong{0}, ended{0};
 
@@ -45,7 +46,8 @@ struct FloodTally {
 
 }  // namespace
 
-// Each written batch is replaced, and more are added, so the load exceeds any machine's capacity.
+// Sends one new batch for each batch that succeeds, and one more per node at every step. The load
+// therefore grows until it exceeds any machine's capacity.
 void Nemesis::overload(Struck& struck) {
   const auto term = [this, node = struck.node] {
     std::optional<json::Value> seen;

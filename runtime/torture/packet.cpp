@@ -44,12 +44,13 @@ std::optional<Segment> segment_of(std::string_view packet) {
                  byte_at(packet, at + 13)};
 }
 
+// Builds an IPv4 packet with an empty TCP segment that has the RST flag.
 std::string reset(Route route, std::uint32_t from_port, std::uint32_t to_port,
                   std::uint32_t sequence) {
   std::string packet(ip_header_bytes + tcp_header_bytes, '\0');
   set(packet, 0, 1, 0x45);
   set(packet, 2, 2, static_cast<std::uint32_t>(packet.size()));
-  set(packet, 8, 1, 64);  // time to live
+  set(packet, 8, 1, 64);  // The time to live.
   set(packet, 9, 1, tcp);
   set(packet, 12, 4, route.from);
   set(packet, 16, 4, route.to);
@@ -59,7 +60,7 @@ std::string reset(Route route, std::uint32_t from_port, std::uint32_t to_port,
   set(packet, 24, 4, sequence);
   set(packet, 32, 1, (tcp_header_bytes / 4) << 4U);
   set(packet, 33, 1, flag_rst);
-  // The pseudo header: addresses, protocol, length.
+  // The TCP checksum also covers a pseudo-header with the addresses, the protocol and the length.
   const std::uint32_t pseudo = (route.from >> 16U) + (route.from & 0xFFFFU) + (route.to >> 16U) +
                                (route.to & 0xFFFFU) + tcp + tcp_header_bytes;
   set(packet, 36, 2, internet_checksum(std::string_view{packet}.substr(ip_header_bytes), pseudo));
@@ -82,8 +83,9 @@ Resets resets_of(std::string_view packet) {
   const auto segment = segment_of(packet);
   if (!segment || (segment->flags & (flag_syn | flag_rst)) != 0 || (segment->flags & flag_ack) == 0)
     return {};
-  // A receiver takes a reset whose sequence is the next it expects (RFC 9293, 3.5.3): of the
-  // receiver that is the first byte of this segment, of the sender what it has acknowledged.
+  // An endpoint accepts a reset whose sequence number is the next one that it expects (RFC 9293,
+  // 3.5.3). For the receiver, that is this segment's sequence number. For the sender, it is the
+  // segment's acknowledgement number.
   return {reset(segment->route, segment->from_port, segment->to_port, segment->sequence),
           reset({segment->route.to, segment->route.from}, segment->to_port, segment->from_port,
                 segment->acknowledged)};

@@ -1,5 +1,5 @@
-// IPv4 packets with TCP in them, as bytes: whom they are from and for, and the reset that ends the
-// connection they belong to. Pure. Formats: RFC 791, RFC 9293.
+// Parses IPv4 packets and their TCP headers, and builds the TCP resets that end a packet's
+// connection. These functions do no I/O. The formats are in RFC 791 and RFC 9293.
 #pragma once
 
 #include <cstdint>
@@ -19,22 +19,21 @@ struct Route {
   Address from = 0;
   Address to = 0;
 };
-// Nothing for what is no IPv4 packet.
+// Returns the source and destination addresses, or nullopt if this is not an IPv4 packet.
 std::optional<Route> route_of(std::string_view packet);
 
-// The port that a TCP segment is sent to; 0 for any other packet.
+// Returns the destination port of a TCP segment, or 0 for any other packet.
 std::uint16_t destination_port_of(std::string_view packet);
 
-// The two resets, from either end to the other, that a firewall would send instead of passing
-// `packet` on. Empty for a packet that is no TCP segment, or a reset or the opening of a connection
-// itself.
+// The two TCP resets that a firewall would send to both ends instead of forwarding `packet`. Both
+// are empty if the packet is not a TCP segment, or is itself a reset or a SYN.
 struct Resets {
-  std::string forward;   // to the receiver of `packet`
-  std::string backward;  // to its sender
+  std::string forward;   // The reset for the receiver of `packet`.
+  std::string backward;  // The reset for its sender.
 };
 Resets resets_of(std::string_view packet);
 
-// The Internet checksum of `bytes` (RFC 1071), added to `sum`.
+// Returns the Internet checksum (RFC 1071) of `bytes`, starting from the partial sum `sum`.
 std::uint16_t internet_checksum(std::string_view bytes, std::uint32_t sum = 0);
 
 }  // namespace mainstay::torture

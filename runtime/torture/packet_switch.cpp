@@ -19,14 +19,16 @@ namespace mainstay::torture {
 namespace {
 
 constexpr std::size_t packet_bytes_max = 65'536;
-constexpr std::size_t batch_packets_max = 64;  // of one host before the next has its turn
-constexpr std::size_t waiting_bytes_max = 64U
-                                          << 20U;  // beyond it, packets are lost, as in a router
+// The most packets read from one host before the next is served.
+constexpr std::size_t batch_packets_max = 64;
+// When this many bytes are delayed, further packets are dropped, as in a router.
+constexpr std::size_t waiting_bytes_max = 64U << 20U;
 constexpr int idle_ms_max = 100;
 
+// A delayed packet.
 struct Waiting {
   MonotonicTime due;
-  std::uint64_t number = 0;  // of two that are due at once, the first came first
+  std::uint64_t number = 0;  // The order of arrival, which breaks ties between equal due times.
   std::size_t to = 0;
   std::string packet;
 
@@ -97,7 +99,7 @@ class PacketSwitch::Core {
 
   void pass(std::size_t from, std::string_view packet) {
     const auto to = receiver_of(packet);
-    if (!to) return;  // the kernel's own multicast
+    if (!to) return;  // For example, the kernel's own multicast packets.
     const std::lock_guard guard{mutex_};
     Link link = links_[from * ports_.size() + *to];
     link.delay += distances_[from * ports_.size() + *to];
@@ -140,7 +142,8 @@ class PacketSwitch::Core {
         {sys::system_clock().monotonic() + link.delay + more, number_++, to, std::string{packet}});
   }
 
-  // Milliseconds until the next one is due.
+  // Delivers the delayed packets that are due. Returns the milliseconds to wait before the next
+  // call.
   int deliver_due() {
     while (!waiting_.empty()) {
       const auto left = waiting_.top().due - sys::system_clock().monotonic();
@@ -154,7 +157,7 @@ class PacketSwitch::Core {
     return idle_ms_max;
   }
 
-  // A full device loses it, as a full queue of a card does.
+  // If the device's queue is full, the packet is lost, as with a real network card.
   void write(std::size_t to, std::string_view packet) {
     if (::write(ports_[to].device, packet.data(), packet.size()) < 0) ++unwritten_;
   }
@@ -169,13 +172,13 @@ class PacketSwitch::Core {
 
   const std::vector<Port> ports_;
   mutable std::mutex mutex_;
-  std::vector<Link> links_;        // from * ports + to
-  std::vector<Millis> distances_;  // in the same order
+  std::vector<Link> links_;        // Indexed by from * ports_.size() + to.
+  std::vector<Millis> distances_;  // Indexed like `links_`.
   SwitchCounts counts_;
   SeededRandom random_;
   const int wake_;
   std::atomic<bool> ending_{false};
-  // The thread's own.
+  // Only the switch's thread uses the following members.
   std::priority_queue<Waiting, std::vector<Waiting>, std::greater<>> waiting_;
   std::size_t waiting_bytes_ = 0;
   std::uint64_t number_ = 0, unwritten_ = 0;

@@ -1,8 +1,9 @@
-// The network between the hosts of a lab: a thread that takes each packet out of the TUN device of
-// one host and puts it into that of another one, or loses it, keeps it for a while, or resets its
-// connection, as the link between the two is told to. What netem does, without the kernel module
-// for it: what passes are real packets of the kernel's own TCP, which retransmits, times out and
-// reorders as between machines.
+// The simulated network between the hosts of a Lab. A thread reads each packet from one host's TUN
+// device and writes it to another's. Depending on the settings of the link, it may instead drop the
+// packet, delay it, or reset its connection.
+//
+// This replaces netem, without needing that kernel module. The packets come from the kernel's real
+// TCP, which retransmits, times out and handles reordering as it would between machines.
 #pragma once
 
 #include <atomic>
@@ -19,14 +20,14 @@
 
 namespace mainstay::torture {
 
-// One direction between two hosts.
+// The faults in one direction between two hosts.
 struct Link {
   bool cut = false;
-  bool reset = false;  // instead of passing, both ends are told that it is over
+  bool reset = false;  // Instead of forwarding a TCP segment, send a reset to both ends.
   std::uint32_t loss_per_mille = 0;
-  Millis delay{0};                // at least
-  Millis jitter{0};               // up to this much more, drawn for each packet: reorders
-  std::uint16_t closed_port = 0;  // TCP segments to this port are lost; 0: none
+  Millis delay{0};   // The minimum delay.
+  Millis jitter{0};  // The maximum random extra delay of each packet. It reorders packets.
+  std::uint16_t closed_port = 0;  // If this is not 0, TCP segments to this port are dropped.
 
   bool operator==(const Link&) const = default;
 };
@@ -35,24 +36,24 @@ struct SwitchCounts {
   std::uint64_t passed = 0, lost = 0, delayed = 0, resets = 0;
 };
 
-// One port a host. Thread-safe, but for the destructor.
+// A switch with one port for each host. All functions except the destructor are thread-safe.
 class PacketSwitch {
  public:
   struct Port {
     Address address = 0;
-    int device =
-        -1;  // a non-blocking TUN descriptor, without packet information; stays the caller's
+    // A non-blocking TUN descriptor that was opened with IFF_NO_PI. The caller keeps ownership.
+    int device = -1;
   };
   PacketSwitch(std::vector<Port> ports, std::uint64_t seed);
-  ~PacketSwitch();  // ends the thread; what is on its way is lost
+  ~PacketSwitch();  // Stops the thread. Delayed packets are lost.
   PacketSwitch(const PacketSwitch&) = delete;
   PacketSwitch& operator=(const PacketSwitch&) = delete;
 
-  // Hosts are numbered as the ports were given.
+  // A host's number is its index in the constructor's `ports`.
   void set_link(std::size_t from, std::size_t to, const Link& link);
-  // A delay that is added to the link's own, and that heal() keeps.
+  // Sets a base delay that is added to the link's own delay. heal() does not remove it.
   void set_distance(std::size_t from, std::size_t to, Millis delay);
-  void heal();  // every link passes everything again
+  void heal();  // Removes the faults from all links.
 
   SwitchCounts counts() const;
 

@@ -1,4 +1,5 @@
-// What the operator of two regions does, with the commands that the manual describes.
+// The part of Nemesis that sets up a pair of regions. It runs the same `mainstay` commands that the
+// manual gives to operators.
 #include <algorithm>
 #include <system_error>
 
@@ -42,7 +43,7 @@ Result<void> define_link(const Lab& lab, std::uint32_t region) {
 Result<void> define_backup(const Lab& lab, const std::filesystem::path& repository,
                            std::string_view keygen_output) {
   TRY(make_directory(repository));
-  // The public key is on a line of its own.
+  // Extracts the public key, which starts with "age1", from the output of `backup keygen`.
   const std::size_t from = std::min(keygen_output.find("age1"), keygen_output.size());
   return sys::write_file_durably(
       lab.services(north) / "backup.toml",
@@ -87,13 +88,13 @@ Result<void> Nemesis::start_region(std::uint32_t region) {
 
 Result<std::string> Nemesis::run_tool(std::uint32_t region, const std::vector<std::string>& words) {
   const std::filesystem::path output = lab_.services(north).parent_path() / "command.txt";
-  std::error_code ignored;  // The first command finds no such file.
+  std::error_code ignored;  // Before the first command, the file does not exist.
   std::filesystem::remove(output, ignored);
   Command command{{options_.tool.string()}};
   command.words.insert(command.words.end(), words.begin(), words.end());
   command.variables["MAINSTAY_ENDPOINTS"] =
       fmt::format("{}", fmt::join(endpoint_texts(lab_, region), ","));
-  // The user's own contexts must not redirect the command.
+  // Hides the user's own context file, which could redirect the command to another cluster.
   command.variables["HOME"] = command.variables["XDG_CONFIG_HOME"] = output.parent_path().string();
   command.output = output.string();
   TRY_ASSIGN(Process process, Process::start(command));

@@ -20,7 +20,7 @@ struct Row {
   bool majority = true;
 };
 
-// In the order of FaultKind.
+// The properties of each fault, in the order of FaultKind.
 constexpr std::array<Row, fault_kinds> rows{{
     {"kill", Need::nothing, Ends::one},
     {"kill all", Need::nothing, Ends::everybody, false},
@@ -66,12 +66,12 @@ const Row& row_of(FaultKind kind) {
   return rows.at(static_cast<std::size_t>(kind));
 }
 
-constexpr Millis warm_up{2000};    // load without faults, to compare with
-constexpr Millis cool_down{3000};  // the same at the end
+constexpr Millis warm_up{2000};    // The load starts without faults, as a baseline.
+constexpr Millis cool_down{3000};  // The load also ends without faults.
 constexpr std::uint64_t day_ms = 86'400'000;
 
-// The kinds one after the other in a drawn order, then all again in another: a run of any length
-// has as many different ones as fit.
+// Deals the kinds of fault like a deck of cards, which is shuffled again when it is used up. Even a
+// short run therefore has as many different kinds as possible.
 class Deck {
  public:
   Deck(Random& random, std::vector<FaultKind> kinds) : random_{random}, kinds_{std::move(kinds)} {}
@@ -136,13 +136,14 @@ Millis draw_length(FaultKind kind, Random& random) {
     case FaultKind::zone_one_way:
     case FaultKind::zone_link:
       return Millis{random.between(4000, 8000)};
-    // Some are shorter than a region's lease of 15 s, and some are longer.
+    // Some of these faults are shorter than a region's lease, and some are longer.
     case FaultKind::region_kill:
     case FaultKind::link_cut:
     case FaultKind::link_one_way:
     case FaultKind::link_firewall:
       return Millis{random.between(3000, 20'000)};
-    // A take-over is refused for the first 30 s.
+    // This includes the time for which the other region must be silent before a take-over is
+    // allowed.
     case FaultKind::take_over:
       return Millis{random.between(40'000, 55'000)};
     case FaultKind::overload:
@@ -277,6 +278,7 @@ std::string to_string(const Fault& fault) {
 
 std::vector<Fault> make_plan(const PlanOptions& options) {
   ASSERT(options.nodes >= 3);
+  // The choice of releases has its own generator, so that it does not change the faults.
   SeededRandom random{options.seed}, programs{~options.seed};
   Deck deck{random, kinds_planned(options)};
   bool finalized = false;
@@ -289,7 +291,7 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
     if (need_of(fault.kind) == Need::version)
       fault.kind =
           std::exchange(finalized, !finalized) ? FaultKind::downgrade : FaultKind::finalize;
-    // The leader is the one that matters most: as often as all others together.
+    // The leader matters most, so half of all faults target it.
     fault.node = random.between(0, 1) == 0
                      ? 0
                      : static_cast<std::uint32_t>(random.between(1, options.nodes));
@@ -297,11 +299,12 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
     fault.lasts = draw_length(fault.kind, random);
     if (has_direction(fault.kind)) fault.deaf = random.between(0, 1) == 1;
     if (options.two_programs) fault.others = draw_others(fault, options.nodes, programs);
-    // Restarts of the whole cluster are too rare to reach every mix of programs by chance.
+    // Restarts of the whole cluster are too rare to reach every mix of releases by chance, so the
+    // mixes are used in turn.
     if (options.two_programs && fault.kind == FaultKind::kill_all)
       fault.others = static_cast<std::uint32_t>(mix++ % (1U << options.nodes));
     fault.at = at;
-    // Time for what it leaves behind to heal.
+    // Leaves time for the cluster to recover.
     at += fault.lasts + Millis{random.between(1500, 3500)};
     if (at + cool_down > options.length) return plan;
     plan.push_back(fault);

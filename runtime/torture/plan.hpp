@@ -1,6 +1,10 @@
-// Which faults happen when, to whom and for how long: drawn from one seed before anything starts,
-// so that the same seed gives the same plan on every machine. What a machine cannot do is left out
-// when its moment comes, and the rest stays as it was. Pure.
+// The plan of a torture run says which faults happen when, to which node and for how long. It is
+// generated from one seed before the run starts, so the same seed gives the same plan on every
+// machine. A fault that a machine cannot inject is skipped without changing the others. These
+// functions do no I/O.
+//
+// An "exercise" is a run of `mainstay upgrade exercise`, in which the nodes switch between two
+// releases.
 #pragma once
 
 #include <cstdint>
@@ -14,102 +18,115 @@
 namespace mainstay::torture {
 
 enum class FaultKind : std::uint8_t {
-  kill,           // SIGKILL, started again at the end
-  kill_all,       // SIGKILL of every node, all started again at once
-  freeze,         // SIGSTOP, SIGCONT at the end
-  drain,          // SIGTERM, waits for the end, started again
-  rolling_drain,  // the same of every node in turn
-  partition,      // one node without the others; clients still reach it
-  isolate,        // one node without the others and without clients
-  one_way,        // others do not hear the node and it hears them, or the other way round
-  flapping,       // a partition that comes and goes
-  bridge,         // two halves that only one node sees both of: every node sees a majority
-  loss,           // packets between all nodes are lost at random
-  delay,          // packets come later, and in another order
-  reset,          // connections between all nodes are reset
-  sync_error,     // one sync fails
-  sync_stall,     // each sync takes longer
-  disk_full,      // no byte can be written
-  clock_step,     // the wall clock is wrong
-  membership,     // a follower is removed, and added at the end
-  crash_images,   // writes are recorded, and disks built as power cuts would leave them
-  // Drawn for an exercise alone, in turn:
-  finalize,       // all nodes run the later release, and the cluster its newest version
-  downgrade,      // the cluster goes down to version 1, then nodes to the other program
-  other_release,  // drain, and started as the other program; never drawn
-  // Not drawn for an exercise, because earlier releases do not survive them:
-  clock_jump,  // the clocks of a minority are wrong by days or years
-  long_stop,   // all nodes are down while days pass
-  long_idle,   // no client sends a request while days pass
-  rollback,    // a node gets back an earlier image of its disk
-  overload,    // a bulk writer sends more than the cluster can apply
-  replace,     // a follower loses its disk; never drawn, but the last step of a run
-  // Of the zone that the fault's node is in:
-  zone_kill,       // SIGKILL of all its nodes
-  zone_partition,  // it reaches no other zone
-  zone_one_way,    // the same in one direction
-  zone_link,       // it reaches one of the other two zones
-  // Of the region that the fault's node is in:
-  region_kill,    // SIGKILL of all its nodes, which start again without a take-over
-  link_cut,       // no packet passes between the regions
-  link_one_way,   // the same in one direction
-  link_firewall,  // it cannot connect to its peer, but the peer can connect to it
-  hand_over,      // the primary gives its homes to its peer
-  take_over,      // the primary is cut off and killed, and returns after its peer has taken over
+  kill,           // Kills a node with SIGKILL, and restarts it when the fault ends.
+  kill_all,       // Kills all nodes with SIGKILL, and restarts them at once.
+  freeze,         // Suspends a node with SIGSTOP until the fault ends.
+  drain,          // Stops a node with SIGTERM, waits for its exit, and restarts it.
+  rolling_drain,  // Drains every node in turn.
+  partition,      // Cuts a node off from the other nodes. Clients can still reach it.
+  isolate,        // Cuts a node off from the other nodes and from the clients.
+  one_way,        // Drops either all packets from other nodes to a node, or all in reverse.
+  flapping,       // Repeatedly partitions and reconnects a node.
+  // Splits the cluster into two halves, except for one node that reaches both. Every node still
+  // reaches a quorum.
+  bridge,
+  loss,          // Drops random packets between all nodes.
+  delay,         // Delays and reorders packets.
+  reset,         // Resets the connections between all nodes.
+  sync_error,    // Makes one disk sync fail.
+  sync_stall,    // Slows down every disk sync.
+  disk_full,     // Fills a node's disk.
+  clock_step,    // Shifts a node's wall clock.
+  membership,    // Removes a follower from the cluster, and adds it again when the fault ends.
+  crash_images,  // Records disk writes, and checks the disks that power failures would leave.
+  // Only an exercise uses the following faults. It alternates between the first two.
+  finalize,   // Moves all nodes to the later release, and raises the cluster version.
+  downgrade,  // Lowers the cluster version to 1, and moves nodes to the other release.
+  // Drains a node and restarts it with the other release. It is never chosen at random.
+  other_release,
+  // An exercise does not use the following faults, because earlier releases do not survive them.
+  clock_jump,  // Sets the clocks of a minority wrong by days or years.
+  long_stop,   // Stops all nodes while days of simulated time pass.
+  long_idle,   // Pauses all clients while days of simulated time pass.
+  rollback,    // Restores an earlier image of a node's disk.
+  overload,    // Sends more writes than the cluster can apply.
+  // Deletes a follower's data. It is the last step of a run, and is never chosen at random.
+  replace,
+  // The following faults affect the zone of the fault's node.
+  zone_kill,       // Kills all nodes of the zone.
+  zone_partition,  // Cuts the zone off from the other zones.
+  zone_one_way,    // Cuts the zone off in one direction only.
+  zone_link,       // Cuts the link to one of the other two zones.
+  // The following faults affect the region of the fault's node.
+  region_kill,    // Kills all nodes of the region, and restarts them without a take-over.
+  link_cut,       // Drops all packets between the regions.
+  link_one_way,   // Drops them in one direction only.
+  link_firewall,  // Blocks the region's connections to its peer, but not those from the peer.
+  hand_over,      // Makes the primary hand its write rights (homes) over to its peer.
+  take_over,      // Cuts off and kills the primary, which returns after its peer has taken over.
 };
 inline constexpr std::size_t fault_kinds = 38, drawn_kinds = 24, exercise_kinds = 21;
 std::string_view to_string(FaultKind kind);
-// The kinds that a run draws, or an exercise if `versions` is set.
+// Returns the kinds of fault that are chosen at random in a run, or in an exercise if `versions` is
+// true.
 std::vector<FaultKind> kinds_drawn(bool versions);
-// The kinds that a run with this layout draws.
+// Returns the kinds of fault that are chosen at random in a run with this layout.
 std::vector<FaultKind> kinds_of(Layout layout);
-// Whether it strikes a zone, a region or the link between regions.
+// Returns true if the fault affects a zone, a region or the link between regions.
 bool is_site_fault(FaultKind kind);
-// Whether the fault is left out when some nodes may run another release.
+// Returns true if the fault is skipped when some nodes may run another release.
 bool needs_one_release(FaultKind kind);
-// Whether timestamps and retries are checked during the fault.
+// Returns true if timestamps and retries are checked during the fault.
 bool is_time_fault(FaultKind kind);
 
-// What it needs of the machine; version: of the releases, one that knows more than another.
+// The capability that a fault requires. `network`, `hook` and `mount` depend on the machine.
+// `version` requires that one release supports a higher cluster version than the other.
 enum class Need : std::uint8_t { nothing, network, hook, mount, version };
 Need need_of(FaultKind kind);
 
-// Whether a majority of nodes goes on meanwhile, so that clients must be served. With three nodes a
-// removed one leaves no fault to spare, which is why only one happens at a time.
+// Returns true if a quorum keeps running during the fault, so that clients must still be served. A
+// cluster of three nodes tolerates no further fault while one node is removed. Faults therefore
+// never overlap.
 bool leaves_majority(FaultKind kind);
 
-// A step of an upgrade, which no client may notice.
+// Returns true if the fault is a step of an upgrade, which no client may notice.
 bool is_step(FaultKind kind);
 
-// Whose processes it ends: the one time at which a node may come back as the other program.
+// Which nodes' processes a fault ends. Only these nodes can restart with the other release.
 enum class Ends : std::uint8_t { nobody, one, everybody };
 Ends ends_of(FaultKind kind);
 
 struct Fault {
   FaultKind kind = FaultKind::kill;
-  // 1 to `nodes`; 0: the node that leads when the moment comes (membership: one that does not).
+  // The target, from 1 to the number of nodes. The value 0 means the leader at that time, or a
+  // follower for `membership`.
   std::uint32_t node = 0;
-  Millis at{};     // after the load began
-  Millis lasts{};  // drain, reset, sync_error: a moment, then only the time for its effects
-  std::int64_t amount = 0;  // loss: per mille; otherwise milliseconds
-  bool deaf = false;        // one_way: it is the node that hears nothing
-  // Of the nodes that it ends: who comes back as the other program. Node n: bit n - 1.
+  Millis at{};  // The start time, measured from the start of the load.
+  // The duration. The faults `drain`, `reset` and `sync_error` are momentary, so for them it only
+  // reserves time for their effects.
+  Millis lasts{};
+  std::int64_t amount = 0;  // For `loss`, the loss rate per mille. For other faults, milliseconds.
+  bool deaf = false;        // For `one_way`, true if the node's incoming packets are dropped.
+  // A bit mask of the nodes that restart with the other release if the fault ends them. Node n is
+  // bit n - 1.
   std::uint32_t others = 0;
 };
-// "3.2 s: freeze node 2 for 1.5 s"
+// Describes a fault, as in "3.2 s: freeze node 2 for 1.5 s".
 std::string to_string(const Fault& fault);
 
 struct PlanOptions {
   std::uint64_t seed = 1;
   std::uint32_t nodes = 3;
-  Millis length{600'000};            // of the load
-  bool two_programs = false;         // the faults are the same with one
-  bool versions = false;             // the cluster's version goes up and down, too
-  std::vector<FaultKind> only = {};  // the kinds to draw; empty: all
+  Millis length{600'000};  // The duration of the load.
+  // Let nodes restart with the other release. This does not change which faults are chosen.
+  bool two_programs = false;
+  bool versions = false;             // Also raise and lower the cluster version.
+  std::vector<FaultKind> only = {};  // The kinds of fault to choose from. If empty, all are used.
   Layout layout = Layout::one_site;
 };
 
-// In the order of time; never two at once; the last ends some seconds before the load does.
+// Returns the faults in order of time. They never overlap, and the last one ends some seconds
+// before the load does.
 std::vector<Fault> make_plan(const PlanOptions& options);
 
 }  // namespace mainstay::torture

@@ -34,8 +34,8 @@ std::vector<char*> pointers(std::vector<std::string>& words) {
   return found;
 }
 
-// Without the options of a node that somebody has set here: they overrule its configuration, and
-// are meant for another one.
+// Returns the child's environment. Inherited MAINSTAY_* variables are dropped, because they are
+// meant for another node and would override the child's configuration.
 std::vector<std::string> variables_of(const Command& command) {
   std::vector<std::string> found;
   for (char** at = environ; *at != nullptr; ++at) {
@@ -51,7 +51,7 @@ std::vector<std::string> variables_of(const Command& command) {
   return found;
 }
 
-// In the child, between fork and exec: system calls only.
+// Runs in the child between fork and exec, so it may only make system calls.
 [[noreturn]] void become(char* const* words, char* const* variables, int output, int space) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (space >= 0 && ::setns(space, CLONE_NEWNET) != 0) ::_exit(not_started);
@@ -59,7 +59,8 @@ std::vector<std::string> variables_of(const Command& command) {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
-  // A new session would get as much processor time as all of the caller's processes together.
+  // The child gets its own process group, but not its own session. The scheduler would give a new
+  // session as much processor time as all of the caller's processes together.
   ::setpgid(0, 0);
   sigset_t none;
   ::sigemptyset(&none);
@@ -68,6 +69,8 @@ std::vector<std::string> variables_of(const Command& command) {
   ::_exit(not_started);
 }
 
+// Returns true if the thread is stopped or dead, according to the state letter in its /proc stat
+// file.
 bool stopped(const std::filesystem::path& task) {
   std::ifstream file{task / "stat"};
   const std::string text{std::istreambuf_iterator<char>{file}, {}};

@@ -1,5 +1,5 @@
-// A child process that is surely gone at the end: it dies with its parent, whatever happens to
-// that.
+// A child process that cannot be left behind. It is killed when its Process object is destroyed, or
+// when its parent dies for any reason.
 #pragma once
 
 #include <map>
@@ -13,34 +13,36 @@
 namespace mainstay::torture {
 
 struct Command {
-  std::vector<std::string> words;                     // the program's path first
-  std::map<std::string, std::string> variables = {};  // beside those of this process
-  std::string output = {};                            // a file to append its output to
-  int network_namespace = -1;                         // -1: that of this process
+  std::vector<std::string> words;  // The program's path, followed by its arguments.
+  std::map<std::string, std::string> variables = {};  // Added to this process's environment.
+  std::string output = {};     // The file to which standard output and error are appended.
+  int network_namespace = -1;  // A descriptor, or -1 for the namespace of this process.
 };
 
-// REQUIRES: started from a thread that outlives it (the kernel ties the child to the thread).
-// One thread.
+// Not thread-safe. The thread that calls start() must outlive the child, because the kernel kills
+// the child when that thread ends.
 class Process {
  public:
   static Result<Process> start(const Command& command);
   Process(Process&& other) noexcept;
   Process& operator=(Process&& other) noexcept;
-  ~Process();  // SIGKILL, and waits
+  ~Process();  // Calls kill().
 
-  // How it ended, if it has: the exit code, or minus the signal.
+  // If the process has ended, returns its exit code, or the negated number of the signal that
+  // killed it.
   std::optional<int> ended();
-  // Waits at most `wait`.
+  // Like ended(), but waits at most `wait` for the process to end.
   std::optional<int> wait(Millis wait);
-  void signal(int number) const;  // nothing when it has ended
-  // Stops it by SIGSTOP; when it returns, every thread is stopped. False: not within a second.
+  void signal(int number) const;  // Does nothing if the process has ended.
+  // Sends SIGSTOP, and waits until all threads of the process have stopped. Returns false if that
+  // takes more than a second.
   bool freeze();
-  void kill();  // SIGKILL, and waits
+  void kill();  // Sends SIGKILL, and waits for the process to end.
   int id() const { return id_; }
 
  private:
   explicit Process(int id) : id_{id} {}
-  int id_ = -1;  // -1: moved away
+  int id_ = -1;  // The process ID, or -1 in a moved-from object.
   std::optional<int> ended_;
 };
 

@@ -10,12 +10,12 @@
 
 namespace mainstay::torture {
 
-// Make one for each cluster after the fault has ended.
+// Tracks the recovery of one cluster. Create a new object after each fault has ended.
 class Recovery {
  public:
-  // `views` has each node's current response to GET /v1/cluster, or null for a silent node. Returns
-  // true if the leader replicates its log to all nodes, and all have applied the entries that were
-  // committed when this was first seen.
+  // `views` has each node's current response to GET /v1/cluster, or null for a node that did not
+  // respond. The first call that finds a leader replicating to all nodes takes that leader's commit
+  // index as the target. Returns true when all nodes have applied the log up to that index.
   bool is_complete(const std::vector<json::Value>& views);
 
  private:

@@ -20,7 +20,7 @@ Value value_or_empty(const std::map<std::string, Value>& map, const std::string&
   return at == map.end() ? Value{} : at->second;
 }
 
-// The keys of both maps.
+// Returns the union of the keys of both maps.
 template <class Value>
 std::set<std::string> keys_in(const std::map<std::string, Value>& one,
                               const std::map<std::string, Value>& other) {
@@ -75,7 +75,7 @@ std::uint64_t RegionHistory::era() const {
 void RegionHistory::judge(const std::array<RegionContents, 2>& regions) const {
   const std::lock_guard guard{mutex_};
   judge_equality(regions[north], regions[south]);
-  // If the regions are equal, these checks hold for both or for neither.
+  // The regions were just compared, so it is enough to run these checks on one of them.
   judge_traces(regions[north]);
   judge_returns(regions[north]);
   judge_conflicts(regions[north]);
@@ -159,7 +159,8 @@ void RegionHistory::judge_conflicts(const RegionContents& contents) const {
   }
 }
 
-// A take-over may leave increments behind, which the survivor then repeats. Nothing else may.
+// Checks that only one region at a time increments the counter. The only exception is a take-over.
+// The lost region's last increments may not have been replicated, so the survivor repeats them.
 void RegionHistory::judge_homes(const RegionContents& contents) const {
   const std::set<std::string> losers(contents.losers.begin(), contents.losers.end());
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> by_era_and_count;

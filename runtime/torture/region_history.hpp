@@ -1,5 +1,8 @@
-// What the clients of two regions were told, and the checks of that history against the records
-// that the regions hold at the end. It has no I/O. Thread-safe.
+// Records the writes that two regions acknowledged to their clients, and checks this history
+// against the regions' final records. It does no I/O, and is thread-safe.
+//
+// A record with a "home" may be written by only one region at a time. An "era" is the period
+// between two take-overs.
 #pragma once
 
 #include <array>
@@ -26,10 +29,11 @@ inline constexpr const char* homes = "a home has one writer";
 // the history knows which version it replaced.
 struct RegionWrite {
   std::uint32_t region = 0;
-  std::string key;       // with its collection
-  std::string id;        // unique, and part of the value; "": a deletion
-  std::string replaces;  // "": the record did not exist
-  // Of the counter that has a home: its new value, and the number of earlier take-overs.
+  std::string key;       // The collection and the key.
+  std::string id;        // A unique ID that is stored in the value. It is empty for a deletion.
+  std::string replaces;  // The ID of the replaced version. It is empty if the record did not exist.
+  // Only for writes to the counter that has a home. `count` is its new value, and `era` is the
+  // number of earlier take-overs.
   std::uint64_t count = 0, era = 0;
 
   bool has_home() const { return count != 0; }
@@ -42,9 +46,10 @@ struct RegionContents {
     std::uint64_t number = 0, version = 0, revision = 0;
   };
 
-  std::map<std::string, std::string> current;  // the ID of each key's version
-  std::vector<std::string> losers;             // the IDs in the list of conflicts
-  std::array<std::vector<Row>, 2> rows;        // by the region that wrote them, in numeric order
+  std::map<std::string, std::string> current;  // For each key, the ID of its current version.
+  std::vector<std::string> losers;             // The IDs of the versions that lost a conflict.
+  // Indexed by the region that wrote the rows, and sorted by number.
+  std::array<std::vector<Row>, 2> rows;
   std::map<std::string, std::int64_t> balances;
 };
 
@@ -53,14 +58,15 @@ class RegionHistory {
   explicit RegionHistory(Evidence& evidence) : evidence_{evidence} {}
 
   void add(RegionWrite write);
-  // The region's next transaction was acknowledged. Transactions are numbered from 1.
+  // Records that the region acknowledged its next transaction. Transactions are numbered from 1.
   void add_transaction(std::uint32_t region, const std::string& from, const std::string& to,
                        std::int64_t quantity);
-  // A client of `region` read the two records in which each transaction of its peer stores its
-  // number.
+  // Each transaction stores its number in two records. This checks the two numbers that a client of
+  // `region` has read from the other region's records.
   void see_pair(std::uint32_t region, std::uint64_t first, std::uint64_t second);
 
-  // The region has stopped, and its peer is going to take over.
+  // Records that the region has stopped and that its peer is going to take over. This starts a new
+  // era.
   void lose(std::uint32_t region);
   std::uint64_t era() const;
 
@@ -78,11 +84,12 @@ class RegionHistory {
 
   Evidence& evidence_;
   mutable std::mutex mutex_;
-  std::map<std::string, RegionWrite> versions_;            // by ID
-  std::multimap<std::string, std::uint32_t> replaced_in_;  // from an ID to a region
+  std::map<std::string, RegionWrite> versions_;  // The acknowledged writes, by ID.
+  // For each version's ID, the regions that replaced it.
+  std::multimap<std::string, std::uint32_t> replaced_in_;
   std::array<std::uint64_t, 2> transactions_{}, pair_seen_{};
   std::map<std::string, std::int64_t> balances_;
-  std::vector<std::uint32_t> lost_;  // the region whose loss ended each era
+  std::vector<std::uint32_t> lost_;  // For each past era, the region whose loss ended it.
 };
 
 }  // namespace mainstay::torture

@@ -14,8 +14,9 @@ namespace {
 constexpr std::uint64_t shared_keys = 12;
 constexpr int last_attempts = 20;
 
-// Repeats each write with its idempotency key until the region gives a definite response, also
-// after that region's restart. A fence would not do: it does not reach the peer in time.
+// A client that retries each write with the same idempotency key until the region gives a definite
+// response, even across a restart of the region. Fencing the write is not an option, because the
+// fence would not reach the other region in time.
 class RegionWriter : public Worker {
  public:
   RegionWriter(RegionPair& regions, std::uint32_t region, Evidence& evidence, std::string_view kind)
@@ -38,11 +39,12 @@ class RegionWriter : public Worker {
   }
 
  protected:
-  // Nothing if the client could not read what the write depends on.
+  // Returns the next write, or nullopt if the client could not read the data that it depends on.
   virtual std::optional<Ask> next_write(const std::string& id) = 0;
   virtual void acknowledged() = 0;
-  // Whether the write is always possible, and so counts for availability.
+  // Returns true if the write should always be possible, and therefore counts towards availability.
   virtual bool is_counted() const { return true; }
+  // Returns true if this rejection is a normal outcome for the write.
   virtual bool expects(const Answer& /*refusal*/) const { return false; }
 
   Answer ask(const Ask& request) { return regions_.ask(region_, request, is_counted()); }
@@ -76,7 +78,8 @@ class ReplacingWriter : public RegionWriter {
   using RegionWriter::RegionWriter;
 
  protected:
-  // Reads the record, and starts write_. The result has the target and the condition.
+  // Reads the record and initializes `write_`. Returns a request with the URL and the version
+  // condition, but without a body.
   std::optional<Ask> begin_write(std::string_view collection, const std::string& key,
                                  const std::string& id) {
     const std::string target = region_record(collection, key);
@@ -119,7 +122,7 @@ class SharedWriter final : public ReplacingWriter {
     return write;
   }
 
-  // A change of the peer arrived after the read.
+  // A write from the other region may arrive between the read and the write.
   bool expects(const Answer& refusal) const override {
     return refusal.status == 412 || refusal.status == 404;
   }
@@ -127,7 +130,8 @@ class SharedWriter final : public ReplacingWriter {
   SeededRandom random_;
 };
 
-// Runs in both regions all the time, so it notices any moment at which both accept writes.
+// Increments the counter that only its home region may write. It runs in both regions all the time,
+// so it detects any moment at which both accept writes.
 class HomeWriter final : public ReplacingWriter {
  public:
   HomeWriter(RegionPair& regions, std::uint32_t region, Evidence& evidence)
@@ -180,7 +184,8 @@ class TransactionWriter final : public RegionWriter {
                        region_name(region_), suffix, number_);
   }
 
-  // One page shows one moment, so both records must be of the same transaction.
+  // Reads the two records of the other region's transactions. One page is a consistent snapshot, so
+  // both must have the same transaction number.
   void look_at_peer() {
     const Answer answer =
         ask({http::Method::get, fmt::format("/v1/collections/{}/records?prefix={}-",

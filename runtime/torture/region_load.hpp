@@ -1,6 +1,6 @@
-// The load of two regions. In each region, clients replace and delete shared records, increment a
-// counter that has a home, and run numbered transactions. The plant's orders go through the
-// adapters of whichever region is the primary.
+// The client load for a test of two regions. In each region, clients replace and delete shared
+// records, run numbered transactions, and increment a counter that only one region may write (its
+// home). The sample plant's orders go through the adapters of the current primary region.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@ namespace mainstay::torture {
 
 class RegionLoad final : public Load {
  public:
-  // `regions` and `mes` must outlive it. `interrupted` ends check() early.
+  // `regions` and `mes` must outlive this object. Setting `interrupted` ends check() early.
   RegionLoad(RegionPair& regions, Millis client_pace, Evidence& evidence, std::uint64_t seed,
              const std::filesystem::path& plant, const Mes& mes,
              const std::atomic<bool>& interrupted);

@@ -75,7 +75,8 @@ bool RegionPair::writes_to_home(std::uint32_t region) {
 }
 
 Result<void> RegionPair::catch_up(const std::atomic<bool>& interrupted) {
-  // South's marker follows its conflicts with north's writes, and the reverse.
+  // Each region writes a marker after it has received the other's marker. A marker therefore
+  // arrives after the conflicts that were detected with the other region's earlier writes.
   for (const std::uint32_t from : {north, south, north}) {
     const std::string marker = std::to_string(sys::monotonic_now().time_since_epoch().count());
     const Answer answer = courier(from).ask_quietly(

@@ -1,4 +1,5 @@
-// The two regions of a torture run, as their clients see them.
+// The clients' access to the two regions of a torture run. It sends requests, waits for
+// replication, and reads the regions' final contents.
 #pragma once
 
 #include <array>
@@ -16,18 +17,21 @@
 
 namespace mainstay::torture {
 
-inline constexpr std::string_view shared_collection = "torture-shared";  // keep_both
-inline constexpr std::string_view home_collection = "torture-home";      // home_region
+// Uses the conflict rule keep_both.
+inline constexpr std::string_view shared_collection = "torture-shared";
+// Uses the conflict rule home_region.
+inline constexpr std::string_view home_collection = "torture-home";
 inline constexpr std::string_view rows_collection = "torture-set";
 inline constexpr std::string_view pairs_collection = "torture-pairs";
 inline constexpr std::string_view ledger_collection = "torture-ledger";
 
-// The path of a record in the API.
+// Returns the API path of a record.
 std::string region_record(std::string_view collection, std::string_view key);
-// Whether a write was rejected because the region holds no home or no lease.
+// Returns true if a write was rejected because the region lacks the write right (the home) or a
+// valid lease.
 bool is_home_refusal(const Answer& answer);
 
-// Thread-safe.
+// Thread-safe. The regions are identified by the constants `north` and `south`.
 class RegionPair {
  public:
   RegionPair(std::vector<config::Endpoint> north_nodes, std::vector<config::Endpoint> south_nodes,
@@ -41,13 +45,14 @@ class RegionPair {
   bool is_down(std::uint32_t region) const { return changes_.at(region) % 2 == 1; }
   Answer ask(std::uint32_t region, const Ask& request, bool counted);
 
-  // Errors: unavailable.
+  // Declares the collections of the test. Fails with `unavailable`.
   Result<void> declare_collections();
+  // Returns true if the region accepts a write to a collection that only its home region may write.
   bool writes_to_home(std::uint32_t region);
-  // Returns when each region has everything that its peer had written before, and the conflicts
-  // that arose from it. Errors: unavailable, with the state of the link.
+  // Waits until each region has all earlier writes of its peer, and the conflicts that they caused.
+  // Fails with `unavailable`, and describes the state of the link.
   Result<void> catch_up(const std::atomic<bool>& interrupted);
-  // Errors: unavailable.
+  // Reads the region's records and conflicts. Fails with `unavailable`.
   Result<RegionContents> contents(std::uint32_t region);
 
  private:
@@ -60,7 +65,8 @@ class RegionPair {
 
   std::array<Courier, 2> couriers_;
   RegionHistory history_;
-  std::array<std::atomic<std::uint64_t>, 2> changes_{};  // odd while the region is down
+  // Counts how often each region went down or came up. It is odd while the region is down.
+  std::array<std::atomic<std::uint64_t>, 2> changes_{};
 };
 
 }  // namespace mainstay::torture

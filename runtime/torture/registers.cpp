@@ -103,7 +103,7 @@ class RegisterClient final : public Worker {
 Call seen(Call call, const Answer& answer) {
   call.called = answer.began;
   call.version = answer.version;
-  if (answer.status == 0) return call;  // called, and answered never
+  if (answer.status == 0) return call;  // The call never got a response.
   call.answered = answer.ended;
   if (call.kind == Call::Kind::read) {
     call.answer = Call::Answer::done;
@@ -116,7 +116,8 @@ Call seen(Call call, const Answer& answer) {
 
 RegisterHistory::Begun RegisterHistory::begin(Millis since_start, std::size_t record) {
   const std::lock_guard guard{mutex_};
-  // From 1; never one that may have been judged.
+  // Windows are numbered from 1. The number never decreases, because an earlier window may already
+  // have been checked.
   newest_ = std::max(newest_, 1 + static_cast<std::uint64_t>(since_start / register_window));
   ++windows_[newest_].open;
   return {newest_, record};

@@ -1,6 +1,8 @@
-// Reads, writes and removals of a few records by all clients at once, and whether an order explains
-// what they saw (runtime/history). The records change every few seconds: what is judged is the
-// history of one record within one such window, so that neither memory nor time grow with the run.
+// The linearizability test. All clients concurrently read, write and delete a few records
+// ("registers"), and runtime/history checks that a sequential order explains their results.
+//
+// The test switches to new records every few seconds, and checks each record's history within one
+// such window. The memory and time of a check therefore do not grow with the length of the run.
 #pragma once
 
 #include <array>
@@ -21,20 +23,21 @@ namespace mainstay::torture {
 inline constexpr std::size_t registers_count = 6;
 inline constexpr Millis register_window{5000};
 
-// What all clients saw. Thread-safe.
+// Collects the calls of all clients, and checks each window when it is complete. Thread-safe.
 class RegisterHistory {
  public:
   explicit RegisterHistory(Evidence& evidence) : evidence_{evidence} {}
 
-  // A call into the window of this moment begins; it must be given to end().
+  // Identifies a call that has begun in the current window. Every result of begin() must be passed
+  // to end().
   struct Begun {
     std::uint64_t window = 0;
     std::size_t record = 0;
   };
   Begun begin(Millis since_start, std::size_t record);
-  // `call` as it was seen; judges the windows that nobody calls into any more.
+  // Records the call with its result. It then checks the past windows that have no open calls left.
   void end(const Begun& begun, history::Call call);
-  // What is left at the end. REQUIRES: every call has ended.
+  // Checks the remaining windows at the end of the run. Every call must have ended.
   void judge_rest();
 
  private:
@@ -54,7 +57,7 @@ std::unique_ptr<Worker> register_client(Courier& courier, Evidence& evidence,
                                         RegisterHistory& history, const Timeline& timeline,
                                         const std::string& name, std::uint64_t seed);
 
-// The call that an answer stands for: `call` with what was seen.
+// Returns `call` with the times and the result of `answer` filled in.
 history::Call seen(history::Call call, const Answer& answer);
 
 }  // namespace mainstay::torture

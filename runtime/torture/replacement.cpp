@@ -1,5 +1,5 @@
-// The step "replace": a follower loses its disk after the log was cut, so that it has to receive a
-// snapshot while the clients keep writing.
+// The step "replace" of a torture run. A follower loses its disk after the old log entries were
+// discarded. It must then receive a snapshot while the clients keep writing.
 #include <system_error>
 
 #include <fmt/format.h>
@@ -13,13 +13,14 @@ namespace {
 constexpr Millis replaced_within{30'000};
 // A node with services or actors keeps its whole log for this long after it starts.
 constexpr Millis log_held_for{60'000};
-// Together they are larger than the recent entries that a leader can send from its memory.
+// These filler records are together larger than the recent entries that a leader can send from
+// memory.
 constexpr int ballast_records = 20;
 constexpr std::size_t ballast_bytes = 250'000;
 
 }  // namespace
 
-// 0: the node does not report the metric.
+// Returns the value of a node's metric, or 0 if the node does not report it.
 std::int64_t Nemesis::metric_of(std::uint32_t node, std::string_view name) {
   const Answer answer = courier_.ask_node(node, {http::Method::get, "/metrics"});
   const std::string label = fmt::format("\n{} ", name);
@@ -48,7 +49,8 @@ void Nemesis::replace(Struck& struck) {
     return evidence_.wrong(check::transfers, "the nodes did not discard their old log entries");
   const std::uint32_t leading = leader(replaced_within);
   std::uint32_t node = leading % lab_.nodes() + 1;
-  if (node == lab_.small_disk()) node = node % lab_.nodes() + 1;  // Its directory is a mount point.
+  // The small disk is skipped, because its mount point cannot be removed.
+  if (node == lab_.small_disk()) node = node % lab_.nodes() + 1;
   struck.node = node;
   lab_.kill(node);
   std::error_code error;

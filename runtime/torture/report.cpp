@@ -51,7 +51,7 @@ std::string_view word_of(const Outcome& outcome) {
   return outcome.passed() ? "PASS" : (outcome.interrupted ? "INTERRUPTED" : "FAIL");
 }
 
-// What the machine does not permit, then what did not come off.
+// Lists the skipped faults. Those that this machine cannot inject come first.
 std::string left_out_lines(const Outcome& outcome) {
   std::string lines;
   std::set<std::string> told;
@@ -68,7 +68,8 @@ std::string left_out_lines(const Outcome& outcome) {
   return lines;
 }
 
-// A row of the table: each kind of fault, how often, and the worst it did.
+// Returns a table with one row for each kind of fault. It shows how often the fault occurred, and
+// its worst effects.
 std::string fault_lines(const Outcome& outcome) {
   std::string lines = "FAULT          TIMES  LEFT OUT  LONGEST GAP  SLOWEST REQUEST  WELL AGAIN\n";
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
@@ -94,7 +95,8 @@ std::string fault_lines(const Outcome& outcome) {
   return lines;
 }
 
-// The names are values in the JSON verdict, so they cannot change.
+// The explanation of each check, by name. The names appear in the JSON verdict, so they must not
+// change.
 constexpr std::pair<std::string_view, std::string_view> check_meanings[] = {
     {"linearizability", "Reads and writes of each record behave as if they ran one at a time."},
     {"no acknowledged write missing", "Every node has every write that the cluster acknowledged."},
@@ -284,11 +286,11 @@ json::Value verdict_document(const Outcome& outcome) {
        {"faults", json::Value::array(std::move(faults))}});
 }
 
-// --- the summary ---
+// --- The Markdown summary ---
 
 namespace {
 
-// "" when the verdict does not have it.
+// Returns a field of the verdict as text, or "" if it is missing.
 std::string figure(const json::Value& verdict, std::string_view name) {
   const json::Value* found = verdict.find(name);
   return found != nullptr ? found->text() : "";
@@ -340,7 +342,7 @@ std::string summary_text(const json::Array& verdicts) {
     rows += cluster_row(verdict);
     load_ms += number_at(verdict, "load_ms");
   }
-  // One that came to no verdict does not know them.
+  // The general facts come from the first cluster that reached a verdict. The others lack them.
   const auto told = std::find_if(verdicts.begin(), verdicts.end(), [](const json::Value& verdict) {
     return verdict.find("machine") != nullptr;
   });

@@ -1,5 +1,5 @@
-// What a run came to, told four ways: a page of text, JSON, a page of HTML with plots, and a table.
-// Pure but for what is given.
+// The result of a torture run, and its four output formats: text, JSON, an HTML page with plots,
+// and a Markdown table. These functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,54 +17,62 @@
 namespace mainstay::torture {
 
 struct Outcome {
-  std::string version, machine, began;  // began: UTC, as text
+  std::string version, machine, began;  // `began` is the start time in UTC.
   std::uint64_t seed = 0;
   std::uint32_t nodes = 0;
   Layout layout = Layout::one_site;
-  Millis length{};  // that was asked for
-  Millis ran{};     // of the load
+  Millis length{};  // The requested duration.
+  Millis ran{};     // The actual duration of the load.
   bool interrupted = false;
-  bool exercise = false;  // of an upgrade, with steps between two releases
-  std::string replay;     // the command that runs the same plan again
-  std::string directory;  // of logs and report
+  bool exercise = false;  // True for an upgrade exercise.
+  std::string replay;     // The command that runs the same plan again.
+  std::string directory;  // The directory of the logs and the report.
   Abilities abilities;
   std::vector<Struck> struck;
-  std::size_t no_time = 0;  // planned faults that had none: others healed slowly
+  // The number of planned faults that were skipped because earlier ones took too long.
+  std::size_t no_time = 0;
   std::vector<Check> checks;
   std::vector<Timeline::Second> seconds;
-  std::uint64_t requests = 0, late = 0;  // all; late: no definite answer within a second
-  std::uint64_t served_requests = 0, served_late = 0;  // while a majority was up
+  // The counts for the whole run. A request is late if it has no definite response within a second.
+  std::uint64_t requests = 0, late = 0;
+  // The same counts for only the times when a quorum was running.
+  std::uint64_t served_requests = 0, served_late = 0;
   Bands latency;
-  Millis longest_gap{};   // while a majority was up
-  std::vector<Gap> gaps;  // of a second and more, all of them
-  // Of each fault, in the order of `struck`.
+  // The longest time without an acknowledged write while a quorum was running.
+  Millis longest_gap{};
+  std::vector<Gap> gaps;  // All such intervals of a second or more, with or without a quorum.
+  // How one fault affected the clients. `effects` is in the same order as `struck`.
   struct Effect {
+    // The longest time without an acknowledged write, and the slowest request.
     Millis gap{}, request{};
-    Millis read_gap{};  // without an answer to any read
+    Millis read_gap{};  // The longest time without a response to any read.
     std::uint64_t errors = 0;
   };
   std::vector<Effect> effects;
   SwitchCounts packets;
-  std::vector<std::string> releases;  // of each node, at the end
-  std::vector<Speed> speeds;          // of both releases by turns, without faults
+  std::vector<std::string> releases;  // The release of each node at the end.
+  // The speeds measured without faults, alternating between the two releases.
+  std::vector<Speed> speeds;
 
   bool passed() const;
 };
 
 double percent_in_time(std::uint64_t requests, std::uint64_t late);
 
-// What the check with this name verifies, as a sentence; "": the name is not known.
+// Returns a sentence that explains what the named check verifies, or "" for an unknown name.
 std::string_view check_meaning(std::string_view name);
 
 std::string verdict_text(const Outcome& outcome);
 json::Value verdict_document(const Outcome& outcome);
-// What is about releases, for these two; report_releases.cpp.
+// The parts of the text and of the JSON that compare two releases (report_releases.cpp).
 std::string release_lines(const Outcome& outcome);
 json::Value speeds_document(const Outcome& outcome);
-std::string verdict_page(const Outcome& outcome);  // HTML; report_page.cpp
-// One line of a cluster: of its verdict_document(), or of {seed, error} if it came to none.
+std::string verdict_page(const Outcome& outcome);  // Returns HTML (report_page.cpp).
+// Summarizes one cluster's run in one line. `verdict` is its verdict_document(), or an object with
+// `seed` and `error` if the run ended without a verdict.
 std::string verdict_line(const json::Value& verdict);
-// Markdown for a report: the facts of a run, and of each cluster its verdict_document() in a row.
+// Returns a Markdown summary, with general facts about the run and one table row for each cluster's
+// verdict_document().
 std::string summary_text(const json::Array& verdicts);
 
 }  // namespace mainstay::torture

@@ -1,4 +1,4 @@
-// The verdict as one page of HTML that needs nothing else: plots as inline SVG.
+// Renders the verdict of a torture run as a self-contained HTML page, with plots as inline SVG.
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -45,7 +45,7 @@ class Plot {
   double x(double second) const { return left + (width - left - right) * second / seconds_; }
   double x(Millis time) const { return x(static_cast<double>(time.count()) / 1000); }
 
-  // Where faults were, behind the curves.
+  // Draws a shaded background for the duration of each fault.
   std::string shadows(double height) const {
     std::string out;
     for (const Struck& struck : outcome_.struck) {
@@ -58,7 +58,8 @@ class Plot {
     return out;
   }
 
-  // `value` of a second, between 0 and `top` (or by its logarithm from `bottom` on).
+  // Draws a curve with one point for each second. `value` extracts the value, and `height` converts
+  // it to a height in pixels.
   std::string curve(const std::function<double(const Timeline::Second&)>& value,
                     const std::function<double(double)>& height, const char* stroke) const {
     std::string points;
@@ -117,7 +118,7 @@ std::string throughput(const Outcome& outcome, const Plot& plot) {
 }
 
 std::string latency(const Plot& plot) {
-  // 0.1 ms to 10 s.
+  // The scale is logarithmic, from 0.1 ms to 10 s.
   const auto height = [](double ms) {
     return (plot_height - 10) * std::clamp(std::log10(std::max(ms, 0.1)) + 1, 0.0, 5.0) / 5;
   };

@@ -1,5 +1,5 @@
-// What an exercise of an upgrade has to tell beside the rest: its steps, and both releases beside
-// each other.
+// The extra sections in the report of an upgrade exercise. They list the upgrade's steps, and
+// compare the speed of the two releases.
 #include <algorithm>
 #include <array>
 
@@ -25,7 +25,8 @@ std::string gap_text(Millis gap) {
                        : fmt::format("{} ms", gap.count());
 }
 
-// What the nodes run behind it, "0.5.1 0.5.0 0.5.0", or what the cluster's version did.
+// Returns a step's title. This is the nodes' releases after the step, such as "0.5.1 0.5.0 0.5.0",
+// or the name of the change to the cluster version.
 std::string title_of(const Struck& step) {
   if (step.fault.kind != FaultKind::other_release) return std::string{to_string(step.fault.kind)};
   return fmt::format("{}", fmt::join(step.releases, " "));
@@ -71,8 +72,9 @@ std::string speed_lines(const Outcome& outcome) {
          rows("reads/s", "  half within, ms", "  99% within, ms", &Speed::reads);
 }
 
-// The releases had their turns alternately, the earlier one first. The later one is slower or
-// faster only if each of its turns was, by a tenth, than each of the other's.
+// Compares the releases' speeds. The measurements alternate between the releases, starting with the
+// earlier one. The later release counts as slower or faster only if each of its measurements
+// differs in that direction, by 10%, from each measurement of the earlier one.
 std::string judged(const Outcome& outcome, Bands Speed::*bands) {
   std::array<std::vector<double>, 2> rates;
   for (std::size_t turn = 0; turn < outcome.speeds.size(); ++turn)

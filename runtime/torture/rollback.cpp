@@ -1,5 +1,5 @@
-// The fault "rollback": a node gets back an earlier image of its disk, as after a VM snapshot is
-// restored, while the other nodes hold every acknowledged write.
+// The fault "rollback" restores an earlier image of a node's disk, as the restore of a VM snapshot
+// would. The other nodes still have every acknowledged write, so the node must recover from them.
 #include <algorithm>
 #include <csignal>
 #include <system_error>
@@ -16,7 +16,8 @@ namespace {
 
 constexpr Millis rejoins_within{30'000};
 
-// The directory itself stays, because it may be a mount point.
+// Replaces the contents of `directory` with those of `image`. The directory itself stays, because
+// it may be a mount point.
 std::error_code replace_content(const fs::path& directory, const fs::path& image) {
   std::error_code error;
   std::vector<fs::path> old;
@@ -46,7 +47,8 @@ std::uint64_t Nemesis::applied_by(std::uint32_t node) {
   return seen ? number_at(*seen, "applied") : 0;
 }
 
-// A write that commits while the node is down comes after every entry that it helped to commit.
+// Commits a barrier write while the node is down. The barrier follows every entry that the node
+// helped to commit, so a node that has applied it has all of those entries.
 std::uint64_t Nemesis::replicate_without(std::uint32_t absent) {
   const Ask barrier{http::Method::put, "/v1/collections/torture-times/records/barrier", "1",
                     fmt::format("barrier-{}", struck_.size())};
@@ -87,7 +89,8 @@ void Nemesis::roll_back(Struck& struck, const fs::path& image) {
                     fmt::format("node {} did not catch up within {} s after it was rolled back",
                                 node, rejoins_within.count() / 1000));
   if (!caught_up || !make_well(rejoins_within)) return;
-  // The operator's last step. Data that was set aside would block the next automatic recovery.
+  // Deletes the data that the node has set aside, as an operator would. It would otherwise block
+  // the next automatic recovery.
   std::error_code ignored;
   const bool was_set_aside = fs::remove_all(lab_.data(node) / "evidence", ignored) > 0;
   struck.note = was_set_aside ? "the node moved its outdated data away and rejoined the cluster"
@@ -98,7 +101,7 @@ void Nemesis::rollback(Struck& struck) {
   const fs::path image = lab_.home(struck.node) / "image";
   struck.left_out = take_disk_image(struck.node, image);
   if (struck.happened()) roll_back(struck, image);
-  std::error_code ignored;  // What remains is removed with the node's directory.
+  std::error_code ignored;  // Any remains are removed later with the node's directory.
   fs::remove_all(image, ignored);
 }
 

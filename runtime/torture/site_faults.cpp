@@ -1,4 +1,5 @@
-// The faults that strike a whole zone, a whole region, or a link between sites.
+// The part of Nemesis that injects faults into a whole zone, a whole region, or a link between
+// them. A "site" is a zone or a region.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -11,13 +12,15 @@ namespace mainstay::torture {
 
 namespace {
 
-// These limits detect a site that stays stuck. They leave room for a busy machine.
+// These timeouts only need to detect a site that is stuck, so they leave room for a busy machine.
 constexpr Millis zones_serve_within{20'000};
 constexpr Millis preferred_within{120'000};
 constexpr Millis primary_within{60'000};
 constexpr Millis site_look_every{250};
-constexpr Millis unsent_for{2000};   // The lost region acknowledges writes that it cannot send.
-constexpr Millis stopped_for{8000};  // The operator must wait until its lease has expired.
+// For this long before it is killed, the lost region acknowledges writes that it cannot replicate.
+constexpr Millis unsent_for{2000};
+// A take-over must wait until the lost region's lease has expired.
+constexpr Millis stopped_for{8000};
 
 constexpr Link cut_link{.cut = true};
 
@@ -76,7 +79,7 @@ void Nemesis::kill_site(std::uint32_t site) {
   for (const std::uint32_t node : lab_.sites().nodes_of(site)) lab_.kill(node);
 }
 
-// --- zones ---
+// --- Zones ---
 
 void Nemesis::cut_zone_link(Struck& struck, std::uint32_t zone) {
   const Sites sites = lab_.sites();
@@ -120,7 +123,7 @@ void Nemesis::check_preferred_leader() {
                     lab_.sites().name_of(preferred_zone), preferred_within.count() / 1000));
 }
 
-// --- regions ---
+// --- Regions ---
 
 std::vector<std::uint32_t> Nemesis::leading_cluster() const {
   return lab_.sites().cluster_of(lab_.sites().nodes_of(primary_).front());

@@ -11,7 +11,7 @@ namespace {
 struct ZoneRow {
   std::string_view name;
   std::uint32_t priority = 0;
-  Millis delay{};  // A link has the greater delay of its two zones.
+  Millis delay{};  // A link uses the larger delay of its two zones.
 };
 
 constexpr std::array<ZoneRow, 3> zone_rows{

@@ -1,5 +1,5 @@
-// How the nodes of a torture run are spread over sites, and how far apart the sites are. Nodes are
-// numbered from 1, and sites from 0. Pure.
+// Describes how the nodes of a torture run are spread over sites (zones or regions), and the
+// network delays between the sites. Nodes are numbered from 1, and sites from 0.
 #pragma once
 
 #include <cstdint>
@@ -26,17 +26,17 @@ std::string_view region_name(std::uint32_t region);
 
 struct Sites {
   Layout layout = Layout::one_site;
-  std::uint32_t nodes = 3;  // of all sites together
+  std::uint32_t nodes = 3;  // The total number of nodes in all sites.
 
   std::uint32_t count() const;
   std::uint32_t site_of(std::uint32_t node) const;
   std::vector<std::uint32_t> nodes_of(std::uint32_t site) const;
-  // All members of the cluster that this node belongs to.
+  // Returns all members of the cluster that this node belongs to.
   std::vector<std::uint32_t> cluster_of(std::uint32_t node) const;
   std::string_view name_of(std::uint32_t site) const;
-  // The setting node.priority of a node in a zone.
+  // Returns the setting `node.priority` for a node, which depends on its zone.
   std::uint32_t priority_of(std::uint32_t node) const;
-  // How long a packet travels from one node to another.
+  // Returns the one-way network delay between two nodes.
   Millis delay_between(std::uint32_t from, std::uint32_t to) const;
 };
 

@@ -1,4 +1,5 @@
-// How fast a cluster answers clients that never pause, beside the load, for a moment.
+// A Sprint is a short speed measurement that runs in addition to the normal load. Its clients send
+// requests without pausing.
 #pragma once
 
 #include <atomic>
@@ -12,21 +13,23 @@
 namespace mainstay::torture {
 
 struct Speed {
-  std::string release;  // of all nodes
+  std::string release;  // The release that all nodes ran.
   Millis lasted{};
   Bands writes, reads;
 };
 
-// Two clients of each node, each with a record that it writes and reads in turn. One thread.
+// Runs two clients for each node. Each client alternately writes and reads its own record. Not
+// thread-safe.
 class Sprint {
  public:
-  // Begins. `name`: of this one alone. REQUIRES: no fault meanwhile.
+  // Starts the clients. `name` must be unique among the sprints of a run. No fault may be injected
+  // during the sprint.
   Sprint(const std::vector<config::Endpoint>& endpoints, std::string name);
   ~Sprint();
   Sprint(const Sprint&) = delete;
   Sprint& operator=(const Sprint&) = delete;
-  // Ends when each client has its last answer, the first one at least. What had none, or a refusal,
-  // does not count.
+  // Stops the clients and returns the latencies. Each client first completes its current write and
+  // read. Failed and rejected requests are not counted.
   Speed stop();
 
  private:
@@ -35,9 +38,9 @@ class Sprint {
   const std::string name_;
   const MonotonicTime began_;
   std::atomic<bool> stopping_{false};
-  Timeline unused_;                                 // couriers want one for the load
-  std::vector<std::unique_ptr<Courier>> couriers_;  // of each node
-  std::vector<Speed> speeds_;                       // of each client
+  Timeline unused_;                                 // Required by Courier, but never used.
+  std::vector<std::unique_ptr<Courier>> couriers_;  // One for each node.
+  std::vector<Speed> speeds_;                       // One for each client.
   std::vector<std::thread> threads_;
 };
 

@@ -1,4 +1,5 @@
-// The faults "clock jump", "long stop" and "long idle". Days pass by stepping every node's clock.
+// The part of Nemesis that injects the faults "clock jump", "long stop" and "long idle". It
+// simulates the passing of days by moving every node's clock forward.
 #include <fmt/format.h>
 
 #include "runtime/sys/clock.hpp"
@@ -28,7 +29,8 @@ void Nemesis::probe_for(Millis time) {
   probe_->retry();
 }
 
-// As many clocks as a minority can have, and all by the same amount, so that they agree.
+// Shifts the clocks of the largest possible minority. All of them move by the same amount, so that
+// they agree with each other.
 void Nemesis::clock_jump(Struck& struck) {
   probe_->write(skipped_);
   const std::uint32_t minority = (lab_.nodes() - 1) / 2;
@@ -42,7 +44,8 @@ void Nemesis::clock_jump(Struck& struck) {
   probe_for(probe_every);
 }
 
-// The load pauses, so that the first write of a client afterwards is the one that is checked.
+// Lets days pass on all nodes. The load is paused, so that the probe's write is the first one after
+// the jump.
 void Nemesis::skip_time(Struck& struck) {
   const bool stops = struck.fault.kind == FaultKind::long_stop;
   struck.node = 0;

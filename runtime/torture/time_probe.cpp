@@ -10,7 +10,8 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis probe_patience{30'000};  // Long enough for all nodes to start.
-// The nodes estimate each other's clocks over the network. The injected errors are days or more.
+// The nodes estimate each other's clocks over the network, so small errors are expected. The
+// injected errors are days or more.
 constexpr Millis probe_tolerance{5'000};
 constexpr std::size_t probes_kept = 64;
 
@@ -40,6 +41,7 @@ void TimeProbe::write(Millis skipped) {
                                 answer.status, answer.body));
     return;
   }
+  // The first write is always kept, so that the oldest idempotency key is tested too.
   if (written_.size() == probes_kept) written_.erase(written_.begin() + 1);
   written_.push_back({ask, answer.revision});
   const std::string stored = newest_time_in(
@@ -61,7 +63,7 @@ void TimeProbe::retry() {
         fmt::format(
             "the write {} had revision {}, but its retry got HTTP status {} and revision {}",
             one.ask.operation, one.revision, answer.status, answer.revision));
-    if (answer.status == 0) return;  // The others would wait just as long.
+    if (answer.status == 0) return;  // The other retries would time out too.
   }
 }
 

@@ -1,4 +1,5 @@
-// Checks that clock faults leave timestamps and idempotency keys intact. One thread.
+// Checks that clock faults leave the timestamps of writes and the deduplication of retries intact.
+// Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ class TimeProbe {
   // Writes a record, and compares its timestamp with this machine's clock plus `skipped`, the time
   // that all nodes have skipped together.
   void write(Millis skipped);
-  // Sends the first and the most recent writes again. Each must get its original response.
+  // Sends the first write and the most recent writes again. Each must get its original response.
   void retry();
 
  private:

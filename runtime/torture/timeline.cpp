@@ -52,8 +52,9 @@ void Timeline::ended(MonotonicTime began, MonotonicTime now, RequestEnd end) {
   second.late += late ? 1 : 0;
   ++requests_;
   late_ += late ? 1 : 0;
-  // A client that waits sends nothing, and an outage would count once for each, however long it is:
-  // what fell due meanwhile is late as well, from the moment at which its time was over.
+  // Corrects for coordinated omission. A waiting client sends nothing, so an outage of any length
+  // would count as only one late request per client. The requests that the client would have sent
+  // meanwhile are therefore counted as late too, each at the time when its deadline passed.
   for (MonotonicTime over = began + pace_ + in_time; over < now; over += pace_) {
     Second& missed = second_of(over);
     ++missed.late;

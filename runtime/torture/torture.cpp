@@ -36,8 +36,8 @@ namespace {
 
 constexpr Millis start_within{60'000};
 constexpr Millis agree_within{60'000};
-constexpr Millis effect_after{1000};   // what a fault does shows until so long after it
-constexpr Millis finalized_for{5000};  // in an exercise, before the cluster's version goes down
+constexpr Millis effect_after{1000};  // Effects up to this long after a fault are attributed to it.
+constexpr Millis finalized_for{5000};  // How long an exercise stays at the raised cluster version.
 
 std::string machine_text() {
   utsname name{};
@@ -52,13 +52,13 @@ std::string time_text(WallTime time) {
   return fmt::format("{:%Y-%m-%d %H:%M:%S} UTC", fmt::gmtime(seconds));
 }
 
-// The option --daemon can name an earlier release.
+// Returns true for a release without durable actors. The option --daemon can name such a release.
 bool predates_actors(const fs::path& daemon) {
   const auto said = sys::run_program({daemon.string(), "--version"}, start_within);
   return said && (said->output.starts_with("0.5.") || said->output.starts_with("0.6."));
 }
 
-// The command that does the same again.
+// Returns the command that repeats this run.
 std::string replay_of(const TortureOptions& options) {
   std::string command =
       options.exercise
@@ -131,7 +131,8 @@ void spare_time_checks(const std::vector<Struck>& struck, Evidence& evidence) {
   evidence.spare(check::deduplicated);
 }
 
-// What was left out, or not in the plan, gives nothing to look at.
+// Excuses the checks whose faults were skipped or never planned, because they had nothing to
+// examine.
 void spare_checks(const std::vector<Struck>& struck, Layout layout, Evidence& evidence) {
   const auto never = [&struck](FaultKind kind) {
     return std::none_of(struck.begin(), struck.end(), [kind](const Struck& one) {
@@ -149,7 +150,7 @@ void spare_checks(const std::vector<Struck>& struck, Layout layout, Evidence& ev
   if (never(FaultKind::hand_over) && never(FaultKind::take_over)) evidence.spare(check::moves);
 }
 
-// Times in which no majority was up, and what they leave behind.
+// Returns true if [from, to] overlaps a fault that left no quorum, including the recovery from it.
 bool without_majority(const std::vector<Struck>& struck, Millis from, Millis to) {
   return std::any_of(struck.begin(), struck.end(), [&](const Struck& one) {
     return one.happened() && !leaves_majority(one.fault.kind) && one.from <= to &&
@@ -181,7 +182,8 @@ void measure(Outcome& outcome, const Timeline& timeline) {
   }
 }
 
-// No node is away but for the one that goes to another release, and clients can do without it.
+// Checks that no request failed during an upgrade step. Only one node at a time is down in such a
+// step, so clients must not notice it.
 void judge_steps(const Outcome& outcome, Evidence& evidence) {
   bool any = false;
   for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
@@ -281,14 +283,14 @@ class Torture {
   bool one_site() const { return options_.layout == Layout::one_site; }
   bool replaces_node() const { return one_site() && !two_programs() && options_.only.empty(); }
 
-  // The faults of the plan, from now on.
+  // Injects the planned faults. In an exercise, their times count from this call.
   void do_faults(Nemesis& nemesis, const Timeline& timeline) {
     const Millis begin = options_.exercise ? now_in(timeline) : Millis{0};
     const Millis end = begin + options_.length;
     for (Fault fault : plan_of(options_)) {
       fault.at += begin;
       if (interrupted_) return;
-      // Faults that healed slowly, or crash images, may have taken the time of the last ones.
+      // Slow recoveries or crash images may have used up the time for the last faults.
       if (now_in(timeline) > std::max(end, fault.at)) {
         ++outcome_.no_time;
         continue;
@@ -300,8 +302,9 @@ class Torture {
     nemesis.idle_until(end);
   }
 
-  // All nodes run the other daemon at first; between the moves it shows how fast each one is.
-  // False: a node did not come up with its release, and no further one went.
+  // Switches all nodes from the other release to this one, back, and forward again. It measures the
+  // speed before and after each switch. Returns false if a node did not recover, and then switches
+  // no further node.
   bool go_over_and_back(Nemesis& nemesis, const Timeline& timeline) {
     measure_speed(nemesis, timeline);
     for (const bool other : {false, true, false}) {
@@ -311,7 +314,8 @@ class Torture {
     return !interrupted_;
   }
 
-  // Behind a later version of the cluster the other daemon does not start, until it went down.
+  // Raises the cluster version, lowers it again, and then switches the releases back and forward.
+  // The other release cannot start while the version is raised.
   bool finalize_and_downgrade(Nemesis& nemesis, const Timeline& timeline) {
     if (!take_step(nemesis, timeline, {FaultKind::finalize})) return false;
     if (!nemesis.struck().back().happened()) return true;
@@ -340,7 +344,8 @@ class Torture {
     return take_step(nemesis, timeline, step);
   }
 
-  // False: not all nodes are well behind it, or the run was interrupted.
+  // Runs one step at once. Returns false if the nodes did not recover afterwards, or if the run was
+  // interrupted.
   bool take_step(Nemesis& nemesis, const Timeline& timeline, Fault step) {
     step.at = now_in(timeline);
     step.lasts = Millis{500};
@@ -373,7 +378,8 @@ class Torture {
     lab.hook = options_.hook;
     lab.nodes = options_.nodes;
     lab.layout = options_.layout;
-    // Leadership and adapters then also move back between faults.
+    // With this short delay, leadership and adapters move back to the preferred zone between
+    // faults.
     if (options_.layout == Layout::zones) lab.flags = {"--cluster-failback-delay", "5s"};
     has_actors_ =
         options_.layout != Layout::regions && !two_programs() && !predates_actors(options_.daemon);
@@ -385,7 +391,8 @@ class Torture {
     lab.seed = options_.seed;
     lab.loopback = options_.loopback;
     lab.adapters = adapters;
-    // A short log causes snapshot transfers. Release 0.5 would copy its store all the time, though.
+    // A short log causes snapshot transfers. It is not used with two releases, because release 0.5
+    // would then copy its store all the time.
     if (!two_programs()) lab.log_entries = 200;
     TRY_ASSIGN(lab_, Lab::make(lab));
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
@@ -394,7 +401,7 @@ class Torture {
     return mes_->define(adapters);
   }
 
-  // Null unless the run has regions.
+  // Returns null unless the run has regions.
   std::unique_ptr<RegionPair> make_regions(Timeline& timeline) {
     if (options_.layout != Layout::regions) return nullptr;
     const Sites sites = lab_->sites();
@@ -421,13 +428,14 @@ class Torture {
     wanted.judges_timing = options_.percent_in_time_min > 0;
     wanted.regions = regions;
     if (load != nullptr) wanted.pause_load = [load](bool paused) { load->pause(paused); };
-    // Building them takes seconds each; a short run has time for a few.
+    // Each crash image takes seconds to build, so a short run has time for only a few.
     wanted.images = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(options_.length / Millis{60'000}, 2, 4));
     return {*lab_, courier, evidence_, timeline, interrupted_, wanted};
   }
 
-  // A node that is ready has synced its files, and the hook counts each sync.
+  // Checks that every node has loaded the hook library. A ready node has synced its files, and the
+  // hook counts each sync, so the count cannot be 0.
   Result<void> check_hook_is_loaded() const {
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
       if (const Control* control = lab_->control(node); control != nullptr && control->syncs == 0)
@@ -439,7 +447,7 @@ class Torture {
     return {};
   }
 
-  // Starts the nodes and waits until they are a cluster.
+  // Starts the nodes, and waits until they have formed a cluster.
   Result<void> form() {
     tell_(fmt::format("starting {} nodes", options_.nodes));
     Timeline timeline{sys::system_clock().monotonic()};
@@ -504,7 +512,8 @@ class Torture {
                         fmt::format("node {} runs {}", node, outcome_.releases[node - 1]));
   }
 
-  // The report; and of a run that passed, nothing else but the logs.
+  // Writes the reports. Unless the test has failed, it then deletes everything except the reports
+  // and the logs.
   Result<void> finish() {
     const json::Value verdict = verdict_document(outcome_);
     TRY(sys::write_file_durably(options_.directory / "torture.json", to_text(verdict) + "\n"));
@@ -516,7 +525,7 @@ class Torture {
       return {};
     }
     lab_.reset();
-    std::error_code ignored;  // what cannot be removed is for the owner of the directory
+    std::error_code ignored;  // Files that cannot be removed are left to the user.
     for (std::uint32_t node = 1; node <= options_.nodes; ++node) {
       const fs::path home = options_.directory / fmt::format("node{}", node);
       fs::rename(home / "mainstayd.log", options_.directory / fmt::format("node{}.log", node),

@@ -1,4 +1,5 @@
-// One run: a lab of real nodes, load at every node, the planned faults, and then the checks.
+// Runs one torture test. It starts a Lab of real nodes, sends load to every node, injects the
+// planned faults, and then checks the results.
 #pragma once
 
 #include <atomic>
@@ -16,38 +17,44 @@ namespace mainstay::torture {
 struct TortureOptions {
   std::uint64_t seed = 1;
   std::uint32_t nodes = 3;
-  Millis length{600'000};           // of the load
-  std::filesystem::path directory;  // must not exist; report and logs stay, the rest if it fails
+  Millis length{600'000};  // The duration of the load.
+  // The directory must not exist yet. The report and the logs are always kept there, and the nodes'
+  // data only if the test fails.
+  std::filesystem::path directory;
   std::filesystem::path tool, daemon, hook;
-  // The daemon of another release; "": none. A node that a fault ends may come back as it, and at
-  // the end all run `daemon`.
+  // The mainstayd of another release, or empty. A node that a fault ends may restart with it. At
+  // the end, all nodes run `daemon`.
   std::filesystem::path other_daemon;
-  // First all nodes go from `other_daemon` to `daemon`, back, and over again, without faults; where
-  // `daemon` knows a later version of the cluster, that goes up and down, and the nodes once more
-  // back and over. `length` is that of the faults.
+  // Run an upgrade exercise. Before any fault, all nodes switch from `other_daemon` to `daemon`,
+  // back, and forward again. If `daemon` supports a higher cluster version, the version is then
+  // raised and lowered, and the nodes switch back and forward once more. `length` covers only the
+  // phase with faults.
   bool exercise = false;
-  std::vector<FaultKind> only;       // the kinds of faults to inject; empty: all
-  Layout layout = Layout::one_site;  // With regions, `nodes` counts those of both.
+  std::vector<FaultKind> only;       // The kinds of fault to inject. If empty, all are used.
+  Layout layout = Layout::one_site;  // With regions, `nodes` is the total of both.
   std::string version;
   bool loopback = false;
-  // A write that nobody sent is taken for acknowledged, to see the verdict fail.
+  // Count a write that was never sent as acknowledged, to prove that the test can fail.
   bool plant_lost_write = false;
-  double percent_in_time_min = 99.0;  // of the requests made while a majority was up
-  Millis gap_max{5000};               // without an acknowledged write, while a majority was up
+  // The required percentage of timely responses while a quorum was running.
+  double percent_in_time_min = 99.0;
+  // The longest allowed time without an acknowledged write while a quorum was running.
+  Millis gap_max{5000};
 };
 
-// The faults of a run; in an exercise their time begins behind its steps.
+// Returns the planned faults. In an exercise, their times count from the end of the upgrade steps.
 std::vector<Fault> plan_of(const TortureOptions& options);
 
-// The value of --fault for this kind: "clock-jump".
+// Returns the value of --fault for this kind, such as "clock-jump".
 std::string option_value_of(FaultKind kind);
 
-// The options of `mainstay torture` that choose the run's nodes and their layout.
+// Returns the options of `mainstay torture` that select the run's nodes and their layout.
 std::vector<std::string> layout_words(const TortureOptions& options);
 
-// Writes report.html, torture.json and summary.md into the directory; every process, namespace and
-// mount is gone when it returns. `interrupted` ends it early, within seconds. `tell` gets a line
-// for people at each step. REQUIRES: this process has one thread. Errors: it could not begin.
+// Runs the test, and writes report.html, torture.json and summary.md into the directory. No child
+// process, namespace or mount remains afterwards. Setting `interrupted` ends the run within
+// seconds. `tell` receives a progress message at each step. The calling process must have only one
+// thread. Fails if the run cannot start.
 Result<Outcome> run_torture(const TortureOptions& options, const std::atomic<bool>& interrupted,
                             const std::function<void(const std::string&)>& tell);
 

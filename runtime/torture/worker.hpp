@@ -1,5 +1,6 @@
-// The parts of the load: each a client of one node that does one thing again and again, remembers
-// what it was told, and at the end demands it of the cluster.
+// The workers that make up the torture test's load. Each worker is a client of one node that
+// repeats one kind of operation. It records the responses, and at the end checks that the cluster's
+// data matches them.
 #pragma once
 
 #include <array>
@@ -31,7 +32,7 @@ inline constexpr const char* files = "files: orders in, effects out once";
 inline constexpr const char* jobs = "HTTP: jobs out once, reports in";
 }  // namespace check
 
-// One client. step() and finish() are called by one thread.
+// One simulated client. Its functions are never called concurrently.
 class Worker {
  public:
   Worker(Courier& courier, Evidence& evidence) : courier_{courier}, evidence_{evidence} {}
@@ -40,9 +41,10 @@ class Worker {
   Worker& operator=(const Worker&) = delete;
 
   virtual void step() = 0;
-  // After the load, with all nodes well: compares. `revision`: of a commit after everything.
+  // Checks the cluster's data after the load has stopped and all nodes are healthy. `revision` is
+  // that of a commit after all of the load's writes.
   virtual void finish(std::uint64_t /*revision*/) {}
-  // Takes a write for acknowledged that nobody sends, to see the verdict fail.
+  // Counts a write that was never sent as acknowledged, to prove that the test can fail.
   virtual void plant_lost_write() {}
 
  protected:
@@ -50,19 +52,20 @@ class Worker {
   Evidence& evidence_;
 };
 
-// --- numbered rows (numbered.cpp) ---
+// --- Numbered rows (numbered.cpp) ---
 
-// Names of rows that one client makes one after the other, "<prefix>-000000001", and which of them
-// must be there: all that were tried, but for those that were refused or fenced.
+// Generates the names of the rows that one client writes in sequence, such as "<prefix>-000000001".
+// It also tracks which rows must exist. A row must exist unless its write was rejected or fenced,
+// or has an unknown outcome.
 class Numbered {
  public:
   explicit Numbered(std::string prefix) : prefix_{std::move(prefix)} {}
   std::string next();
-  void drop_last();   // it did not happen, and never will
-  void doubt_last();  // nobody knows
+  void drop_last();   // The last write was not applied, and never will be.
+  void doubt_last();  // The outcome of the last write is unknown.
 
-  // Feeds the rows that a list shows, in the order of their names, to tell what is missing and what
-  // nobody made.
+  // Finds missing and unexpected ("foreign") rows. Call see() for each row that the cluster lists,
+  // in the order of the names, and then call end().
   class Comparison {
    public:
     explicit Comparison(const Numbered& made) : made_{made} {}
@@ -89,13 +92,14 @@ class Numbered {
   std::set<std::uint64_t> dropped_, doubted_;
 };
 
-// --- the kinds of workers (writers.cpp, feeds.cpp) ---
+// --- The kinds of workers (writers.cpp, feeds.cpp) ---
 
-// Members are added to a set, each a record of its own, without a condition: one that was written
-// twice has version 2.
+// Returns a worker that adds members to a set. Each member is a record of its own, written without
+// a condition. A write that is applied twice therefore shows as version 2.
 std::unique_ptr<Worker> set_writer(Courier& courier, Evidence& evidence, const std::string& name);
 
-// Sums that all clients know, of what was acknowledged.
+// Sums holds the expected balances and counter values. All workers add their acknowledged writes to
+// it.
 inline constexpr std::size_t accounts_count = 10;
 inline constexpr std::size_t counters_count = 4;
 struct Sums {
@@ -103,22 +107,24 @@ struct Sums {
   std::array<std::atomic<std::int64_t>, counters_count> counters{};
 };
 
-// Counters are read and written with the next value if nobody else did meanwhile.
+// Returns a worker that increments counters, with a read followed by a conditional write.
 std::unique_ptr<Worker> counter_writer(Courier& courier, Evidence& evidence, Sums& sums,
                                        const std::string& name, std::uint64_t seed);
-// Entries of a ledger, between accounts.
+// Returns a worker that posts ledger entries between accounts.
 std::unique_ptr<Worker> ledger_writer(Courier& courier, Evidence& evidence, Sums& sums,
                                       const std::string& name, std::uint64_t seed);
-// Transactions over two records, which always hold the same, and a ledger; and looks at the two.
+// Returns a worker whose transactions write the same value to two records and post a ledger entry.
+// It also reads the two records to check that they are equal.
 std::unique_ptr<Worker> pair_writer(Courier& courier, Evidence& evidence, Sums& sums,
                                     const std::string& name, std::uint64_t seed);
-// Compares counters and accounts with the sums, once for all.
+// Compares the cluster's counters and account balances with `sums`. Call it once, after all workers
+// have finished.
 void compare_sums(Courier& courier, Evidence& evidence, const Sums& sums);
 
-// What all readers of the feed must agree about at the end.
+// A summary of the changes that one feed reader saw. All readers must end with the same summary.
 struct FeedSum {
   std::uint64_t changes = 0;
-  std::uint64_t set_changes = 0;  // of the set alone
+  std::uint64_t set_changes = 0;  // The changes to the collection of set_writer().
   Hash128 hash{};
   bool operator==(const FeedSum&) const = default;
 };
@@ -126,13 +132,13 @@ struct FeedSums {
   std::mutex mutex;
   std::map<std::string, FeedSum> of_reader;
 };
-// Follows the change feed, page after page. At the end it reads what is left, until `interrupted`,
-// or until nothing new has come for `stuck_max`.
+// Returns a worker that follows the change feed. At the end, it reads the remaining changes. It
+// gives up if `interrupted` is set, or if nothing new arrives for `stuck_max`.
 std::unique_ptr<Worker> feed_reader(Courier& courier, Evidence& evidence, FeedSums& sums,
                                     const std::string& name, const std::atomic<bool>& interrupted,
                                     Millis stuck_max = Millis{60'000});
 
-// The collections that the workers use. Errors: unavailable.
+// Declares the collections that the workers use. Fails with `unavailable`.
 Result<void> declare_collections(Courier& courier);
 
 }  // namespace mainstay::torture

@@ -24,9 +24,8 @@ struct ExportPreview {
   std::map<std::string, Tally> operations;  // The outbound operations, by type.
   // The dead letters that the exports would cause.
   Tally letters;
-  std::vector<std::pair<std::string, std::size_t>>
-      // The collections that would send nothing, each with the number of records that were tried.
-      silent;
+  // The collections that would send nothing, each with the number of records that were tried.
+  std::vector<std::pair<std::string, std::size_t>> silent;
   // False if a collection could not be copied completely, for example because it is too large.
   bool is_complete = true;
 };

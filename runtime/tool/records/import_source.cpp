@@ -52,8 +52,7 @@ std::string_view content_of(std::string_view bytes) {
   return bytes.substr(std::min(bytes.find_first_not_of(before), bytes.size()));
 }
 
-// Returns true for HTML or XML. Some ERP systems export these under an .xls name, and spreadsheets
-// save them as "web page" or "XML table".
+// Returns true for HTML or XML, which some ERP systems and spreadsheets export under an .xls name.
 bool is_page(std::string_view bytes) {
   const std::string beginning = lower(content_of(bytes).substr(0, 10));
   for (const char* tag : {"<html", "<!doctype", "<table", "<meta", "<?xml"})
@@ -72,8 +71,7 @@ bool contains_table(const ImportOptions& options, std::string_view beginning) {
 
 bool is_workbook(const ImportOptions& options, std::string_view beginning) {
   if (!options.format.empty()) return options.format == "xlsx";
-  // The name alone is not enough, because some programs export CSV under the name of a workbook.
-  // The bytes D0 CF start an OLE file, such as an old or encrypted workbook.
+  // The name alone is not enough, because some programs export CSV under a workbook's name.
   const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
   return workbook::has_zip_signature(beginning) ||
          (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
@@ -123,7 +121,6 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
                                           " is not UTF-8, and " + doubt);
 }
 
-// Returns a warning if the row has a date that is written as text in a local format, or "".
 std::string notice_about(const text::Table& table, const text::TableRow& row,
                          const ImportOptions& options) {
   const auto date = std::ranges::find_if(row.fields, [&](const std::string& field) {
@@ -159,9 +156,8 @@ std::vector<std::string> labelled_fields(const json::Value& row, const std::stri
   return fields;
 }
 
-// If `object` is a line from `mainstay export`, returns the record's value or the ledger entry that
-// is nested in it. Returns null for any other object, in which a field named "value" is an ordinary
-// field.
+// If `object` is a line from `mainstay export`, returns the value or ledger entry nested in it.
+// Returns null for any other object, in which a field named "value" is an ordinary field.
 const json::Value* exported_value(const json::Value& object, const std::string& key, bool ledger) {
   const std::string inner = ledger ? "entry" : "value";
   if (key != (ledger ? "id" : "key")) return nullptr;
@@ -310,8 +306,7 @@ std::string ImportSource::text_of(std::string cell) const {
   return has_text_cells_ ? text::of_text_cell(std::move(cell)) : cell;
 }
 
-// Parses a field of a column that holds JSON values. It also accepts numbers with a decimal comma
-// or with thousands separators.
+// Parses a field as JSON, or as a number with a decimal comma or with thousands separators.
 Result<json::Value> ImportSource::typed(const std::string& column, const std::string& field) const {
   const auto wrong = [&](const std::string& why) {
     return fail(Errc::invalid_argument,
@@ -373,7 +368,7 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
     return fail(Errc::invalid_argument, place + "this row contains totals and is not a record");
   for (const std::string& column : options_.json_columns) {
     json::Value* field = object.find(column);
-    // The column was named twice and is already converted.
+    // The column was named twice, and its cell has already been converted.
     if (field == nullptr || !field->is(json::Type::string)) continue;
     if (field->text().empty()) {
       object.erase(column);  // An empty cell means that the field is absent.
@@ -386,8 +381,7 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
   return object;
 }
 
-// Decides whether the row is a record, or a total or note that is skipped. It also records the
-// notes that stand beside the table.
+// Decides whether the row is a record, or a total or note that is skipped.
 void ImportSource::judge(const text::TableRow& row, Line& line) {
   const std::vector<std::string>& columns = std::get<text::Table>(reader_).columns();
   line.verdict = report_ ? report_->judge(row) : text::RowVerdict{row.is_note};
@@ -447,8 +441,7 @@ std::vector<std::string> ImportSource::notices() {
   return all;
 }
 
-// Reads the next JSON document or table row. Both are returned as JSON text, from which the hash of
-// the import position is computed.
+// Reads the next document or table row as JSON text, which is the input of the position's hash.
 Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
   if (ahead_) return std::exchange(ahead_, std::nullopt);
   Line line;
@@ -519,8 +512,7 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
   if (!object) return fail(Errc::invalid_argument, object.error().message);
   const std::string& key_name = options_.key;
   json::Value* key = object->is(json::Type::object) ? object->find(key_name) : nullptr;
-  // Some exports add a tab to a long number, so that a spreadsheet keeps it as text. A key cannot
-  // contain a tab, so it is trimmed.
+  // Trims the tab that some exports add to keep a long number as text. No key may contain a tab.
   if (key != nullptr && is_table() && key->is(json::Type::string) &&
       key->text().find('\t') != std::string::npos)
     *key = text(std::string{trimmed(key->text(), " \t")});
@@ -529,8 +521,7 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
     item.key = key->text();
   if (item.key.empty() && line.verdict.doubt.empty())
     return fail(Errc::invalid_argument, "the key field '" + key_name + "' is missing or empty");
-  // Release 0.5 imported such a row. It is rejected here, after hashing, so that positions saved by
-  // that release stay valid.
+  // Release 0.5 imported such a row. Rejecting it after hashing keeps its saved positions valid.
   if (!options_.keep_totals && is_table() &&
       text::is_full_totals_row(labelled_fields(*object, key_name)))
     return fail(Errc::invalid_argument,

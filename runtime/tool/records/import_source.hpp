@@ -170,10 +170,9 @@ class ImportSource {
   bool has_text_cells_ = false;
   std::optional<Line> ahead_;  // The line that has_more() has read ahead.
   ImportPosition position_;
-  std::string
-      // The position hash as release 0.6 computed it. That release rejected rows with a note beside
-      // the table.
-      released_last_;
+  // The position hash as release 0.6 computed it. That release rejected rows with a note beside the
+  // table.
+  std::string released_last_;
   std::map<std::string, Note> notes_;  // The warnings, by topic.
   std::vector<bool> is_number_;  // For each column of the last row, whether its cell is numeric.
   // The columns whose cells were converted to the type of the stored field.

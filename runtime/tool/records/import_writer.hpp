@@ -72,8 +72,8 @@ class ImportWriter {
   Changes changes_;
   // The items for the next round.
   Items again_;
-  std::unordered_set<std::uint64_t>
-      replaced_;  // The hashes of the existing keys that this run overwrites.
+  // The hashes of the existing keys that this run overwrites.
+  std::unordered_set<std::uint64_t> replaced_;
   // The rejected items of the current batch.
   std::vector<std::pair<const ImportItem*, Error>> refused_;
   std::uint64_t retries_ = 0;

@@ -19,14 +19,16 @@ namespace mainstay::tool {
 namespace {
 
 constexpr int recheck_rounds_max = 8;
-// After one quiet round, an item could still be on its way from creation to deletion.
+// A round is quiet if the item has changed in neither region. One quiet round is not enough,
+// because the item could have been created and be about to be deleted.
 constexpr int quiet_rounds_needed = 2;
-// Rechecking takes two requests for each item, so it proceeds in batches and ends with the first
-// batch that completes this many differences.
+// Rechecking takes two requests for each item, so it proceeds in batches. It stops after the batch
+// in which the number of differences reaches `listed_differences_max`.
 constexpr std::size_t recheck_batch_size = 2'000;
 constexpr std::size_t listed_differences_max = 1'000;
 
-// A kind of list in the API. Balances have no field for a key.
+// Describes one kind of list in the API by the names of its JSON fields. Balances have no key
+// field.
 struct ListedKind {
   std::string_view name, list, key_field, value_field;
 };
@@ -35,15 +37,17 @@ constexpr ListedKind listed_records{"record", "records", "key", "value"};
 constexpr ListedKind listed_entries{"entry", "entries", "id", "entry"};
 constexpr ListedKind listed_balances{"balance", "balances", "", "quantity"};
 
-// An item as one region showed it. Revisions are local, so only `value` is comparable.
+// One observation of an item in one region. Each region has its own revisions, so only `value` can
+// be compared between regions.
 struct Sighting {
   Hash128 value{};
   std::uint64_t revision = 0;
-  bool is_ledger = false;  // of a declaration
+  bool is_ledger = false;  // This is set only for a declaration.
 
   bool operator==(const Sighting&) const = default;
 };
-// Here and there. An empty element means that the region lacks the item.
+// The observations of the local region and of its peer, in that order. An empty element means that
+// the region lacks the item.
 using Sightings = std::array<std::optional<Sighting>, 2>;
 
 bool sightings_agree(const Sightings& seen) {
@@ -65,20 +69,23 @@ std::string listed_key_of(const ListedKind& kind, const json::Value& item) {
   return json::to_text(dimensions);
 }
 
-// An item that differed when it was listed, perhaps only because of the lag.
+// An item that differed when it was listed. The cause may only be replication lag, so it must be
+// checked again.
 struct Candidate {
   const ListedKind* kind = nullptr;
   std::string collection, key;
   Sightings seen;
   int quiet_rounds = 0;
-  bool has_unlisted_contents = false;  // of a declaration
+  // True for a declaration whose collection could not be compared yet, because the two regions
+  // declare it differently.
+  bool has_unlisted_contents = false;
 };
 
 std::string listing_target(const ListedKind& kind, const std::string& collection) {
   return collection_target(collection) + "/" + std::string{kind.list};
 }
 
-// The query parameters that select a balance, or its entries.
+// Returns the query parameters that select a balance or its entries.
 Result<std::string> balance_filter(const Candidate& item) {
   TRY_ASSIGN(const json::Value dimensions, json::parse(item.key));
   std::string filter;
@@ -89,7 +96,8 @@ Result<std::string> balance_filter(const Candidate& item) {
   return filter;
 }
 
-// The request for the first page of a list that starts with the item, if the item exists.
+// Returns the URL that reads the item again. Except for a declaration, this is a list whose first
+// element is the item, if the item exists.
 Result<std::string> lookup_target(const Candidate& item) {
   if (item.kind == &listed_declarations) return collection_target(item.collection);
   std::string target = listing_target(*item.kind, item.collection) + "?limit=1";
@@ -110,7 +118,8 @@ Result<std::optional<Sighting>> look_up_again(const Side& side, const Candidate&
   return std::optional<Sighting>{};
 }
 
-// Whether a region went on from its own sighting of a record to the value of the other sighting.
+// Returns true if the record's history in region `own` shows that, after it was observed there, it
+// took the value that was observed in the other region.
 Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
   const std::optional<Sighting>& wanted = item.seen.at(1 - own);
   const std::uint64_t since = item.seen.at(own).value_or(Sighting{}).revision;
@@ -127,13 +136,15 @@ Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t o
   }
 }
 
-// Whether a balance equals the sum of its entries at some revision during its reading.
+// Returns true if a balance equals the sum of its entries at one of the revisions that were current
+// while the balance was read.
 Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
   TRY_ASSIGN(const std::string filter, balance_filter(item));
   TRY_ASSIGN(const std::uint64_t first, newest_revision(*side.run));
   TRY_ASSIGN(const auto seen, look_up_again(side, item));
   TRY_ASSIGN(const std::uint64_t last, newest_revision(*side.run));
-  std::map<std::uint64_t, Decimal> changes{{first, {}}};  // by revision
+  // The sum of the entries at each revision.
+  std::map<std::uint64_t, Decimal> changes{{first, {}}};
   const auto add = [&changes, first](const json::Value& entry) -> Result<void> {
     Decimal& total = changes[std::max(first, number_at(entry, "revision"))];
     TRY_ASSIGN(const Decimal change, Decimal::parse(text_of(entry, "change")));
@@ -175,7 +186,8 @@ Result<DeclaredCollections> replicated_collections(const Side& side,
   return found;
 }
 
-// The list of collections silently omits those that the token may not read.
+// Fails unless the token may read all collections. The API's list would silently omit the
+// unreadable ones.
 Result<void> check_lists_all_collections(const Side& side) {
   TRY_ASSIGN(const json::Value identity, side.run->get("/v1/identity"));
   if (json::find(identity, "collections", json::Type::array) == nullptr) return {};
@@ -192,6 +204,8 @@ bool have_comparable_contents(const Sightings& declared) {
   return declared[0] && declared[1] && declared[0]->is_ledger == declared[1]->is_ledger;
 }
 
+// Compares two regions in two phases. It first lists all items in both regions and collects those
+// that differ. It then reads these candidates again, each time after replication has caught up.
 class RegionComparer {
  public:
   explicit RegionComparer(const RegionPair& pair)
@@ -206,7 +220,7 @@ class RegionComparer {
                                                  std::min(recheck_batch_size, candidates_.size()));
       std::vector<Candidate> batch(candidates_.begin(), end);
       candidates_.erase(candidates_.begin(), end);
-      TRY(recheck(std::move(batch)));  // may add candidates
+      TRY(recheck(std::move(batch)));  // This call may add candidates.
     }
     result_.unchecked = candidates_.size();
     return std::move(result_);
@@ -243,7 +257,8 @@ class RegionComparer {
     return list_both(listed_balances, collection);
   }
 
-  // Reads the two lists in step, so that only about one page waits for its counterpart.
+  // Reads the two regions' lists alternately, so that only about one page of unmatched items is
+  // kept in memory.
   Result<void> list_both(const ListedKind& kind, const std::string& collection) {
     std::map<std::string, Sightings> unmatched;
     std::array<std::optional<std::string>, 2> after{std::string{}, std::string{}};
@@ -268,7 +283,8 @@ class RegionComparer {
     return {};
   }
 
-  // An item that neither region has touched while both caught up will not converge by itself.
+  // Checks the candidates again for several rounds. An item that stays different and unchanged
+  // after both regions have caught up will not converge by itself, so it is reported.
   Result<void> recheck(std::vector<Candidate> batch) {
     for (int round = 0; round < recheck_rounds_max && !batch.empty(); ++round) {
       TRY(pair_.catch_up());
@@ -296,8 +312,9 @@ class RegionComparer {
     return {};
   }
 
-  // A busy item may never be seen with the same value in both regions. Its past proves that they
-  // agree. For a balance, that means reading the whole ledger again, so it is the last resort.
+  // Returns true if the history of a frequently written item proves that the regions agree. Such an
+  // item may never be observed with the same value in both regions. For a balance, the proof reads
+  // the whole ledger again, so it is tried only in the last round.
   Result<bool> changes_in_step(const Candidate& item, const Sightings& now, int round) const {
     if (item.kind == &listed_balances && round == recheck_rounds_max - 1) {
       TRY_ASSIGN(const bool matches_here, matches_its_entries(*sides_[0], item));

@@ -9,8 +9,9 @@ namespace mainstay::tool {
 
 namespace {
 
-// The peer's token and CA default to the tool's own, because tokens are replicated. A named context
-// borrows only a missing token: the environment's other settings are those of this region.
+// Returns the connection settings for the other region. Its token and CA default to the tool's own,
+// because tokens are replicated. With --peer-context, only a missing token is taken from the tool's
+// own settings, because the other settings belong to the local region.
 Result<Context> peer_context_of(const Run& run, const PeerOptions& options) {
   if (options.endpoints.empty() && options.context.empty())
     return fail(Errc::invalid_argument,

@@ -17,7 +17,7 @@ struct PeerOptions {
 };
 void add_peer_options(CLI::App* command, PeerOptions& options);
 
-// One region.
+// The connection to one region, with that region's name.
 struct Side {
   Run* run = nullptr;
   std::string name;
@@ -27,19 +27,22 @@ struct Side {
 
 class RegionPair {
  public:
-  // `run` must outlive the result. Errors: conflict if the two clusters are not each other's peers.
+  // Connects to the local region and to its peer. `run` must outlive the result. Fails with
+  // `conflict` if the two clusters are not paired with each other.
   static Result<RegionPair> open(Run& run, const PeerOptions& options);
 
   const Side& here() const { return here_; }
   const Side& there() const { return there_; }
 
-  // Waits until the region's status satisfies `is_reached`. `goal` completes the sentence "region
-  // north did not …". Errors: deadline_exceeded; unavailable after a signal (held_signals.hpp).
+  // Waits until the region's status satisfies `is_reached`. `goal` completes the error message
+  // "region north did not …". Fails with `deadline_exceeded` after --wait-max, or with
+  // `unavailable` after a signal (see held_signals.hpp).
   Result<void> wait_for(const Side& side, const std::string& goal,
                         const std::function<bool(const RegionStatus&)>& is_reached) const;
-  // Waits until each region has merged everything that the other one has committed by now.
+  // Waits until each region has merged all writes that the other region had committed at the time
+  // of the call.
   Result<void> catch_up() const;
-  // From now on, a held signal does not end a wait.
+  // After this call, a deferred signal (see held_signals.hpp) does not interrupt a wait.
   void ignore_signals() { stops_on_signal_ = false; }
 
  private:

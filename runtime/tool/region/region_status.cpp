@@ -9,7 +9,7 @@ namespace mainstay::tool {
 
 namespace {
 
-// A missing object reads like an empty one.
+// Returns the nested object `name`, or an empty object if it is missing.
 const json::Value& region_part(const json::Value& document, std::string_view name) {
   static const json::Value none = json::Value::object();
   const json::Value* part = json::find(document, name, json::Type::object);

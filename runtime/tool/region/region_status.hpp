@@ -1,4 +1,4 @@
-// The response to GET /v1/region, and how the tool shows it.
+// Fetches and parses the response to GET /v1/region, and formats it for the user.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +9,12 @@
 
 namespace mainstay::tool {
 
-// The fields that commands act on.
+// The fields of the response that the commands need for their decisions.
 struct RegionStatus {
+  // A home is the right to write a collection. `home` is the region that normally has this right,
+  // and `holder` is the region that has it at present.
   struct Home {
-    std::string collection;  // empty for the default home
+    std::string collection;  // Empty for the default home, which covers all other collections.
     std::string home, holder;
   };
 
@@ -20,18 +22,18 @@ struct RegionStatus {
   bool is_primary = false;
   bool has_lease = false;
   std::string name, cluster;
-  std::string peer, peer_cluster;  // `peer_cluster` is empty until the peer has joined
+  std::string peer, peer_cluster;  // `peer_cluster` is empty until the peer has joined.
   std::string link, link_reason;
   std::uint64_t revision = 0;
-  std::uint64_t merged = 0;  // a revision of the peer
+  std::uint64_t merged = 0;  // The peer's latest revision that this region has merged.
   std::vector<Home> homes;
 };
 
 RegionStatus region_status_of(const json::Value& document);
-// Errors: not_found if the nodes' release has no regions.
+// Fails with `not_found` if the nodes' release does not support regions.
 Result<json::Value> get_region(Run& run, const std::string& query = {});
 
-// One line about a paired cluster, and two lines for each problem.
+// Returns a one-line summary of a paired cluster, followed by two lines for each problem.
 std::string region_summary(const json::Value& document);
 // The output of `mainstay region status`.
 std::string region_screen(const json::Value& document);

@@ -1,4 +1,5 @@
-// restore: a new cluster from a backup. Needs no cluster.
+// The commands `mainstay restore cluster` and `restore plan`, which create a new cluster from a
+// backup. They do not need a running cluster.
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -34,8 +35,9 @@ namespace fs = std::filesystem;
 struct RestoreOptions {
   RestoreSource source;
   std::string configuration;
-  std::string plan_file;             // to read, or for `restore plan`, to write
-  std::vector<std::uint64_t> nodes;  // for `restore plan`, instead of a configuration
+  std::string plan_file;  // The plan to read, or for `restore plan`, the file to write.
+  // The node IDs that `restore plan` uses instead of a configuration.
+  std::vector<std::uint64_t> nodes;
 };
 
 Result<config::Config> configuration_of(const Run& run, const std::string& file) {
@@ -49,7 +51,7 @@ Result<config::Config> configuration_of(const Run& run, const std::string& file)
   return config;
 }
 
-// An interrupted restore leaves files that the next one deletes.
+// Returns the free space, plus the size of the files that an interrupted restore has left behind.
 Result<std::uint64_t> room_for_restore(const fs::path& directory) {
   TRY_ASSIGN(std::uint64_t room, free_bytes_at(directory));
   std::error_code error;
@@ -60,7 +62,7 @@ Result<std::uint64_t> room_for_restore(const fs::path& directory) {
   return room;
 }
 
-// How full the pages get and what the log adds is known only afterwards.
+// Only warns, because the exact size depends on how full the pages get and on the replayed log.
 void warn_of_little_room(const Run& run, const config::Config& config,
                          const backup::Manifest& manifest) {
   constexpr std::uint64_t new_log_bytes = 64 * limits::mib;
@@ -72,7 +74,7 @@ void warn_of_little_room(const Run& run, const config::Config& config,
                  size_text(ample));
 }
 
-// Everything that can be refused before anything is written.
+// Checks, before anything is written, that the data directory is unused, empty and large enough.
 Result<void> check_target(const config::Config& config, const backup::Manifest& manifest) {
   const fs::path directory = config.data_directory;
   if (doctor::is_locked(directory / "lock"))
@@ -108,7 +110,7 @@ std::vector<consensus::Member> listed_in(const config::Config& config) {
   return listed;
 }
 
-// Whoever restores as root does it for the user whose directory it is.
+// When root runs the restore, gives all files to the owner of the data directory.
 Result<void> give_to_owner(const fs::path& directory) {
   struct ::stat status {};
   if (::geteuid() != 0 || ::stat(directory.c_str(), &status) != 0) return {};
@@ -121,8 +123,8 @@ Result<void> give_to_owner(const fs::path& directory) {
   return {};
 }
 
-// The user that the node runs as, as far as the files tell: whoever owns the directory above, or
-// the configuration. The packages give both to root and run the node as "mainstay".
+// Guesses the user that the node runs as, from the owner of the parent directory or of the
+// configuration file. The packages give both to root, and run the node as the user "mainstay".
 std::optional<std::pair<::uid_t, ::gid_t>> user_of_node(const fs::path& above,
                                                         const fs::path& configuration) {
   for (const fs::path& path : {above, configuration})
@@ -136,7 +138,7 @@ std::optional<std::pair<::uid_t, ::gid_t>> user_of_node(const fs::path& above,
   return std::pair{entry.pw_uid, entry.pw_gid};
 }
 
-// Root creates a missing data directory for the node's user.
+// When root runs the restore, creates a missing data directory that the node's user owns.
 Result<void> make_data_directory(const Run& run, const fs::path& directory,
                                  const fs::path& configuration) {
   std::error_code error;
@@ -168,7 +170,7 @@ std::uint64_t user_records_in(const record::StateReader& view) {
   return count;
 }
 
-// "node 2", "nodes 2, 3", "": this one is alone.
+// Names the other nodes, as in "node 2" or "nodes 2, 3". Returns "" if there are none.
 std::string others_in(const config::Config& config) {
   std::string ids;
   for (const config::Peer& peer : config.cluster_peers)
@@ -187,8 +189,8 @@ Result<backup::Rebuilt> read_records(const Run& run, const config::Config& confi
   return rebuild.run([&] { return store::RowImport::begin(options, run.world.random); });
 }
 
-// All nodes must pause the same adapters and services, so with a plan, this host's files do not
-// count.
+// Returns the writes that pause the adapters and services. All nodes of a plan must make the same
+// writes, so a plan's list of definitions is used instead of the files on this host.
 std::vector<record::Action> pause_actions(const Run& run, const config::Config& config,
                                           const record::StateReader& view,
                                           const RestorePlan* plan) {
@@ -202,7 +204,7 @@ std::vector<record::Action> pause_actions(const Run& run, const config::Config& 
   return rest_everything(view, plan->defined);
 }
 
-// The clusters of earlier restores from `origin`, oldest first.
+// Returns the clusters that earlier restores created from `origin`, oldest first.
 backup::Clusters successors_of(backup::Place& repository, ClusterId origin) {
   const auto all = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const auto own = std::ranges::find(all, origin, &backup::ClusterSeen::cluster);
@@ -213,10 +215,12 @@ backup::Clusters successors_of(backup::Place& repository, ClusterId origin) {
   return later;
 }
 
-// Names the tokens that work again, and returns the rows of the operations that were sent later.
-// Revoking the tokens could lock the operator out, because their successors are lost.
-// The other region's delayed writes are added to `loss`. They need no consent, because the state at
-// the restore point is intact, and the backups keep them.
+// Reads the archived log after the restore point, and returns the rows of the outbound operations
+// that were sent in that period. It also warns about revoked tokens that become valid again. It
+// does not revoke them, because their replacements are lost and the operator could be locked out.
+//
+// Delayed writes of the other region are added to `loss`. They need no --accept-loss, because the
+// state at the restore point is intact and the backups still contain them.
 Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
                                                       const RestoreSource& options,
                                                       const record::StateReader& restored,
@@ -225,7 +229,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.place.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
-  // A plan does not fix where their logs end, so its nodes could read different operations.
+  // A plan does not fix where the later clusters' logs end, so its nodes could read different rows.
   if (!is_alone && !later.empty()) {
     later.clear();
     tell_notice(run,
@@ -234,7 +238,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   }
   backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
                                                   source.moment, last, later);
-  // All nodes of a plan must read the same.
+  // All nodes of a plan must read the same log, so a temporary error fails the restore.
   if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};
   if (log.error)
     tell_notice(
@@ -246,7 +250,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
     tell_notice(run,
                 "personal data was erased after the restore point, and the restored records may "
                 "contain it. When the cluster has started, repeat those erasures");
-  // The cluster itself removes the tokens of ended sessions.
+  // Expired tokens, such as those of ended sessions, need no warning. The cluster removes them.
   std::erase_if(log.tokens, [&](const std::string& id) {
     const auto token = record::find_value(restored, record::system_collection::tokens, id);
     const auto expires = mainstay::time_of(text_of(token.value(), "expires"));
@@ -259,7 +263,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
                  "has started, run `mainstay token revoke {0}`",
                  id));
   std::vector<record::Action> rows;
-  // Release 0.7.0 must restore the same state from any backup that it can read.
+  // The rows are added only for newer backups, so that release 0.7.0 restores the same state.
   constexpr std::uint32_t data_format_of_version_5 = 6;
   if (source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
@@ -278,9 +282,9 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const backup::Position offered =
       plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
-  // A drill replaces no data, and has no way to accept the doubt about a clone.
+  // A drill replaces no data and has no --accept-loss, so it ignores the warning about a clone.
   if (options == nullptr) source.rival.clear();
-  // A corrupted file shows only when it is read.
+  // The loss is checked again, because a corrupted file is detected only when it is read.
   std::string loss = cluster_loss(source, rebuilt.hole);
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, missing_since_plan(*plan, source)));
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, loss));
@@ -334,7 +338,7 @@ json::Value with_reach(json::Value result, const OpenedSource& source, const std
   return result;
 }
 
-// What the node does when it starts, after "node 1 is ready to start".
+// Returns the text that follows "node 1 is ready to start" in the final message.
 std::string start_text(const config::Config& config, ClusterId cluster, bool is_planned) {
   const std::string others = others_in(config);
   if (is_planned && !others.empty())
@@ -358,7 +362,6 @@ void preview_restore(const Run& run, const config::Config& config, const OpenedS
         "would " + plan);
 }
 
-// What the operator must do next.
 void tell_next_steps(const Run& run, const RestoredCluster& restored) {
   if (restored.has_joined)
     return tell_notice(run,
@@ -410,7 +413,8 @@ Result<int> report_restored(const Run& run, const config::Config& config,
                    start_text(config, restored.cluster, is_planned));
 }
 
-// The loss of a restore with a plan, including the changes to the repository since the plan.
+// Describes the data that a restore with a plan would lose, including repository changes since
+// then.
 Result<std::string> planned_loss(const Run& run, const RestorePlan& plan,
                                  const RestoreSource& options, const OpenedSource& source) {
   TRY_ASSIGN(const std::string added, added_since_plan(run, plan, options));
@@ -477,7 +481,7 @@ Result<int> write_restore_plan(const Run& run, const RestoreOptions& options) {
                    to_string(plan.new_cluster) + " will restore " + work_text(source));
 }
 
-// The options that `restore cluster` and `restore plan` share.
+// Adds the options that `restore cluster` and `restore plan` share.
 void add_restore_options(CLI::App* command, RestoreOptions& options, const char* config_help) {
   add_repository(command, "--from", options.source.place);
   add_identity(command, options.source.place);

@@ -1,4 +1,4 @@
-// The first node of a new cluster, made of a backup.
+// Restores a backup into the data directory of a node of a new cluster.
 #pragma once
 
 #include "runtime/config/config.hpp"
@@ -11,23 +11,30 @@ struct RestorePlan;
 namespace mainstay::tool {
 
 struct RestoredCluster {
-  ClusterId cluster;        // the new one
-  record::Counters moment;  // of the old one, whose records these are
+  ClusterId cluster;        // The ID of the new cluster.
+  record::Counters moment;  // The old cluster's counters at the restore point.
   record::Revision revision = 0;
-  std::string loss;                // what is not there though it was written; "": nothing
-  std::uint64_t user_records = 0;  // without those of Mainstay's own collections
+  // A description of the writes that could not be restored. It is empty if none were lost.
+  std::string loss;
+  std::uint64_t user_records = 0;  // This excludes Mainstay's internal collections.
   // If the backup is of a paired cluster, the names of its region and of that region's peer.
   std::string source_region = {}, source_peer = {};
-  bool has_joined = false;  // as `source_peer`; otherwise the new cluster is not paired
+  // True if the new cluster has joined the pair as region `source_peer`. Otherwise, it is not
+  // paired.
+  bool has_joined = false;
 };
 
-// What a cluster from this source would lack, for check_loss(). Empty if it lacks nothing.
+// Describes the writes that a cluster restored from this source would lack, for check_loss().
+// Returns "" if there are none.
 std::string cluster_loss(const OpenedSource& source, const std::optional<backup::Hole>& hole);
 
-// Makes the data directory that `config` names, so that its node can be started; the others of
-// cluster.peers can join it. Tells notices. Errors: conflict, storage_full: nothing is written;
-// those of Rebuild and of check_loss(). `options` is null for a drill, which measures any loss.
-// With a `plan`, the node instead forms the cluster with the other nodes of that plan.
+// Restores the backup into the data directory that `config` names, and prints notices for the user.
+// The node can then be started, and the other nodes in `cluster.peers` can join it. With a `plan`,
+// the node instead forms the cluster together with the other nodes of that plan. `options` is null
+// for a drill, which accepts and measures any loss.
+//
+// Fails with `conflict` or `storage_full` before anything is written. It can also fail with the
+// errors of backup::Rebuild and check_loss().
 Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const backup::RestorePlan* plan = nullptr);

@@ -31,7 +31,7 @@ Result<bool> RestoreEffects::was_purged(const std::string& key, std::uint64_t re
       return Failure{mark.error()};
     return false;
   }
-  // A mark stays when its key is used again.
+  // The purge marker remains when its key is reused, so its revision must be compared.
   TRY_ASSIGN(const std::uint64_t purged,
              config::parse_integer(header_of(*mark, "Mainstay-Revision")));
   if (purged > revision) keys_["purged records are not restored"].push_back(key);
@@ -115,7 +115,8 @@ bool RestoreEffects::is_calculated(const std::string& key, const json::Value& no
 }
 
 void RestoreEffects::tell_of_erasure(std::uint64_t revision) const {
-  // The newest entry comes first. A token that may not read the audit log can still restore.
+  // Only the newest erasure matters, and it is listed first. Errors are ignored, so that a token
+  // without access to the audit log can still restore.
   static_cast<void>(each_item(
       run_, "/v1/audit?search=erase%20text", "entries", "", [&](const json::Value& entry) {
         if (text_of(entry, "what") != "erase text") return true;

@@ -1,4 +1,5 @@
-// What restoring a record means for the hub and for actors, whose own rows stay as they are.
+// Warns about the side effects of restoring records. A restore changes only the records themselves,
+// and not the related state of the integration hub or of durable actors.
 #pragma once
 
 #include <map>
@@ -8,31 +9,37 @@
 
 namespace mainstay::tool {
 
-// Collects the consequences by their cause, because one bad import can change thousands of records.
+// Collects the warnings and groups the affected keys by cause, because one bad import can change
+// thousands of records.
 class RestoreEffects {
  public:
   RestoreEffects(Run& run, std::string collection)
       : run_{run}, collection_{std::move(collection)} {}
 
-  // Whether a purge has removed the record after `revision`.
+  // Returns true if a purge has removed the record after `revision`.
   Result<bool> was_purged(const std::string& key, std::uint64_t revision);
-  // Notes the message and the conversion factors that replacing `now` by `then` undoes.
-  // For a deleted record, `now` is its last value.
+  // Adds warnings about the inbound message and the unit conversion factors that are undone when
+  // the current value `now` is replaced by the old value `then`. For a deleted record, `now` is its
+  // last value.
   void add(const std::string& key, const json::Value& now, const json::Value& then);
-  // Notes a record that was created and deleted after `revision`.
+  // Adds a warning about a record that was both created and deleted after `revision`.
   Result<void> add_vanished(const std::string& key, std::uint64_t revision);
   void add_created(const std::vector<std::string>& keys);
+  // Warns if durable actors follow this collection, because they receive each restored record as a
+  // change.
   void tell_of_followers() const;
-  // Whether the versions differ only in fields that the hub has calculated from other records.
+  // Returns true if the two values differ only in fields that the hub derives from other records.
   bool is_calculated(const std::string& key, const json::Value& now, const json::Value& then);
   // Warns if the audit log shows an erasure after `revision`.
   void tell_of_erasure(std::uint64_t revision) const;
+  // Prints the collected warnings.
   void tell() const;
 
  private:
   Run& run_;
   const std::string collection_;
-  std::map<std::string, std::vector<std::string>> keys_;  // By the text of their notice.
+  // The affected keys, by the text of their warning.
+  std::map<std::string, std::vector<std::string>> keys_;
 };
 
 }  // namespace mainstay::tool

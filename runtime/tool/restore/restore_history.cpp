@@ -21,13 +21,15 @@ Failure not_held() {
               "the cluster's change history does not cover the requested restore point");
 }
 
-// A write that seems to come from the future may really have been made before `at`.
+// Fails if the first write after `at` is dated in the future. Its clock was then wrong, and it may
+// really have been made before `at`.
 Result<void> check_is_later(const Run& run, WallTime written, WallTime at) {
   if (written <= run.world.clock.wall() + host_clock_error_max) return {};
   return backup::time_is_uncertain(at);
 }
 
-// When the first commit behind a revision was; nothing: there is none. Errors: compacted.
+// Returns the time of the first commit after `revision`, or nullopt if there is none. Fails with
+// `compacted` if that commit has expired.
 Result<std::optional<WallTime>> next_commit(Run& run, std::uint64_t revision) {
   while (true) {
     TRY_ASSIGN(const json::Value page,
@@ -36,11 +38,11 @@ Result<std::optional<WallTime>> next_commit(Run& run, std::uint64_t revision) {
     if (!changes.empty()) return mainstay::time_of(text_of(changes.front(), "time"));
     const std::uint64_t next = number_at(page, "next");
     if (next <= revision) return std::optional<WallTime>{};
-    revision = next;  // a page may be empty and go on
+    revision = next;  // An empty page does not mean that the feed has ended.
   }
 }
 
-// By halves: a commit later than the next one is later, too.
+// Finds the newest revision at time `at` by binary search. Commit times increase with revisions.
 Result<std::uint64_t> revision_by(Run& run, WallTime at) {
   TRY_ASSIGN(const std::uint64_t held, held_from(run));
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
@@ -49,7 +51,8 @@ Result<std::uint64_t> revision_by(Run& run, WallTime at) {
   for (std::uint64_t from = held; from < to;) {
     const std::uint64_t middle = from + (to - from) / 2;
     auto next = next_commit(run, middle);
-    // It may lie between the last commit that a restored cluster began with and its own first one.
+    // After a restore, revisions jump to the next multiple of `restored_revisions`. If `middle`
+    // lies in that gap, the next commit is the first one after the gap.
     const std::uint64_t behind = record::last_restore(middle) + record::restored_revisions;
     if (!next && next.error().code == Errc::compacted && behind <= newest)
       next = next_commit(run, behind);
@@ -66,7 +69,7 @@ Result<std::uint64_t> revision_by(Run& run, WallTime at) {
   return to;
 }
 
-// What became of an operation; nothing: it is not known.
+// Returns the outcome of a write by its idempotency key, or nullopt if the key is unknown.
 Result<std::optional<json::Value>> outcome_of(Run& run, const std::string& operation) {
   auto known = run.get("/v1/operations/" + http::percent_encode(operation));
   if (known) return std::optional{*std::move(known)};
@@ -74,7 +77,8 @@ Result<std::optional<json::Value>> outcome_of(Run& run, const std::string& opera
   return Failure{known.error()};
 }
 
-// The outcomes of the operation, or of the writes of a batch: KEY/0, KEY/1 …
+// Returns the outcome of the write with this idempotency key. For a batch, it returns the outcomes
+// of its writes, which have the keys KEY/0, KEY/1 and so on.
 Result<json::Array> outcomes_of(Run& run, const std::string& operation) {
   TRY_ASSIGN(auto outcome, outcome_of(run, operation));
   if (outcome) return json::Array{*std::move(outcome)};
@@ -92,7 +96,7 @@ Result<std::uint64_t> revision_before(Run& run, const std::string& operation) {
   if (outcomes.empty())
     return fail(Errc::compacted,
                 "operation " + operation + " is unknown or older than the retention window");
-  std::uint64_t first = UINT64_MAX;  // of what it changed
+  std::uint64_t first = UINT64_MAX;  // The first revision that the operation wrote.
   for (const json::Value& one : outcomes)
     if (const std::uint64_t revision = number_at(one, "revision"); revision != 0)
       first = std::min(first, revision);
@@ -106,11 +110,12 @@ struct VersionByTime {
   bool is_retained = false;
   std::optional<json::Value> value;
   WallTime first_later;
-  WallTime written = {};  // Only if it is retained.
+  WallTime written = {};  // The version's write time. It is set only if `is_retained` is true.
 };
 
-// A version has the time of its write, while a commit from the other region has that of its
-// arrival.
+// Finds the record's version at time `at` in its history. This is more exact than a search by
+// commit. A version from the other region has the time of its write, but its commit has the time of
+// its arrival.
 Result<VersionByTime> version_at(Run& run, const std::string& collection, const std::string& key,
                                  WallTime at) {
   VersionByTime found{false, std::nullopt, at};
@@ -125,8 +130,9 @@ Result<VersionByTime> version_at(Run& run, const std::string& collection, const 
   return found;
 }
 
-// Errors: unsupported: the node is of release 0.5, or its clock is too far ahead of this machine's
-// for it to notice writes that are dated in the future.
+// Asks the node for the record's value at time `at`. Fails with `unsupported` if the node runs
+// release 0.5. It also does so if the node's clock is so far ahead of this machine's that the node
+// cannot detect writes dated in the future.
 Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& collection,
                                                   const std::string& key, WallTime at) {
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
@@ -227,7 +233,7 @@ Result<std::uint64_t> revision_at(Run& run, const backup::Moment& moment) {
     return revision_by(run, *moment.at);
   }
   if (!moment.before.empty()) return revision_before(run, moment.before);
-  return not_held();  // entries of the log are no revisions
+  return not_held();  // A log entry number cannot be converted to a revision.
 }
 
 Result<std::optional<json::Value>> record_at(Run& run, const std::string& collection,
@@ -258,7 +264,8 @@ Result<std::optional<json::Value>> record_at(Run& run, const std::string& collec
 
 Result<void> each_version(Run& run, const std::string& collection, const std::string& key,
                           const std::function<bool(const json::Value&)>& take) {
-  std::string query = "/history?limit=4";  // Most searches end here.
+  // The first page is small, because most searches end there.
+  std::string query = "/history?limit=4";
   while (true) {
     const auto page = run.get(record_target(collection, key) + query);
     if (!page && page.error().code == Errc::not_found) return {};

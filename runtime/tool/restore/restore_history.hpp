@@ -1,5 +1,5 @@
-// Records as a running cluster still knows them from earlier: for the window of 48 hours, and
-// longer where a collection says so.
+// Reads earlier versions of records from a running cluster. The cluster keeps them for 48 hours, or
+// longer if the collection's declaration says so. A backup::Moment is a restore point.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,13 @@
 
 namespace mainstay::tool {
 
-// The newest revision of that moment. Errors: compacted: it is not held any more; conflict: the
-// operation that the moment was before has changed nothing.
+// Returns the newest revision at the restore point. Fails with `compacted` if the history no longer
+// covers it. Fails with `conflict` if the restore point is "before an operation" and that operation
+// changed nothing.
 Result<std::uint64_t> revision_at(Run& run, const backup::Moment& moment);
 
-// A record's value; nothing: there was no such record. Errors: compacted.
+// Returns the record's value at a revision or restore point, or nullopt if it did not exist then.
+// Fails with `compacted` if the history no longer covers it.
 Result<std::optional<json::Value>> record_at(Run& run, const std::string& collection,
                                              const std::string& key, std::uint64_t revision);
 Result<std::optional<json::Value>> record_at(Run& run, const std::string& collection,
@@ -25,20 +27,22 @@ Result<std::optional<json::Value>> record_at(Run& run, const std::string& collec
 // Visits the retained versions of a record, newest first, until `take` returns false.
 Result<void> each_version(Run& run, const std::string& collection, const std::string& key,
                           const std::function<bool(const json::Value&)>& take);
-// The value that was written by `at` in either region. `revision` is this region's at that time.
+// Returns the last value that either region had written by the time `at`. If that version is no
+// longer retained, it reads the record at `revision`, which is this region's revision at that time.
 Result<std::optional<json::Value>> record_written_by(Run& run, const std::string& collection,
                                                      const std::string& key, WallTime at,
                                                      std::uint64_t revision);
 
-// A write of the other region that was overwritten before it arrived is not in this region's
-// history, but only among the conflicts.
+// Finds writes of the other region that lost a conflict when they arrived here. Such a write is
+// missing from this region's history, and is stored only in the conflict.
 class OverwrittenWrites {
  public:
-  // Finds those from before the moment, and warns if more writes may still arrive.
+  // Finds such writes from before the restore point. Warns if more writes may still arrive.
   static Result<OverwrittenWrites> find(Run& run, const std::string& collection,
                                         const backup::Moment& moment);
-  // The record's value at the moment, given its value in the history. Only a time places the other
-  // region's writes, so for any other moment this just names the conflict.
+  // Returns the record's value at the restore point, given its value in the local history. The
+  // other region's writes can only be ordered by time. If the restore point is not a time, this
+  // prints a notice about the conflict and returns `in_history`.
   Result<std::optional<json::Value>> correct(Run& run, const std::string& key,
                                              std::optional<json::Value> in_history) const;
 
@@ -51,11 +55,11 @@ class OverwrittenWrites {
   std::string collection_;
   WallTime at_;
   bool is_by_time_ = false;
-  std::map<std::string, Loser> newest_;  // By key.
+  std::map<std::string, Loser> newest_;  // The newest losing write of each key.
 };
 
-// The records of a collection that were written behind a revision, and whether there are any by
-// these keys now. Errors: compacted.
+// Returns the keys of the collection's records that changed after `revision`. Each key maps to true
+// if the record currently exists. Fails with `compacted` if those changes have expired.
 Result<std::map<std::string, bool>> keys_changed(Run& run, const std::string& collection,
                                                  std::uint64_t revision);
 

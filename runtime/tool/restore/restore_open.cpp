@@ -1,5 +1,6 @@
-// restore open: a look at the cluster as it was. A node of its own, on this machine alone, answers
-// reads from a backup until somebody ends it, so that people look with the tools that they know.
+// The command `mainstay restore open` serves a backup through a read-only API on this machine,
+// until the user presses Ctrl-C. Users can then inspect an earlier state of the cluster with their
+// usual tools.
 #include <map>
 #include <mutex>
 #include <ostream>
@@ -27,10 +28,11 @@ struct OpenOptions {
   bool require_token = false;
 };
 
-// One moment behind the API: a cluster of one, in which nothing happens.
+// An API backend that serves the restored data. It acts as a single-node cluster that never
+// changes.
 class PastNode final : public api::Backend {
  public:
-  // `refusal`: of everything that would change it.
+  // `refusal` is the error that every write and administrative command gets.
   PastNode(store::NodeStore& node, Error refusal) : node_{node}, refusal_{std::move(refusal)} {}
 
   void submit(record::Command /*command*/, MonotonicTime /*deadline*/,
@@ -52,7 +54,7 @@ class PastNode final : public api::Backend {
     const std::lock_guard lock{mutex_};
     waiting_.emplace(deadline, std::move(done));
   }
-  // What waited for something new in vain.
+  // Completes the waits for a new revision whose deadline has passed. No new revision ever arrives.
   void end_waits(MonotonicTime now) {
     std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> ended;
     {
@@ -108,7 +110,7 @@ class PastNode final : public api::Backend {
   std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> waiting_;
 };
 
-// The server has no TLS, and by default no authentication.
+// Accepts only a loopback address, because the server has no TLS and by default no authentication.
 Result<config::Endpoint> address_of(const std::string& text) {
   TRY_ASSIGN(const config::Endpoint address, config::parse_endpoint(text));
   if (address.host == "127.0.0.1" || address.host == "::1") return address;
@@ -126,7 +128,7 @@ Result<std::unique_ptr<http::Server>> listen_at(const config::Endpoint& address,
   return http::Server::start(options, clock, std::move(handler));
 }
 
-// "" if clients need none.
+// Returns the token that clients must send, or "" if they need none.
 Result<std::string> required_token(const Run& run, const OpenOptions& options) {
   if (!options.require_token) return std::string{};
   TRY_ASSIGN(const Context context, find_context(run.flags, run.world.environment));
@@ -135,7 +137,8 @@ Result<std::string> required_token(const Run& run, const OpenOptions& options) {
               "--require-token needs a token. Give it with --token-file or MAINSTAY_TOKEN_FILE");
 }
 
-// The API's own check would accept the tokens in the backup, which may have been revoked since.
+// Wraps the router in a check for `token`. The API's own authentication is not used, because it
+// would accept the tokens in the backup, which may have been revoked since.
 http::Server::Handler with_token(const http::Router& router, const std::string& token) {
   if (token.empty()) return std::ref(router);
   return [&router, hash = tls::sha256_hex(token)](http::Request request,
@@ -189,7 +192,7 @@ Result<void> serve_until_ended(const Run& run, PastNode& past, const std::string
 Result<int> restore_open(const Run& run, const OpenOptions& options) {
   TRY_ASSIGN(const config::Endpoint listen, address_of(options.listen));
   TRY_ASSIGN(const std::string token, required_token(run, options));
-  // A port that is taken is told before all records are read.
+  // Tries the port first, so that a port in use is reported before the slow reading of all records.
   http::Router nothing;
   if (const auto tried = listen_at(listen, run.world.clock, std::ref(nothing)); !tried)
     return Failure{tried.error()};

@@ -23,7 +23,8 @@ std::set<std::uint64_t> peer_ids_of(const config::Config& config) {
   return ids;
 }
 
-// Whether the files end before a write that the requested time might include.
+// Returns true if the archived log ends at or before the requested time, so that later writes may
+// still belong to the restore point.
 bool ends_before_time(const OpenedSource& source) {
   return source.moment.at && source.rebuild.plan().end.at <= *source.moment.at;
 }
@@ -42,7 +43,8 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   plan.nodes = peer_ids_of(config);
   plan.cluster = to_string(files.set.cluster);
   plan.set = files.set.text();
-  // Only the restore itself finds the entry for a time or an operation.
+  // A time or an idempotency key is stored as it is. Its log entry is found only during the
+  // restore.
   if (source.moment.at) plan.at = mainstay::time_text(*source.moment.at);
   plan.before = source.moment.before;
   if (plan.at.empty() && plan.before.empty())
@@ -51,7 +53,7 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   plan.archive_end = files.end.entry;
   plan.offered = backup::archived_position(*source.repository, files.set.cluster);
   plan.region = options.as_region;
-  // The peer of a new region keeps writing, and sends the later writes over the link.
+  // A new region does not need the latest backup, because its peer replicates the later writes.
   plan.is_latest = plan.region.empty() && options.place.set.empty() &&
                    (moment_text(source.moment).empty() || ends_before_time(source));
   plan.loss = std::move(loss);

@@ -1,4 +1,5 @@
-// Connects the plan file of a restore with the options and the files of this host.
+// Creates, reads and checks the plan file of `mainstay restore plan`, with which all nodes of a new
+// cluster restore the same state.
 #pragma once
 
 #include <string>
@@ -15,20 +16,23 @@ using backup::RestorePlan;
 RestorePlan plan_restore(const Run& run, const config::Config& config, const RestoreSource& options,
                          const OpenedSource& source, std::string loss);
 
-// Errors: not_found; invalid_argument: the file is not a plan, or the plan is for other nodes.
+// Fails with `not_found`, or with `invalid_argument` if the file is not a plan or is for other
+// nodes.
 Result<RestorePlan> read_restore_plan(const std::string& file, const config::Config& config);
-// `options` with the backup and the restore point of the plan.
+// Returns `options` with the backup and the restore point of the plan.
 RestoreSource as_planned(RestoreSource options, const RestorePlan& plan);
-// The writes that `source` lacks although the plan had them, or "".
+// Describes the writes that the repository had when the plan was made but that `source` lacks.
+// Returns "" if there are none.
 std::string missing_since_plan(const RestorePlan& plan, const OpenedSource& source);
-// The writes that the user asked for but that reached the repository after the plan, or "".
-// `options` is the result of as_planned().
+// Describes the writes that belong to the requested restore point but reached the repository after
+// the plan was made. Returns "" if there are none. `options` is the result of as_planned().
 Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
                                      RestoreSource options);
 
-// Only the node with the lowest ID can found the cluster. Its restore leaves a marker next to the
-// plan file and one in the repository, because either place may be read-only.
-// Errors: conflict: that node has already been restored with this plan.
+// These two functions keep a plan from creating the same cluster twice. Only the node with the
+// lowest ID, the founder, can create the cluster. Its restore leaves a marker next to the plan file
+// and another in the repository, because either location may be read-only. The check fails with
+// `conflict` if it finds a marker.
 Result<void> check_founder_is_new(backup::Place& repository, const std::string& file,
                                   const RestorePlan& plan, std::uint64_t node);
 void mark_founder_restored(const Run& run, backup::Place& repository, const std::string& file,

@@ -1,5 +1,6 @@
-// restore record, restore collection: records as they were, written back as anybody writes. They
-// come from the named backup, or else from the cluster's own history.
+// The commands `mainstay restore record` and `restore collection` write earlier values of records
+// back as ordinary writes. The values come from the named backup, or else from the cluster's own
+// history.
 #include <algorithm>
 #include <map>
 #include <ostream>
@@ -23,10 +24,10 @@ namespace mainstay::tool {
 
 namespace {
 
-// Of one transaction, which has room for 256 conditions and for 2 MiB.
+// The limits of one batch. A transaction allows 256 conditions and 2 MiB.
 constexpr std::size_t returning_max = 250;
 constexpr std::size_t returning_bytes_max = 1 << 20;
-constexpr std::size_t shown_bytes_max = 60;  // of a value
+constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in the output.
 
 struct RecordsOptions {
   RestoreSource source;
@@ -35,19 +36,20 @@ struct RecordsOptions {
   bool is_state_only = false;
 };
 
-// A record that was otherwise.
+// A record to restore, because its value at the restore point differs from its current value.
 struct Returning {
   std::string key;
-  std::uint64_t version = 0;  // that it has; 0: there is none
-  std::string now, then;      // JSON text
+  std::uint64_t version = 0;  // The current version, or 0 if the record does not exist.
+  std::string now, then;      // The current value and the value at the restore point, as JSON text.
 };
 
-// What the records of a collection were, without those that are the same now.
+// The differences between a collection at the restore point and its current state.
 struct Past {
+  // The earlier values of the records that have changed since.
   std::map<std::string, json::Value> others;
-  std::vector<std::string> created;   // records that were not there; they stay
-  std::uint64_t revision = 0;         // of the restore point; 0: unknown
-  std::vector<std::string> vanished;  // Created and deleted since then.
+  std::vector<std::string> created;   // Records created since then. They are kept.
+  std::uint64_t revision = 0;         // The revision of the restore point, or 0 if unknown.
+  std::vector<std::string> vanished;  // Records created and deleted since then.
 };
 
 std::string shown(const std::string& value) {
@@ -63,7 +65,7 @@ std::string shown_beside(const std::string& value, const std::string& other) {
   return "…" + shown(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
 }
 
-// Nothing: it is as it was.
+// Compares the record with its earlier value `then`. Returns nullopt if they are equal.
 Result<std::optional<Returning>> compare(Run& run, const std::string& collection,
                                          const std::string& key, const json::Value& then) {
   Returning record{key, 0, {}, json::to_text(then)};
@@ -107,7 +109,7 @@ Result<RecordsOptions> with_related(Run& run, RecordsOptions options) {
   return options;
 }
 
-// The running cluster may have written something that its backup does not have yet.
+// Returns true if the requested time is after the running cluster's last archived write.
 Result<bool> is_after_own_backup(const Run& run, const RecordsOptions& options) {
   if (options.source.at.empty() || !options.source.place.set.empty()) return false;
   TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
@@ -115,7 +117,8 @@ Result<bool> is_after_own_backup(const Run& run, const RecordsOptions& options) 
          !end_text(source).empty();
 }
 
-// What `from_backup` gives if a backup is named, and otherwise what `from_history` gives.
+// Returns the result of `from_backup` if a backup is named, and otherwise that of `from_history`.
+// The history is also preferred if the backup ends before the restore point.
 template <class T>
 Result<T> read_past(const Run& run, const RecordsOptions& options,
                     const std::function<Result<T>()>& from_history,
@@ -141,10 +144,10 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
   return fail(Errc::invalid_argument, "a restore point is required. Use --at, --before or --entry");
 }
 
-// --- states of actors ---
+// --- The states of durable actors ---
 
-// Returns the body with which a node checks the restore of an actor's state. It is null if no check
-// is needed, and empty if the cluster no longer has the restore point.
+// Returns the request body with which a node checks whether an actor's state can be restored. It is
+// null if no check is needed, and an empty object if the cluster no longer has the restore point.
 Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
   if (options.is_state_only || !cluster::mail::check_kind(options.collection)) return json::Value{};
   const auto kind = run.get("/v1/actors/" + options.collection + "/-");
@@ -174,8 +177,8 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
           " had timers, messages or other writes. To restore the state alone, add --state-only");
 }
 
-// The record's value, or its last one if it is deleted. A deleted kind of actors shows only in the
-// author of that version.
+// Returns the record's current value, or its last value if it is deleted. If the actor kind was
+// deleted too, only the author of that last version shows that the record is an actor's state.
 Result<json::Value> undone_value(Run& run, const RecordsOptions& options, const Returning& record,
                                  const json::Value& check) {
   if (record.version != 0) return json::parse(record.now);
@@ -194,7 +197,7 @@ Result<json::Value> undone_value(Run& run, const RecordsOptions& options, const 
   return last;
 }
 
-// A backup orders the other region's writes by their arrival.
+// Warns if writes of the other region may be missing. A backup orders them by their arrival time.
 void tell_of_late_peer(const Run& run, const RecordsOptions& options,
                        const record::StateReader& view) {
   const record::Pairing pairing = record::read_pairing(view);
@@ -204,7 +207,7 @@ void tell_of_late_peer(const Run& run, const RecordsOptions& options,
     tell_notice(run, backup::unheard_peer_text(pairing));
 }
 
-// --- one record ---
+// --- Restoring one record ---
 
 Result<std::optional<json::Value>> value_in_backup(const Run& run, const RecordsOptions& options) {
   std::optional<std::string> value;
@@ -229,7 +232,8 @@ Result<std::optional<json::Value>> value_at(Run& run, const RecordsOptions& opti
                                                [&] { return value_in_backup(run, options); });
 }
 
-// Its version then. Errors: precondition_failed: somebody wrote it meanwhile.
+// Writes the earlier value, and returns the record's resulting version. Fails with
+// `precondition_failed` if the record has changed since it was compared.
 Result<std::uint64_t> write_back(Run& run, const RecordsOptions& options,
                                  const Returning& returning) {
   Write write{http::Method::put, record_target(options.collection, options.key), returning.then,
@@ -287,7 +291,7 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
                    ", " + shown(returning->then));
 }
 
-// --- a collection ---
+// --- Restoring a collection ---
 
 Result<Past> past_by_history(Run& run, const RecordsOptions& options,
                              const backup::Moment& moment) {
@@ -352,7 +356,8 @@ Result<Past> past_of(Run& run, const RecordsOptions& options, const backup::Mome
       [&] { return past_by_backup(run, options); });
 }
 
-// The collection itself was deleted: offers the declaration that it had.
+// Returns the error for a deleted collection. It includes the earlier declaration, if that is
+// known.
 Failure missing_collection(Run& run, RecordsOptions options, const backup::Moment& moment,
                            const Error& why) {
   options.key = std::exchange(options.collection, record::system_collection::collections);
@@ -384,7 +389,7 @@ std::string transaction_of(const std::string& collection, std::span<const Return
                            {"operations", json::Value::array(std::move(operations))}}));
 }
 
-// Transaction by transaction; nothing that somebody wrote meanwhile is overwritten.
+// Writes earlier values back in transactions. Version conditions protect concurrent changes.
 class WriteBack {
  public:
   WriteBack(Run& run, const std::string& collection) : run_{run}, collection_{collection} {}
@@ -414,7 +419,7 @@ class WriteBack {
     const std::vector<Returning> records = std::exchange(records_, {});
     return records.empty() ? Result<void>{} : write(records);
   }
-  // Halves a rejected transaction until it finds the records at fault.
+  // If the transaction is rejected as invalid, this bisects it to find the invalid records.
   Result<void> write(std::span<const Returning> records) {
     const auto reply = send_write(run_, {http::Method::post, "/v1/transactions",
                                          transaction_of(collection_, records), "application/json"});

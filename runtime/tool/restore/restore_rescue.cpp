@@ -43,7 +43,7 @@ Result<void> check_opened_disk(backup::Place& repository, const std::string& dat
                           data, time_text(found->end.at), found->compared.entry, way_out));
 }
 
-// Copies what RowExport reads.
+// Copies the files of a data directory that RowExport reads.
 Result<void> copy_node_data(const std::filesystem::path& from, const std::filesystem::path& to) {
   namespace fs = std::filesystem;
   TRY_ASSIGN(const std::uint64_t room, free_bytes_at(to));

@@ -1,4 +1,6 @@
-// The check that keeps `backup rescue` from hiding writes from a later restore.
+// `mainstay backup rescue` saves a node's data directory as a backup. If that directory is
+// outdated, a later restore from it would lose writes that the repository already has. These checks
+// prevent such a rescue.
 #pragma once
 
 #include <string>
@@ -8,12 +10,14 @@
 
 namespace mainstay::tool {
 
-// `rows` is the open export of the data directory `data`. Errors: conflict: the directory does not
-// continue the history in the repository, or this cannot be proven; those of the repository.
+// Checks that the data directory `data` continues the history in the repository. `rows` is the open
+// export of that directory. Fails with `conflict` if it does not, or if that cannot be proven.
+// Errors of the repository are passed on.
 Result<void> check_rescue(backup::Place& repository, const std::string& data,
                           const store::RowExport& rows);
-// The same check for a dry run. Opening a data directory changes it, so this opens a temporary
-// copy. Further errors: storage_full: there is no room for the copy; those of RowExport::open().
+// Runs the same check for a dry run. Opening a data directory changes it, so this opens a temporary
+// copy. It can also fail with `storage_full` if there is no room for the copy, and with the errors
+// of RowExport::open().
 Result<void> check_rescue_on_copy(backup::Place& repository, const std::string& data);
 
 }  // namespace mainstay::tool

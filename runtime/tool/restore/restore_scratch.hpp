@@ -1,5 +1,5 @@
-// A look at the records of a backup: all of them are rebuilt in a directory that goes afterwards,
-// also when a signal ends the process.
+// Gives read access to the records of a backup. All records are restored into a temporary
+// directory. That directory is removed afterwards, even if a signal ends the process.
 #pragma once
 
 #include <functional>
@@ -11,12 +11,14 @@
 
 namespace mainstay::tool {
 
-// `directory`: where there is room for all records; "": the system's for temporary files.
+// Restores the backup and calls `look` with a view of its records. `directory` must have room for
+// all records. If it is empty, the system's temporary directory is used.
 Result<void> look_at_backup(const Run& run, const RestoreSource& source,
                             const std::string& directory,
                             const std::function<void(const record::StateReader&)>& look);
-// The same for who takes longer, or has several threads: the store of a node with those records.
-// `look` ends soon after a signal is held (held_signals.hpp).
+// Like look_at_backup(), but passes a complete node store to `look`, for callers that run for a
+// long time or use several threads. `look` must return soon after a signal arrives (see
+// held_signals.hpp).
 Result<void> open_backup(const Run& run, const RestoreSource& source, const std::string& directory,
                          const std::function<Result<void>(store::NodeStore&)>& look);
 

@@ -15,11 +15,11 @@ using backup::SetName;
 
 namespace {
 
-// On a slow machine of two cores.
+// Restore speeds for the time estimate. They apply to a slow machine with two cores.
 constexpr std::uint64_t rows_a_second = 100'000;
 constexpr std::uint64_t entries_a_second = 20'000;
 
-// One bar after the other.
+// Shows a sequence of progress bars, one for each phase.
 class Bars {
  public:
   explicit Bars(const Run& run) : run_{run} {}
@@ -68,7 +68,8 @@ constexpr const char* retire_advice =
     ". If one of these clusters was a test or is shut down for good, record that with `mainstay "
     "backup retire`";
 
-// A recovery kit that was printed before a restore names the cluster that the restore replaced.
+// Adds a notice if the repository has clusters that are newer than the chosen one. A recovery kit
+// that was printed before an earlier restore still names the old cluster.
 void note_later_clusters(backup::Place& repository, const backup::Clusters& all,
                          ChosenCluster& chosen) {
   const auto own = std::ranges::find(all, chosen.sets.front().cluster, &ClusterSeen::cluster);
@@ -99,7 +100,8 @@ void note_later_clusters(backup::Place& repository, const backup::Clusters& all,
   }
 }
 
-// Both clusters had the entries up to `common`.
+// Returns the warning that two clusters with the same ID have used the repository. Their logs are
+// equal up to entry `common`.
 std::string refused_cluster_text(std::uint64_t common) {
   return "two clusters with this ID have used the repository, and it has the writes of only one. "
          "If a "
@@ -140,7 +142,7 @@ backup::Watcher watcher_of(const Run& run, const std::function<void()>& look) {
 }
 
 void add_moment(CLI::App* command, RestoreSource& source) {
-  // What a script left empty must not mean the newest moment.
+  // An empty value, such as an unset script variable, must not select the latest data.
   const auto is_given = [](const std::string& value) {
     return std::string{value.empty() ? "the value must not be empty" : ""};
   };
@@ -306,8 +308,8 @@ std::string work_text(const OpenedSource& source) {
 }
 
 std::string loss_text(const OpenedSource& source, const std::optional<backup::Hole>& hole) {
-  // Even an idle cluster archives something every hour, so a longer silence is no proof of
-  // idleness.
+  // Even an idle cluster archives something every hour. A longer gap therefore means that archiving
+  // had stopped, and writes may be missing.
   constexpr std::chrono::hours silence_max{2};
   if (!hole && source.moment.at && *source.moment.at - source.rebuild.plan().end.at > silence_max)
     return end_text(source) +

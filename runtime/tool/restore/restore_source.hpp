@@ -1,4 +1,6 @@
-// Where the restore commands take records from: backups and a moment, and how the wait is told.
+// Selects and opens the backup that a restore command reads, and shows the progress. In this file,
+// a "moment" is a restore point, a "set" is one backup, and a backup::Place is the storage of a
+// repository.
 #pragma once
 
 #include <functional>
@@ -13,77 +15,88 @@
 
 namespace mainstay::tool {
 
+// The command-line options that select a repository, a backup and a restore point.
 struct RestoreSource {
   BackupPlace place;
   std::string at, before;
-  std::uint64_t entry = 0;    // 0: not given
-  std::uint64_t history = 0;  // likewise
+  std::uint64_t entry = 0;    // The value of --entry, or 0 if it was not given.
+  std::uint64_t history = 0;  // The value of --history, or 0 if it was not given.
   std::string max_age;
   bool accept_loss = false;
-  std::string as_region;  // of `restore cluster`: the region to join as, or empty
-  // If no cluster is named, only the backups of these clusters are used; empty: of any. The first
-  // one is preferred.
+  std::string as_region;  // For `restore cluster`, the region to join as. It may be empty.
+  // If the user names no cluster, only the backups of these clusters are used, preferably the first
+  // one's. An empty list allows any cluster.
   std::vector<ClusterId> related;
 };
 void add_moment(CLI::App* command, RestoreSource& source);
-// --cluster and --history
+// Adds the options --cluster and --history.
 void add_cluster(CLI::App* command, RestoreSource& source);
 void add_accept_loss(CLI::App* command, RestoreSource& source);
 
-// Errors: invalid_argument: no time, or one that has not been yet.
+// Parses the restore point. Fails with `invalid_argument` if the time is invalid or in the future.
 Result<backup::Moment> moment_of(const Run& run, const RestoreSource& source);
-// How it was understood: "2036-05-04T13:05:00.000Z", "entry 12", "the moment before ID"; "": none
-// is wanted.
+// Describes a restore point, as in "2036-05-04T13:05:00.000Z", "entry 12" or "the moment before
+// ID". Returns "" if the user gave none.
 std::string moment_text(const backup::Moment& moment);
 
 struct ChosenCluster {
-  std::vector<backup::SetName> sets;  // newest first
-  std::string notice;                 // about the other clusters in the repository; may be empty
-  // If a cluster that was restored from it has later writes, the time of its first backup.
+  std::vector<backup::SetName> sets;  // The cluster's backups, newest first.
+  std::string notice;  // A notice about the other clusters in the repository. It may be empty.
+  // If another cluster was restored from this one and has later writes, the time of its first
+  // backup.
   std::optional<WallTime> succeeded_at;
 };
-// The named cluster, or the only one, or the only current one (runtime/backup/lineage.hpp). Errors:
-// not_found; invalid_argument: the user must choose.
+// Chooses the cluster whose backups are used. This is the named cluster, or else the only cluster
+// in the repository, or else the only current one (see runtime/backup/lineage.hpp). Fails with
+// `not_found`, or with `invalid_argument` if the user must choose.
 Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSource& source);
-// Only its backups.
+// Returns the backups of the cluster that choose_cluster() selects.
 Result<std::vector<backup::SetName>> sets_of(backup::Place& repository,
                                              const RestoreSource& source);
 
-// Tells whoever waits how far it is, and of files that are damaged. `look` is called all along, and
-// may throw.
+// Returns a watcher that shows progress bars and reports corrupted files. `look` is called at every
+// progress update, and may throw to abort the work.
 backup::Watcher watcher_of(const Run& run, const std::function<void()>& look);
 
 struct OpenedSource {
   std::unique_ptr<backup::Place> repository;
-  backup::Moment moment;  // that was asked for
+  backup::Moment moment;  // The requested restore point.
   backup::Rebuild rebuild;
-  std::shared_ptr<const std::string> damage;  // the first file that was gone around; "": none
-  std::string successor = {};  // if a later cluster has the latest state, a text that names it
-  std::string rival = {};      // if the state may be that of a clone, a text that says so
+  // The error of the first file that was skipped as unusable, or "" if none was.
+  std::shared_ptr<const std::string> damage;
+  // If a later cluster has the latest data, a warning that names that cluster.
+  std::string successor = {};
+  // If the data may come from a clone of the cluster, a warning about that.
+  std::string rival = {};
 };
-// Finds out what leads to the moment, watched as above, also when it runs. Errors: those of
-// Rebuild; invalid_argument: of several clusters.
+// Opens the repository and finds the files that are needed for the restore point. Progress is shown
+// by watcher_of(), also when the rebuild runs later. Fails with the errors of backup::Rebuild, or
+// with `invalid_argument` if the user must choose among several clusters.
 Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
                                  const std::function<void()>& look = nullptr);
 
-// "1000 records as of entry 12, saved at …, and 34 entries of the log behind it (about 5 s)".
+// Describes the work of the restore, as in "1000 records as of entry 12, saved at …, and the next
+// 34 log entries (about 5 s)".
 std::string work_text(const OpenedSource& source);
-// The writes that are known to exist, that were asked for, and that the restore lacks; "": none.
+// Describes the writes before the restore point that are known to exist but cannot be restored.
+// Returns "" if there are none.
 std::string loss_text(const OpenedSource& source, const std::optional<backup::Hole>& hole);
-// Errors: precondition_failed: there is a loss, and --accept-loss was not given.
+// Fails with `precondition_failed` if `loss` is not empty and --accept-loss was not given.
 Result<void> check_loss(const RestoreSource& source, const std::string& loss);
-// If the requested time is after the last archived write, a text that says so; otherwise "".
+// Returns a notice if the requested time is after the last archived write, and otherwise "".
 std::string end_text(const OpenedSource& source);
 
-// Serves a backup as `restore open --require-token` does, until `query` returns.
+// query_backup() serves a backup as `restore open --require-token` does, until `query` returns.
 using BackupQuery =
     std::function<Result<void>(const std::string& address, const std::string& last_write)>;
 Result<void> query_backup(const Run& run, const RestoreSource& source, const std::string& token,
                           const BackupQuery& query);
 
 void add_restore_open_command(CLI::App& restore, Run& run);
-void add_restore_record_commands(CLI::App& restore, Run& run);  // restore record, collection
-// A record as it was before an operation, as `restore record` does it.
+// Adds `restore record` and `restore collection`.
+void add_restore_record_commands(CLI::App& restore, Run& run);
+// Restores a record to its value before the write with the idempotency key `before`, as `restore
+// record` does.
 Result<void> bring_back(Run& run, const std::string& collection, const std::string& key,
                         const std::string& before);
 

@@ -1,4 +1,5 @@
-// restore take-over: what rests since a restore goes on.
+// The command `mainstay restore resume` (alias `take-over`) resumes the adapters and services that
+// a restore has paused.
 #include "runtime/tool/restore/restore_take_over.hpp"
 
 #include <algorithm>
@@ -30,7 +31,8 @@ std::set<std::string> definitions_in(const std::string& directory) {
   return names;
 }
 
-// Those that rest since a restore, not those that people paused. A notice names the latter.
+// Returns the names of the adapters or services that a restore paused. Any others that are paused
+// stay paused, and are named in a notice.
 Result<Names> resting(Run& run, const placement::Tables& tables) {
   Names names;
   TRY(each_item(

@@ -1,4 +1,5 @@
-// The command `restore resume`, and the definitions on this host that a restore must pause.
+// Declares the command `mainstay restore resume`, and finds the adapters and services that are
+// defined on this host, which a restore must pause.
 #pragma once
 
 #include "runtime/backup/restore/last_actions.hpp"

@@ -14,12 +14,13 @@ namespace {
 bool is_restore_time(const TimeParts& time) {
   using std::chrono::year;
   const std::string form = lower(time.separators);
-  // The clocks that are compared with it begin in 1970, and nanoseconds end in 2262.
+  // The system clock starts in 1970, and a 64-bit count of nanoseconds overflows in 2262.
   return (form.starts_with("--t:") || form.starts_with("-- :")) && time.is_time_of_day() &&
          time.date.year() >= year{1970} && time.date.year() <= year{2261};
 }
 
-// In the machine's zone, with or without daylight saving time; nothing: its clocks never say so.
+// Converts a local time to Unix time. `saving` selects daylight saving time or standard time.
+// Returns nullopt if the machine's time zone has no such time.
 std::optional<std::time_t> unix_time(const TimeParts& time, bool saving) {
   std::tm wanted{};
   wanted.tm_year = static_cast<int>(time.date.year()) - 1900;
@@ -30,7 +31,8 @@ std::optional<std::time_t> unix_time(const TimeParts& time, bool saving) {
   wanted.tm_hour = time.hour;
   wanted.tm_isdst = saving ? 1 : 0;
   std::tm shown = wanted;
-  const std::time_t found = std::mktime(&shown);  // which writes what the clocks say then
+  // mktime() normalizes `shown` to the actual local time.
+  const std::time_t found = std::mktime(&shown);
   const bool same = shown.tm_hour == wanted.tm_hour && shown.tm_min == wanted.tm_min &&
                     shown.tm_mday == wanted.tm_mday && shown.tm_isdst == wanted.tm_isdst;
   return same ? std::optional{found} : std::nullopt;

@@ -1,4 +1,5 @@
-// Times as people write them. Pure, but for the machine's time zone.
+// Parses the times that users give on the command line. The result depends only on the text and on
+// the machine's time zone.
 #pragma once
 
 #include <string_view>
@@ -8,9 +9,10 @@
 
 namespace mainstay::tool {
 
-// "2036-05-04 14:05", with seconds and their parts, in the machine's zone; or with a zone, as RFC
-// 3339 has it: "2036-05-04T14:05:00Z", "…+01:00". Errors: invalid_argument with what is accepted;
-// an hour of the year that the zone has twice, or never.
+// Parses a local time such as "2036-05-04 14:05", optionally with seconds and their fraction. It
+// also accepts an RFC 3339 time such as "2036-05-04T14:05:00Z" or "2036-05-04T14:05:00+01:00".
+// Fails with `invalid_argument` for any other form, and for a local time that occurs twice or never
+// because of daylight saving time.
 Result<WallTime> parse_time(std::string_view text);
 
 }  // namespace mainstay::tool
