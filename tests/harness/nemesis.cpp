@@ -1,4 +1,5 @@
-// The faults of a simulation: when they strike and what they do.
+// The simulator's fault injector (the nemesis). This file schedules all faults, and implements
+// those that affect processes. The nemesis_*.cpp files implement the others.
 #include "tests/harness/simulation.hpp"
 
 namespace mainstay::harness {
@@ -70,11 +71,11 @@ void Simulation::strike(Fault fault) {
       break;
     case Fault::election_crash:
     case Fault::hasty_member:
-      break;  // strike when roles change: on_role()
+      break;  // on_role() injects these faults when a node's role changes.
   }
 }
 
-// --- processes ---
+// --- process faults ---
 
 void Simulation::strike_process(Fault fault) {
   Random& random = *random_;
@@ -102,15 +103,15 @@ void Simulation::strike_process(Fault fault) {
   if (fault == Fault::power_in_write) {
     const bool loses_power = random.between(0, 2) != 0;
     node->die_in_write(random.between(0, 30), loses_power);
-    // The write in which it happens may be long in coming; whoever finds the node down starts it
-    // again.
+    // The fatal write may not come for a long time. After a delay, cancel the fault, and restart
+    // the node if it is down.
     scheduler_.after(random.between(50, 1'500) * sim_ms, [this, node] {
       node->disk().disarm_cut();
       if (!excluded_.contains(node->id())) bring_up(*node);
     });
     return;
   }
-  // What was on its way to the old process may reach the new one.
+  // Stall the links, so that messages for the old process may reach the restarted one.
   if (random.between(0, 2) == 0)
     for (const auto& [id, other] : nodes_)
       network_.stall(id, node->id(), random.between(1, 500) * sim_ms);
@@ -123,7 +124,8 @@ void Simulation::strike_process(Fault fault) {
   });
 }
 
-// Whatever has a limited retention becomes due at once, with the first entry afterwards.
+// Advances all wall clocks by hours or days. The next log entry then finds many retention periods
+// expired at once.
 void Simulation::let_days_pass() {
   const std::uint64_t hours = random_->between(1, random_->between(0, 3) == 0 ? 400 * 24 : 5 * 24);
   const bool stopped = random_->between(0, 1) == 0;
@@ -133,16 +135,18 @@ void Simulation::let_days_pass() {
     node->settings().wall_skew_ms += static_cast<std::int64_t>(hours * 3'600'000);
 }
 
-// Kill the leader shortly after it was elected, again and again, so that entries of many terms lie
-// around on minorities (figure 8 of the Raft paper), and nodes know terms of which they have none.
+// Kills several leaders in a row, each shortly after its election. This leaves entries of many
+// terms on minorities (figure 8 of the Raft paper). It also leaves nodes in terms for which they
+// have no entries.
 void Simulation::chase_leader() {
   to_chase_ = random_->between(2, 6);
   if (SimNode* leading = leader()) fell(*leading);
 }
 
+// Cuts some of the leader's links, and crashes it shortly afterwards.
 void Simulation::fell(SimNode& leading) {
   --to_chase_;
-  // What it sends as its first reaches some of the others, or nobody.
+  // The leader's first messages reach only some of the other nodes, or none.
   for (const auto& [id, other] : nodes_)
     if (id != leading.id() && random_->between(0, 2) != 0) network_.cut(leading.id(), id);
   scheduler_.after(random_->between(0, 40 * sim_ms), [this, &leading] {

@@ -1,4 +1,4 @@
-// Faults of disks: slow, failing, damaged, lost.
+// The simulator's disk faults, which make a disk slow, fail, become corrupted or get lost.
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -15,7 +15,7 @@ using consensus::Member;
 using consensus::Membership;
 
 bool Simulation::disks_may_be_lost() const {
-  // Never more than one member without its disk, and never while the membership is on the move.
+  // At most one member may be without its disk, and none while the membership is changing.
   if (newcomer_ || at_risk_ || !retired_.empty() || someone_may_be_put_out()) return false;
   const Membership& members = invariants_.membership();
   if (members.voters().size() < 3) return false;
@@ -67,8 +67,9 @@ void Simulation::strike_disk(Fault fault) {
   }
 }
 
-// Few ever receive a snapshot, so that its sync fails on purpose. The node comes back while the
-// same snapshot is still offered, and is without power soon after it has it.
+// Called when a node starts to receive a snapshot. That is rare, so random faults would seldom hit
+// it, and the snapshot's sync is made to fail on purpose. The node restarts while the same snapshot
+// is still on offer, and loses power soon after it fetches the snapshot again.
 void Simulation::on_receiving(SimNode& node) {
   if (!chaos_ || !(plan_.on(Fault::disk_error) || plan_.on(Fault::power))) return;
   if (unsynced_snapshots_.erase(node.id()) != 0) {
@@ -100,17 +101,17 @@ void Simulation::mend_disk_later(SimNode& node) {
     if (excluded_.contains(node.id())) return;
     const bool stopped = node.state() == SimNode::State::down;
     bring_up(node);
-    // What a failed sync left in the page cache is gone on from, until the next one fails, too, and
-    // takes it along.
+    // The restarted node uses the data that the failed sync left in the page cache. Make its next
+    // checkpoint sync fail too, which can discard that data.
     if (!chaos_ || !stopped || random_->between(0, 2) == 0) return;
     node.disk().fail_from_sync_of("records/checkpoint", EIO);
     mend_disk_later(node);
   });
 }
 
-// One follower with a slow disk is the only one that still hears the leader; then the leader is
-// gone, too: entries that only these two have are still on their way to the disk when another
-// leader replaces them.
+// Lets the leader reach only one follower, which has a slow disk, and then cuts the leader off
+// entirely. The follower is still writing entries that only these two nodes have when another
+// leader replaces those entries.
 void Simulation::stale_write_race() {
   const SimNode* old = leader();
   std::vector<SimNode*> others;
@@ -138,8 +139,8 @@ void Simulation::stale_write_race() {
   });
 }
 
-// The node comes back with an empty disk: another incarnation, hence another member, that must be
-// taken in.
+// Gives the node an empty disk. It then has another incarnation, so the cluster must admit it as a
+// different member.
 void Simulation::lose_disk(SimNode& node) {
   if (at_risk_ == node.id()) at_risk_ = NodeId{};
   node.lose_disk();
@@ -147,9 +148,10 @@ void Simulation::lose_disk(SimNode& node) {
   scheduler_.after(random_->between(10, 500) * sim_ms, [this, id = node.id()] { admit(id); });
 }
 
-// The majority named it: it comes back as another member, without what it had.
+// Called when a node is quarantined because it has diverged from the quorum. The node discards its
+// data and rejoins as a different member.
 void Simulation::on_quarantined(SimNode& node) {
-  if (invariants_.suspended()) return;  // fork.cpp looks at the node as it is
+  if (invariants_.suspended()) return;  // The checks in fork.cpp need the node unchanged.
   ++quarantines_;
   if (outcomes_.contains(node.id())) outcomes_[node.id()] = DamageOutcome::quarantined;
   scheduler_.after(random_->between(0, 50) * sim_ms, [this, which = &node] {
@@ -174,8 +176,8 @@ bool Simulation::someone_may_be_put_out() const {
 
 namespace {
 
-// Where in a journal file (docs/formats/log.md) a byte of the last frame is, by the mark that
-// stands behind it.
+// Returns the offset of a random byte near the end of the last frame in a journal file
+// (docs/formats/log.md). The frame is found through the end mark that follows it.
 std::optional<std::uint64_t> last_frame_byte(const std::filesystem::path& path, Random& random) {
   constexpr std::size_t sector = store::SealedFile::sector_bytes;
   constexpr std::size_t of_content = store::SealedFile::content_bytes;
@@ -205,7 +207,7 @@ void Simulation::damage(SimNode& node) {
     damage_journal(node);
     return;
   }
-  // One of the oldest entries: the newest are only in the journal.
+  // Pick one of the oldest entries, because the latest ones are only in the journal.
   const store::LogStore& log = node.store().log();
   const consensus::Index first = log.first_index();
   if (log.last_index() < first) return;
@@ -216,7 +218,8 @@ void Simulation::damage(SimNode& node) {
   trace_.say(node.id().value, "a bit flips in its log");
   node.expect_trouble(true);
   at_risk_ = node.id();
-  // A scrub finds it, and the majority names the node; or it is found when the log is opened again.
+  // Either a scrub finds the damage and the node is quarantined, or the node finds it when it opens
+  // the log again.
   if (random_->between(0, 2) != 0) node.scrub();
   if (node.differs()) return;
   SimNode* damaged = &node;
@@ -226,8 +229,8 @@ void Simulation::damage(SimNode& node) {
   });
 }
 
-// The process ends, or the power goes, which takes the mark behind the last frame along; then a bit
-// flips in the journal: any, or one of the last frame.
+// Crashes the node and then flips a bit in its journal, either anywhere or in the last frame. If
+// the crash is a power cut, the end mark after the last frame can be lost too.
 void Simulation::damage_journal(SimNode& node) {
   if (node.disk().failure_happened()) return;
   const std::string file = random_->between(0, 1) == 0 ? "log/journal.0" : "log/journal.1";

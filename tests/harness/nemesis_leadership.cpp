@@ -1,4 +1,4 @@
-// Leaders that are asked to step back, or are raced.
+// The simulator's leadership faults, such as drains, leadership transfers and competing candidates.
 #include "tests/harness/simulation.hpp"
 
 namespace mainstay::harness {
@@ -23,7 +23,8 @@ void Simulation::strike_leadership(Fault fault) {
   if (fault == Fault::check) {
     node->operate([](consensus::RecordedCore& core) {
       const auto proposed = core.propose_check();
-      static_cast<void>(proposed);  // refused when it no longer leads: nothing to check then
+      // This fails if the node is no longer the leader, which is harmless.
+      static_cast<void>(proposed);
     });
     return;
   }
@@ -44,12 +45,13 @@ void Simulation::ask_to_hand_over() {
   trace_.say(leading->id().value, "is asked to hand over to n{}", to.value);
   leading->operate([to](consensus::RecordedCore& core) {
     const auto asked = core.transfer(to);
-    static_cast<void>(asked);  // refusals are part of the game
+    static_cast<void>(asked);  // The leader may reject the transfer, which is harmless.
   });
 }
 
-// The target of a transfer campaigns while its connections stall, the leader falls silent, and the
-// others begin an election of their own: votes for one term cross each other.
+// Provokes competing vote requests for one term. The target of a leadership transfer campaigns
+// while its connections are stalled. The leader is paused, so the other nodes start their own
+// election.
 void Simulation::race_of_candidates(SimNode& leading) {
   const std::vector<NodeId> voters = leading.core().membership().voters();
   if (voters.size() < 3) return;
@@ -61,7 +63,7 @@ void Simulation::race_of_candidates(SimNode& leading) {
       network_.stall(target, voter, random_->between(20, 250) * sim_ms);
   leading.operate([target](consensus::RecordedCore& core) {
     const auto asked = core.transfer(target);
-    static_cast<void>(asked);  // refusals are part of the game
+    static_cast<void>(asked);  // The leader may reject the transfer, which is harmless.
   });
   SimNode* old = &leading;
   scheduler_.after(random_->between(1, 20) * sim_ms, [this, old] {

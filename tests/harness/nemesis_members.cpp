@@ -1,4 +1,4 @@
-// Members that come and go, and what strikes when roles change.
+// The simulator's membership changes, and the faults that are triggered when a node's role changes.
 #include <algorithm>
 
 #include "tests/harness/describe.hpp"
@@ -10,7 +10,7 @@ using consensus::Member;
 using consensus::MemberRole;
 using consensus::Membership;
 
-// A node with an empty disk starts; the change that takes it in is proposed until it is.
+// Starts a node with an empty disk, and proposes to add it until it has become a member.
 void Simulation::admit(NodeId id) {
   if (newcomer_ && newcomer_ != id) {
     scheduler_.after(200 * sim_ms, [this, id] { admit(id); });
@@ -74,7 +74,7 @@ void Simulation::retire_when_removed(NodeId id) {
   });
 }
 
-// Faults that hit in the short moments around an election.
+// Injects the faults that must happen in the short time around an election.
 void Simulation::on_role(SimNode& node, consensus::CoreRole role) {
   if (!chaos_) return;
   if (role == consensus::CoreRole::candidate && plan_.on(Fault::election_crash)) {

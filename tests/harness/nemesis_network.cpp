@@ -1,4 +1,4 @@
-// Faults of the network: cuts, partitions, answers that come late.
+// The simulator's network faults, which are cut links, partitions and delayed responses.
 #include "tests/harness/simulation.hpp"
 
 namespace mainstay::harness {
@@ -19,7 +19,7 @@ void Simulation::partition() {
   for (const auto& [a, node_a] : nodes_) {
     for (const auto& [b, node_b] : nodes_)
       if (side.contains(a) != side.contains(b)) network_.cut(a, b);
-    // Clients sit on both sides.
+    // Clients can still reach the nodes on both sides.
   }
   mend_later(random_->between(30, 2'000) * sim_ms);
 }
@@ -41,7 +41,8 @@ void Simulation::cut_one_way() {
   mend_later(random_->between(30, 2'000) * sim_ms);
 }
 
-// The leader goes on taking commands that it cannot commit; one follower may still hear it.
+// Cuts the leader off, so that it accepts commands that it cannot commit. One follower may stay
+// connected to it.
 void Simulation::isolate_leader() {
   const SimNode* node = leader();
   if (node == nullptr) return;
@@ -65,8 +66,9 @@ void Simulation::isolate_leader() {
   mend_later(random_->between(30, 1'500) * sim_ms);
 }
 
-// Nobody hears the leader any more, but answers that were given before keep arriving: it must not
-// take them for news while another one leads already. Reads come to it before and at that time.
+// Cuts the leader's outgoing links, and delays the responses that were already sent to it. Another
+// node may be the leader when they arrive, so the old leader must not take them as proof of its
+// leadership. It receives reads both before and at that time.
 void Simulation::late_answers(NodeId leading) {
   trace_.say(leading.value, "nobody hears it; answers to it come late");
   for (const auto& [id, other] : nodes_) {

@@ -1,5 +1,6 @@
-// One node is rolled back to an earlier image of its disk while the majority is healthy. Every
-// invariant must hold, and the node must become a full member again by itself.
+// The simulator's rollback fault. One node is rolled back to an earlier image of its disk while a
+// quorum is healthy. Every invariant must hold, and the node must become a full member again by
+// itself.
 #include <algorithm>
 
 #include "tests/harness/simulation.hpp"
@@ -21,8 +22,9 @@ void Simulation::strike_rollback() {
   }
 }
 
-// Nothing is lost only if the node's acknowledgements and votes no longer matter: all others have
-// its log, and follow the leader of its term.
+// Returns whether the node can be rolled back without data loss. That requires that its
+// acknowledgements and votes no longer matter. All other nodes must have its log and follow the
+// current leader in the same term.
 bool Simulation::others_hold_log_of(SimNode& node) {
   const SimNode* leading = leader();
   return leading != nullptr && std::ranges::all_of(nodes_, [&](const auto& entry) {
@@ -33,7 +35,8 @@ bool Simulation::others_hold_log_of(SimNode& node) {
          });
 }
 
-// An image of an earlier incarnation has to be taken in again, as an empty disk has.
+// Rolls the node back. If the image is from an earlier incarnation, the cluster must admit the node
+// again, as it would with an empty disk.
 void Simulation::roll_back(SimNode& node, const SimNode::Image& image) {
   node.roll_back(image);
   if (random_->between(0, 1) == 0) links_close(node);

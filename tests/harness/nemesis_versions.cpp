@@ -1,4 +1,5 @@
-// Nodes of two releases, "first" and "next", in one cluster, whose version goes up and down again.
+// The simulator's upgrade faults. The cluster mixes nodes of two releases, "first" and "next", and
+// its version is raised and lowered.
 #include <algorithm>
 
 #include "tests/harness/simulation.hpp"
@@ -23,10 +24,11 @@ void Simulation::strike_version() {
   version_changed_ = std::max(version_changed_, change);
 }
 
-// To the first release only where nothing is left of a later version, as an operator would.
+// Restarts a node with the other release. Like an operator, it goes back to the first release only
+// if no data of a later cluster version remains.
 void Simulation::swap_release() {
   SimNode* node = random_up();
-  // A single one of the first release keeps the cluster at version 1.
+  // Prefer a node of the first release, because a single one keeps the cluster at version 1.
   for (const auto& [id, each] : nodes_)
     if (each->up() && each->version_max() == 1 && random_->between(0, 2) != 0) node = each.get();
   if (node == nullptr || node->disk().failure_happened()) return;

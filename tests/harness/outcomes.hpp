@@ -1,4 +1,4 @@
-// Answers to commands, compared and shown.
+// Compares and formats the outcomes of commands, for the simulator.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 
 namespace mainstay::harness {
 
-// The same but for the texts, and for whether it was remembered.
+// Returns whether two outcomes are equal. It ignores the error messages, and whether an outcome is
+// the stored result of an earlier attempt.
 inline bool same_answer(const record::Outcome& a, const record::Outcome& b) {
   return a.refused == b.refused && a.results == b.results && a.revision == b.revision &&
          a.part == b.part && a.position == b.position && a.found_version == b.found_version;

@@ -46,7 +46,8 @@ NodeSettings draw_node(Random& random) {
   core.promote_stable_ticks = static_cast<std::uint32_t>(random.between(2, 40));
   core.promote_lag_entries = static_cast<std::uint32_t>(random.between(2, 50));
   if (chance(random, 60))
-    core.recent_bytes_max = random.between(0, 3'000);  // else compaction shows late
+    // A small cache of entries makes the core read the log, so that compaction errors show early.
+    core.recent_bytes_max = random.between(0, 3'000);
   if (chance(random, 30)) core.append_bytes_max = random.between(100, 2'000);
   if (chance(random, 30)) core.inflight_appends_max = random.between(1, 8);
   if (chance(random, 20)) core.inflight_bytes_max = random.between(500, 10'000);
@@ -54,7 +55,7 @@ NodeSettings draw_node(Random& random) {
   return node;
 }
 
-// How clients behave, and how long what they did is remembered.
+// Draws the clients' behavior and the retention settings.
 void draw_clients(Random& random, Plan& plan) {
   plan.clients = static_cast<std::uint32_t>(random.between(2, 5));
   plan.keys = static_cast<std::uint32_t>(random.between(1, 4));
@@ -69,10 +70,10 @@ void draw_clients(Random& random, Plan& plan) {
   if (!plan.short_window) return;
   static constexpr std::array<std::uint64_t, 4> rates{1, 1, 1'000, 50'000};
   plan.node.clock_rate = rates.at(random.between(0, rates.size() - 1));
-  // At the highest rate two days pass within a seed.
+  // At the highest rate, two simulated days pass during a run.
   if (plan.node.clock_rate < rates.back() || chance(random, 60))
     plan.node.apply.window_ms = random.between(50, 2'000) * plan.node.clock_rate;
-  // Few: so that some of what is due has to wait for the next entries.
+  // With a small limit, some of the due rows must wait for later entries to expire.
   if (chance(random, 60)) plan.node.apply.expire_rows_min = random.between(2, 20);
   if (plan.bulk || !chance(random, 40)) return;
   plan.churn_percent = static_cast<std::uint32_t>(random.between(60, 90));
@@ -99,19 +100,22 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   plan.nodes = nodes != 0 ? nodes : mix.at(random.between(0, mix.size() - 1));
   plan.chaos = random.between(2'500, 6'000) * sim_ms;
   const auto calm =
-      static_cast<std::uint32_t>(random.between(50, 90));  // percent of faults that stay off
+      // The percentage of fault kinds that stay disabled.
+      static_cast<std::uint32_t>(random.between(50, 90));
   for (std::size_t i = 0; i < static_cast<std::size_t>(Fault::version); ++i)
     if (!chance(random, calm)) plan.every.at(i) = random.between(150, 1'500) * sim_ms;
-  // By the seed, so that the number of faults changes no other draw.
+  // This is derived from the seed instead of drawn, so that adding a fault kind changes no other
+  // draw.
   plan.every.at(static_cast<std::size_t>(Fault::version)) = seed % 4 == 3 ? 250 * sim_ms : 0;
-  // Who differs is found by checks.
+  // Only state hash checks can detect a node that has diverged.
   SimTime& checks = plan.every.at(static_cast<std::size_t>(Fault::check));
   if ((plan.on(Fault::differ) || plan.on(Fault::damage)) && checks == 0) checks = 300 * sim_ms;
   plan.network = draw_network(random);
   plan.node = draw_node(random);
   draw_clients(random, plan);
   plan.liveness = liveness || seed % 2 == 0;
-  // Only where the stream does not outrun windows, disks and network.
+  // Enable the flood only if the replication windows, the disks and the network can keep up with
+  // it.
   const consensus::CoreOptions ample;
   plan.flood = chance(random, 60) && plan.node.disk_max < 1'500 && plan.network.delay_max < 2'500 &&
                plan.node.driver.core.append_bytes_max == ample.append_bytes_max &&
@@ -120,8 +124,9 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
                plan.node.driver.core.uncommitted_bytes_max == ample.uncommitted_bytes_max;
   plan.skewed_ticks = chance(random, 40);
   plan.skewed_clocks = chance(random, 40);
-  // These are chosen by the seed, too. Only clients that expect a short retention can cope with
-  // days that pass between two attempts, and only a long one shows which writes a snapshot lacks.
+  // These are also derived from the seed. Only clients that expect a short retention can cope with
+  // days passing between two attempts. A fork needs a long retention, which is the only way to find
+  // out which writes a snapshot lacks.
   if (seed % 8 <= 1) plan.every.at(static_cast<std::size_t>(Fault::rollback)) = 300 * sim_ms;
   if (seed % 8 == 2 && plan.short_window)
     plan.every.at(static_cast<std::size_t>(Fault::long_stop)) = 1'500 * sim_ms;
@@ -129,12 +134,13 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   plan.node.periodic_snapshots = seed % 9 == 0 || seed % 9 == 6 || seed % 9 == 8;
   plan.mixes_releases = seed % 9 == 1 || seed % 9 == 2;
   plan.ends_in_fork = seed % 4 == 2 && !plan.short_window;
-  // In three of eleven seeds, no node defers work or sleeps, as in release 0.7. The clients are too
-  // slow for the daemon's thresholds, so most other seeds defer at any rate.
+  // In three of eleven seeds, no node defers work or sleeps, as in release 0.7. The simulated
+  // clients are too slow to reach the daemon's thresholds for deferral, so most other seeds lower
+  // these thresholds.
   plan.node.driver.saves_wakeups = seed % 11 % 5 != 0;
   if (seed % 7 > 1) plan.node.driver.deferral = {.entries_min = 0, .client_ticks = 1};
   plan.ends_with_lone_writer = seed % 4 == 1 && plan.node.driver.saves_wakeups;
-  // The lone writer's time limit holds for nodes that remember a client as long as the daemon does.
+  // The lone writer's time limit holds only with the daemon's default for `client_ticks`.
   if (plan.ends_with_lone_writer)
     plan.node.driver.deferral.client_ticks = replica::DeferralOptions{}.client_ticks;
   return plan;

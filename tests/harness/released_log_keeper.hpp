@@ -1,5 +1,6 @@
-// The log keeper of release 0.5, which makes snapshots periodically and forgets the log only behind
-// them. Simulated nodes use it to stand for that release in a mixed cluster.
+// The log compaction logic of release 0.5, which takes snapshots periodically and discards only the
+// log entries that a snapshot covers. Simulated nodes use it to act as that release in a mixed
+// cluster.
 #pragma once
 
 #include <algorithm>
@@ -38,14 +39,14 @@ class ReleasedLogKeeper {
     }
   }
 
-  // Another node's snapshot took the place of the records; a copy under way is of no use any more.
+  // Called when another node's snapshot has replaced the records. A copy in progress is abandoned.
   void installed(const consensus::SnapshotMeta& snapshot) {
     *this = ReleasedLogKeeper{policy_, {snapshot.membership, {}, snapshot.index + 1}};
   }
 
-  // `wanted`: releases that know no later version of the cluster than the records have could go on
-  // from here, if they could read the log. Until what is from before the change has left it, behind
-  // a snapshot from now on, the policy keeps nothing.
+  // Prepares the log for a downgrade. Set `wanted` if an older release could read the records. That
+  // release may still be unable to read the log entries up to the last version change. The keeper
+  // then requests a snapshot at `applied` or later, and keeps no entries before that snapshot.
   void serve_older_releases(bool wanted, consensus::Index applied) {
     if (!wanted || version_changed_ < first_)
       older_from_ = 0;
@@ -53,24 +54,27 @@ class ReleasedLogKeeper {
       older_from_ = applied;
   }
 
-  // Whether to make a snapshot. `synced`: applied and durable; `records`: bytes that a copy would
-  // have; `wanted`: a member cannot be fed without one.
+  // Returns whether to take a snapshot. `synced` is the last index that is applied and durable.
+  // `records` is the size of a copy in bytes. `wanted` means that a member cannot catch up without
+  // a snapshot.
   bool wants_snapshot(consensus::Index synced, std::uint64_t records, bool wanted) const {
-    // A node that joined a log without its beginning knows no membership before the first entry
-    // that carries one. A snapshot without voters would be refused by everybody it is offered to.
+    // A node that joined without the start of the log has no membership until it applies a
+    // membership entry. Every node would reject a snapshot without voters.
     if (copied_ || memberships_.back().second.voters().empty()) return false;
-    // A node that began from another's snapshot has none of its own, and its log begins behind that
-    // one: as a leader it could not feed a member that needs more. One made here is offered by the
-    // core as soon as it is published, so that a wish which stays is not a wish for another one.
+    // A node that started from another node's snapshot has no snapshot of its own, and its log
+    // begins after that snapshot. As the leader, it could not serve a member that needs earlier
+    // entries. The core offers a local snapshot as soon as it is published, so `wanted` does not
+    // request another one while a usable snapshot exists.
     const bool offered = snapshot_.index != 0 && snapshot_.index + 1 >= first_;
     const bool for_older = snapshot_.index < older_from_ && older_from_ <= synced;
     return (wanted && !offered) || for_older ||
            snapshot_due(policy_, {due_from_, synced, since_.bytes, records});
   }
 
-  // The records are being copied; entries go on being applied.
+  // Called when the copy of the records starts. Entries continue to be applied during the copy.
   void copy_begins() { copied_ = std::exchange(since_, {}); }
-  // The snapshot with its membership, to be offered from now on.
+  // Called when the copy has finished. Returns the snapshot to offer, with its membership filled
+  // in.
   const consensus::SnapshotMeta& copy_made(consensus::SnapshotMeta snapshot) {
     for (const auto& [from, membership] : memberships_)
       if (from <= snapshot.index) snapshot.membership = membership;
@@ -80,16 +84,19 @@ class ReleasedLogKeeper {
     return snapshot_ = std::move(snapshot);
   }
 
-  // The last one made here; none after an installation, or when it was withdrawn.
+  // Returns the last snapshot that this node took. It is empty after installed() or
+  // withdraw_snapshot().
   const consensus::SnapshotMeta& snapshot() const { return snapshot_; }
   void withdraw_snapshot() { snapshot_ = {}; }
 
-  // Up to where the log is to be forgotten; 0: nothing more than before. Whoever needs it from
-  // `needed_from` on (0: nobody) holds it until it takes `log_bytes` beyond the policy's bound.
+  // Returns the index up to which the log should be discarded, or 0 if nothing more can be
+  // discarded. A member needs the entries from `needed_from` on, unless that is 0. They are kept
+  // until the log's size `log_bytes` exceeds the policy's limit.
   consensus::Index forget(consensus::Index synced, consensus::Index needed_from,
                           std::uint64_t log_bytes) {
     if (snapshot_.index == 0) return 0;
-    if (log_bytes > kept_.pinned_bytes_max) needed_from = 0;  // it gets another snapshot
+    // The lagging member gets a snapshot instead.
+    if (log_bytes > kept_.pinned_bytes_max) needed_from = 0;
     replica::CompactionPolicy policy = kept_;
     if (older_from_ != 0 && snapshot_.index >= older_from_) policy.keep_entries = 0;
     const consensus::Index to = compact_to(policy, synced, snapshot_.index, needed_from);
@@ -105,16 +112,19 @@ class ReleasedLogKeeper {
   };
 
   replica::CompactionPolicy policy_;
-  replica::CompactionPolicy kept_;  // what may stay in the log behind the snapshot
-  // Since the last copy began, each from its entry on.
+  // The policy for the entries that stay in the log although the snapshot covers them.
+  replica::CompactionPolicy kept_;
+  // The memberships that a snapshot may still need, each with the index at which it takes effect.
   std::vector<std::pair<consensus::Index, consensus::Membership>> memberships_;
   consensus::SnapshotMeta snapshot_;
-  consensus::Index first_;         // of the log
-  consensus::Index due_from_;      // from here the entries count until the next snapshot
-  Applied since_;                  // since the last copy began
-  std::optional<Applied> copied_;  // what a copy under way covers beyond the one before it
+  consensus::Index first_;     // The first index of the log.
+  consensus::Index due_from_;  // Entries after this index count toward the next snapshot.
+  Applied since_;              // The entries applied since the last copy began.
+  // The entries between the previous copy and the copy in progress, if there is one.
+  std::optional<Applied> copied_;
   consensus::Index version_changed_;
-  consensus::Index older_from_ = 0;  // see serve_older_releases(); 0: nothing to do
+  // The applied index at which serve_older_releases() was turned on, or 0 if it is off.
+  consensus::Index older_from_ = 0;
 };
 
 }  // namespace mainstay::harness

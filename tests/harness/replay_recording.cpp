@@ -27,8 +27,9 @@ using consensus::Term;
 
 namespace {
 
-// Until it is armed, what makes the election timer that ran at the beginning; then what was drawn;
-// then anything.
+// The random source for a replay. Until `armed` is set, it returns the value that reproduces the
+// election timer at the checkpoint. It then returns the recorded values, and arbitrary ones after
+// those run out.
 class DrawnRandom final : public Random {
  public:
   std::uint64_t next() override {
@@ -99,7 +100,8 @@ class Replay {
     return term;
   }
 
-  // Entries without payload; a leader's own term comes from the election that is made up.
+  // Rebuilds the log with entries that have no payload. A leader's entries of its own term are left
+  // out here, because they must follow the simulated election.
   void build_log() {
     log_ = MemoryLog{status_.membership};
     Persist begin;
@@ -211,7 +213,9 @@ class Replay {
     }
   }
 
-  // The recorded marks count from the start of that process; they are matched by what they stored.
+  // Completes the pending writes up to the one that matches `mark`. The recorded sequence numbers
+  // count from the start of the original process, so writes are matched by term and last index
+  // instead.
   void complete_to(const consensus::PersistMark& mark) {
     const auto match = std::find_if(pending_.begin(), pending_.end(), [&](const Persist& persist) {
       return persist.mark.term == mark.term && persist.mark.last_index == mark.last_index;
@@ -273,7 +277,7 @@ void Replay::tell_input(const Input& input) {
     case Input::Kind::snapshot_lacks_writes:
       return tell("hears that snapshot {} lacks writes", input.snapshot.index);
     case Input::Kind::draw:
-      UNREACHABLE();  // no input of its own: in Recording::draws
+      UNREACHABLE();  // Random values are not inputs. They are in Recording::draws.
   }
 }
 

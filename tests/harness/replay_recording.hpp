@@ -1,5 +1,5 @@
-// Feeds a recording of a core's inputs (runtime/consensus/input_ring.hpp) to a fresh core and tells
-// what it did.
+// Replays a recording of a Raft core's inputs (runtime/consensus/input_ring.hpp) on a fresh core,
+// and prints the core's reactions.
 #pragma once
 
 #include <ostream>
@@ -8,10 +8,11 @@
 
 namespace mainstay::harness {
 
-// The core is brought to the recording's checkpoint first: a follower with its log, or a leader
-// through an election that is made up. From there on its answers are those of the recorded node,
-// but for what a checkpoint does not hold (votes and other messages in flight). Returns what became
-// of it.
+// Replays the recording, writes a description to `out`, and returns the core's final status.
+//
+// The core is first brought to the recording's checkpoint. A follower gets its log, and a leader
+// wins a simulated election. The core then responds as the recorded node did, except where that
+// depends on state that a checkpoint lacks, such as votes and other messages in flight.
 consensus::Status replay(const consensus::Recording& recording, std::ostream& out);
 
 }  // namespace mainstay::harness

@@ -87,7 +87,7 @@ void Requests::order(Command& command) {
   const std::string key = "o" + number_between(1, 14);
   command.actions = {order_action(key)};
   if (chance(60)) command.checks.push_back({names::orders, key, condition_on(names::orders, key)});
-  if (chance(2))  // an index goes, another comes
+  if (chance(2))  // Declare the collection again, which may replace one index with another.
     command.actions = {declare(
         names::orders, chance(50) ? names::orders_declaration : names::orders_declaration_again)};
 }
@@ -145,8 +145,9 @@ Condition Requests::condition_on(const std::string& collection, const std::strin
 
 // --- transfers ---
 
-// What leaves one account arrives at the other; the conditions see to it that both were seen as
-// they are. Some carry something that cannot be done: then nothing of it may happen.
+// Moves an amount from one account to another. The conditions ensure that both balances are still
+// the ones that were read. Some transfers include an action that must fail, and must then have no
+// effect at all.
 void Requests::transfer(Command& command) {
   const auto from = random_.between(1, names::account_count);
   const auto to = 1 + (from + random_.between(0, names::account_count - 2)) % names::account_count;
@@ -166,7 +167,7 @@ void Requests::transfer(Command& command) {
     std::string next = fmt::format(R"({{"n":{}}})", gives ? units - amount : units + amount);
     const auto kind = chance(50) ? ActionKind::put : ActionKind::patch;
     command.actions.push_back({kind, names::accounts, key, Bytes{std::move(next)}});
-    // Between the two halves, or behind them.
+    // Add an action that fails, either between the two account updates or after them.
     if (chance(10) && !touches(command, names::orders, "none"))
       command.actions.push_back({ActionKind::remove, names::orders, "none", {}});
   }
@@ -179,7 +180,7 @@ std::string Requests::spelled(std::int64_t units) {
   std::string exact = fmt::format("{}.{:02}", units / 100, units % 100);
   switch (random_.between(0, 3)) {
     case 0:
-      return exact;  // a number
+      return exact;  // As a JSON number instead of a string.
     case 1:
       return "\"" + exact + "0\"";
     default:
@@ -219,7 +220,7 @@ Action Requests::post_action() {
     const std::string item = move.from.at("item");
     const std::string from = move.from.at("location");
     const std::string to = move.to.at("location");
-    // Once more, the same or nearly so; or undone, exactly or nearly so.
+    // Post a known entry again or reverse it, sometimes with a slightly wrong quantity.
     const std::int64_t units = chance(80) ? move.units : move.units + 1;
     if (chance(40))
       return post_of(known, entry_text(spelled(units), item, from, to, move.reverses));
@@ -247,7 +248,7 @@ BalanceCheck Requests::balance_check() {
   const std::int64_t now = model_.balance_at(names::moves, position, model_.revision());
   const auto wanted = now + static_cast<std::int64_t>(random_.between(0, 4)) - 3;
   check.at_least = Decimal{wanted, 2};
-  // In whatever order a client names them.
+  // A client may list the dimensions in any order.
   if (chance(50)) std::swap(check.dimensions.front(), check.dimensions.back());
   return check;
 }
@@ -262,7 +263,7 @@ void Requests::post(Command& command) {
   if (chance(30)) command.balances.push_back(balance_check());
 }
 
-// --- all of it together ---
+// --- mixed transactions ---
 
 void Requests::mixed(Command& command) {
   const std::uint64_t checks = random_.between(0, 2);
@@ -282,7 +283,7 @@ void Requests::mixed(Command& command) {
   }
 }
 
-// A collection that comes and goes.
+// Declares, removes or writes to the scratch collection.
 void Requests::scratch(Command& command) {
   const std::string key = "s" + number_between(1, 2);
   switch (random_.between(0, 5)) {
@@ -303,8 +304,9 @@ void Requests::scratch(Command& command) {
   }
 }
 
-// Old versions pile up under the long rule; under the short one those of a record are due at once,
-// and more of them than may leave with one entry.
+// Writes to the scratch collection and switches its history retention between long and short. Old
+// versions accumulate under the long retention. Under the short one, they all become due at once,
+// and one log entry cannot expire that many.
 void Requests::churn(Command& command) {
   if (chance(8)) {
     command.actions = {declare(names::scratch,

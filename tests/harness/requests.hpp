@@ -1,5 +1,5 @@
-// What the clients of a simulated cluster ask for, drawn from the seed. The model tells what stands
-// there now, so that conditions hold about as often as not.
+// Generates the random commands that the simulator's clients send. It reads the current records
+// from the reference model, so that a command's conditions hold about half of the time.
 #pragma once
 
 #include <cstdint>
@@ -14,17 +14,20 @@ namespace mainstay::harness {
 
 class Requests {
  public:
-  // `scratch`: a collection that comes and goes. Of all commands, `churn_percent` are writes to it
-  // and declarations that make its history longer and shorter.
+  // `scratch` enables commands that declare and remove the scratch collection. `churn_percent` is
+  // the percentage of commands that write to that collection or change how long it keeps history.
   Requests(Random& random, const Model& model, bool scratch, std::uint32_t churn_percent)
       : random_{random}, model_{model}, scratch_{scratch}, churn_percent_{churn_percent} {}
 
-  // Declares the collections and opens the accounts; one after the other, before all else.
+  // Returns the commands that declare the collections and open the accounts. Run them in order,
+  // before any others.
   static std::vector<record::Command> setup();
 
-  // One command of the kinds that are judged by the model alone; `number` is unique.
+  // Returns a random command of the kinds that are checked only against the model. `number` must be
+  // unique.
   record::Command draw(std::uint64_t number);
-  // Many records at once, and then an index over them; one after the other.
+  // Returns commands that write many records and then declare an index over them. Run them in
+  // order.
   static std::vector<record::Command> bulk();
 
  private:

@@ -1,4 +1,5 @@
-// Virtual time: events in the order of their moment, and of their making when moments are equal.
+// The simulator's event queue and virtual clock. Events run in the order of their due time. Events
+// with the same due time run in the order in which they were scheduled.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ class Scheduler {
     queue_.push(Event{now_ + delay, made_++, std::move(what)});
   }
 
-  // Runs the next event; false when there is none.
+  // Runs the next event. Returns false if there is none.
   bool step() {
     if (queue_.empty()) return false;
     Event event = std::move(const_cast<Event&>(queue_.top()));

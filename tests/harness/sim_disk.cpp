@@ -27,7 +27,8 @@ void write_back(int fd, std::uint64_t offset, std::string bytes, std::uint64_t l
   real_call::pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
 }
 
-// How a power cut treats one dirty block: keep, lose, or tear it at a sector.
+// Undoes a dirty block in a power cut. Usually the entire block gets its old content back, but
+// sometimes the write is torn at sector boundaries.
 void lose_block(const DiskFile& file, std::uint64_t block, const std::string& before,
                 Random& random) {
   std::string old = before;
@@ -43,7 +44,8 @@ void lose_block(const DiskFile& file, std::uint64_t block, const std::string& be
 }
 
 std::size_t lose_part(DiskFile& file, Random& random) {
-  // Three worlds: nothing of it was written back yet, all of it was, or some of it.
+  // A `world` of 0 loses all dirty blocks, and 1 keeps them all. Otherwise each block is lost at
+  // random.
   const std::uint64_t world = random.between(0, 3);
   std::size_t lost = 0;
   const off_t size = size_of(file.fd);
@@ -111,8 +113,7 @@ SimDisk::~SimDisk() {
     auto& disks = disk_registry().disks;
     disks.erase(std::find(disks.begin(), disks.end(), state_.get()));
   }
-  std::error_code
-      ignored;  // a test directory on a memory file system: nothing depends on its removal
+  std::error_code ignored;  // Nothing depends on the removal of these temporary directories.
   std::filesystem::remove_all(directory_, ignored);
   std::filesystem::remove_all(state_->parked, ignored);
 }
@@ -189,7 +190,8 @@ void SimDisk::disarm_cut() {
 
 namespace {
 
-// What a file below `directory` whose path ends with `suffix` holds; "" for neither.
+// Returns the path and the content of a file under `directory` whose path ends with `suffix`. Both
+// are empty if there is no such file.
 std::pair<std::string, std::string> read_one(const std::filesystem::path& directory,
                                              const std::string& suffix) {
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {

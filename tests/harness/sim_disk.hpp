@@ -1,16 +1,20 @@
-// A disk that forgets what was never synced. The files are real (on a memory file system) and so is
-// LMDB above them; the C calls write, sync and rename of this program are routed through here
-// (disk_calls.cpp), which keeps a before-image of every block and every directory change that no
-// sync has covered yet. A power cut puts a random subset of those back; kill -9 puts nothing back.
+// A simulated disk that can lose unsynced data. The files are real and lie on a memory file system,
+// and the real LMDB runs on them. disk_calls.cpp intercepts the program's write, sync and rename
+// calls. It records how to undo every block write and directory change that has not been synced
+// yet. A power cut undoes a random subset of them, and kill -9 undoes none.
 //
-// What counts as durable: blocks covered by a returned fsync/fdatasync of their file, writes
-// through an O_DSYNC descriptor (LMDB writes its meta page so), directory changes covered by an
-// fsync of their directory (changes are undone as a suffix in order, as journals do). A sync that
-// failed drops what it should have written, as Linux does: the page cache shows it, later syncs
-// succeed and do not write it.
+// The following changes are durable:
 //
-// Owner: one simulated node. One simulation thread; LMDB's copy thread may write at the same time,
-// hence the lock inside.
+// - Blocks after an fsync or fdatasync of their file has returned.
+// - Writes through an O_DSYNC descriptor, which LMDB uses for its meta page.
+// - Directory changes after an fsync of their directory. Of the unsynced changes, only the most
+//   recent ones are undone, as in a journaling file system.
+//
+// A failed sync drops the blocks that it should have written, as Linux does. The page cache still
+// shows them, and later syncs succeed without writing them.
+//
+// Each SimDisk belongs to one simulated node, and is used by the simulation's thread. It has a lock
+// because LMDB's copy thread may write at the same time.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +32,8 @@ namespace mainstay::harness {
 
 class SimDisk {
  public:
-  // Everything below `directory` (created if missing) belongs to this disk until it is destroyed;
-  // the directory is removed then.
+  // Simulates all files under `directory`, which is created if it is missing. The destructor
+  // removes the directory.
   explicit SimDisk(std::filesystem::path directory);
   ~SimDisk();
   SimDisk(const SimDisk&) = delete;
@@ -37,52 +41,55 @@ class SimDisk {
 
   const std::filesystem::path& directory() const { return directory_; }
 
-  // The process is about to be torn down: from now on nothing reaches the disk, every call pretends
-  // success.
+  // Prepares for the teardown of the simulated process. Until attach(), every call reports success
+  // but has no effect on the disk.
   void detach();
-  // A new process uses the disk.
+  // Makes the disk usable for the next process.
   void attach();
 
-  // Undoes a random subset of what is not durable. The environment above must be closed. Returns
-  // how many blocks and changes went.
+  // Undoes a random subset of the changes that are not durable. The LMDB environments on the disk
+  // must be closed. Returns the number of lost blocks and directory changes.
   std::size_t power_cut(Random& random);
 
-  // After `operations` more writes and syncs the power is gone: that one and all later ones do not
-  // happen; they answer EIO, but cut_happened() says that the process is dead and its last thoughts
-  // do not count.
+  // Cuts the power after `operations` more writes and syncs. All later operations have no effect
+  // and return EIO. cut_happened() then returns true, and the caller must treat the process as dead
+  // and ignore its remaining actions.
   void cut_after(std::uint64_t operations);
   bool cut_happened() const;
   void clear_cut();
-  void disarm_cut();  // one that has not happened yet
+  void disarm_cut();  // Cancels a cut that has not happened yet.
 
-  // After `operations` more writes and syncs, every write and sync fails with `error` (EIO, ENOSPC)
-  // until cleared.
+  // After `operations` more writes and syncs, every write and sync fails with `error` (EIO or
+  // ENOSPC) until clear_failure() is called.
   void fail_after(std::uint64_t operations, int error);
-  // The same from the next sync of a file whose path ends with `suffix`.
+  // Like fail_after(), but the failures start with the next sync of a file whose path ends with
+  // `suffix`.
   void fail_from_sync_of(const std::string& suffix, int error);
-  // Only the syncs of such a file fail; everything else goes on. failure_happened() is about the
-  // two above.
+  // Makes only the syncs of matching files fail. failure_happened() does not report this fault, but
+  // only the two above.
   void fail_syncs_of(const std::string& suffix, int error);
   bool failure_happened() const;
   void clear_failure();
 
-  // Flips one bit of `text` in a file whose path ends with `suffix`, wherever it stands there:
-  // nobody reads most copies that a database leaves behind. False when there is none.
+  // Flips one bit in every occurrence of `text` in a file whose path ends with `suffix`. All
+  // occurrences are changed because most are stale copies that the database never reads. Returns
+  // false if there is none.
   bool flip_bit(const std::string& suffix, const std::string& text, Random& random);
 
-  // The same anywhere in what such a file holds, up to its last byte that is not zero.
+  // Flips a random bit in a matching file, at or before its last nonzero byte.
   bool flip_any_bit(const std::string& suffix, Random& random);
 
-  // One bit of this byte.
+  // Flips a random bit of the byte at the offset `at` in a matching file.
   bool flip_bit_at(const std::string& suffix, std::uint64_t at, Random& random);
 
-  // A new, empty disk.
+  // Replaces the disk with an empty one.
   void wipe();
 
-  // All files as a running process sees them, by relative path. A directory has no content.
+  // The content of all files as a running process would read them, by relative path. A directory
+  // has no content.
   using Image = std::map<std::filesystem::path, std::optional<std::string>>;
   Image take_image() const;
-  // Replaces everything, durably. No process may use the disk.
+  // Durably replaces all files with the image. No process may be using the disk.
   void restore(const Image& image);
 
   std::uint64_t writes() const;

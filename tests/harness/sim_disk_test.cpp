@@ -21,7 +21,7 @@ std::filesystem::path fresh_directory() {
          ("mainstay-disk-test-" + std::to_string(::getpid()) + "-" + std::to_string(++count));
 }
 
-// A small environment with one table, opened, used and closed like a process would.
+// A small LMDB environment with one table. The tests open, use and close it as a process would.
 class Env {
  public:
   Env(const SimDisk& disk, unsigned flags) {

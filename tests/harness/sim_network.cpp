@@ -61,7 +61,7 @@ void SimNetwork::schedule(NodeId from, NodeId to, const Parcel& parcel) {
   }
   scheduler_.after(arrival - scheduler_.now(), [this, from, to, parcel, epoch = epochs_[to]] {
     if (epoch != epochs_[to]) return;
-    if (is_cut(from, to)) return;  // was on its way when the cable went
+    if (is_cut(from, to)) return;  // The link was cut while the message was in flight.
     trace_.mark("deliver", from.value, to.value, parcel ? parcel->index() + 1 : 0);
     if (trace_.wanted()) trace_.say(to.value, "<- {}", text_of(parcel));
     deliver_(from, to, parcel);

@@ -1,5 +1,5 @@
-// The network between simulated nodes: delays, losses, duplicates, reordering and cuts, all drawn
-// from the seed.
+// The network between simulated nodes. It delays, drops, duplicates and reorders messages, and its
+// links can be cut. All random choices come from the seed.
 #pragma once
 
 #include <functional>
@@ -15,17 +15,18 @@
 
 namespace mainstay::harness {
 
-// What travels: what the daemon packs into frames, one consensus message at a time. Nothing: the
-// process at the other end is gone.
+// One message on the network. It is the body of a frame, with at most one consensus message. An
+// empty Parcel notifies the receiver that the sender's connection has closed.
 using Parcel = std::optional<wire::Body>;
 
-// Probabilities in thousandths.
+// The probabilities are in thousandths.
 struct NetworkFaults {
   std::uint32_t drop = 0;
   std::uint32_t duplicate = 0;
   std::uint32_t reorder = 0;
-  std::uint32_t straggle = 0;    // delayed by up to `straggle_max`
-  std::uint32_t slow_votes = 0;  // the same for votes only, so that candidates of one term meet
+  std::uint32_t straggle = 0;  // A message is delayed by up to `straggle_max`.
+  // Like `straggle`, but only for votes, so that the candidates of one term compete.
+  std::uint32_t slow_votes = 0;
   SimTime delay_min = 100;
   SimTime delay_max = 800;
   SimTime straggle_max = 500 * sim_ms;
@@ -43,18 +44,19 @@ class SimNetwork {
 
   void send(NodeId from, NodeId to, Parcel parcel);
 
-  // One direction only.
+  // Cuts the link in one direction only.
   void cut(NodeId from, NodeId to) { cuts_.insert({from, to}); }
   void mend(NodeId from, NodeId to) { cuts_.erase({from, to}); }
   void mend_all() { cuts_.clear(); }
   bool is_cut(NodeId from, NodeId to) const { return cuts_.contains({from, to}); }
 
-  // Whatever is sent that way in the next `duration` arrives after it: a connection that stalls.
+  // Simulates a stalled connection. Messages that are sent in this direction during the next
+  // `duration` arrive only after that time.
   void stall(NodeId from, NodeId to, SimTime duration) {
     stalled_until_[{from, to}] = scheduler_.now() + duration;
   }
 
-  // What is on its way to this node never arrives, as after the end of its connections.
+  // Drops all messages that are in flight to this node, as if its connections had closed.
   void drop_in_flight(NodeId to) { ++epochs_[to]; }
 
   std::uint64_t sent() const { return sent_; }

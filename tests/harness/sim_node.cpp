@@ -25,7 +25,7 @@ SimNode::~SimNode() {
   disk_.detach();
 }
 
-// --- life and death ---
+// --- starting and stopping ---
 
 void SimNode::guarded(const std::function<void()>& what) {
   try {
@@ -33,13 +33,13 @@ void SimNode::guarded(const std::function<void()>& what) {
   } catch (const NodeStopped& stopped) {
     world_.trace.mark("stopped", id_.value);
     world_.trace.say(id_.value, "stops itself: {}", to_string(stopped.error));
-    // Whoever starts it again takes a later release.
+    // If the node's release is too old for the cluster version, it restarts with the next release.
     const bool is_outdated = stopped.error.code == Errc::wrong_version && version_max() == 1;
     if (is_outdated) set_release(Release::next);
     if (!is_outdated && !trouble_expected_ && !disk_.cut_happened() && !disk_.failure_happened())
       throw Violation{"a node stops only for a reason", to_string(stopped.error)};
     met_damage_ = met_damage_ || stopped.error.code == Errc::corrupt;
-    // After a failed sync the page cache may live on: crash() decides.
+    // After a failed sync, the page cache may survive. crash() decides that at random.
     crash(disk_.cut_happened() ? !kill_in_write_ : !disk_.failure_happened());
     if (is_outdated && on_outdated_) on_outdated_(*this);
     return;
@@ -87,7 +87,7 @@ store::StoreOptions SimNode::store_options() const {
   options.apply = settings_.apply;
   options.free_bytes_min = options.free_bytes_resume = 0;
   options.locked = options.background = false;
-  options.journal_bytes = 32 << 10;                     // small: checkpoints come often
+  options.journal_bytes = 32 << 10;  // A small journal causes frequent checkpoints.
   options.memory_table_bytes = 4096U << id_.value % 3;  // Tables are often partly flushed.
   options.fatal = [](const Error& error) { throw NodeStopped{error}; };
   return options;
@@ -129,7 +129,7 @@ void SimNode::start() {
     world_.invariants.opened(key(), log, log.hard_state());
     consensus::InitialState initial = store_->initial_state();
     applied_ = store_->records().applied();
-    if (applied_ < altered_at_) altered_at_ = 0;  // a power cut took it back
+    if (applied_ < altered_at_) altered_at_ = 0;  // A power cut has undone the altered entry.
     if (applied_ > 0) look_through(4);
     Membership membership = log.start_membership();
     for (const Entry& entry : log.membership_entries())
@@ -146,7 +146,8 @@ void SimNode::start() {
     replica::Effects& effects = *this;
     driver_ = std::make_unique<Replica>(options, initial, log, *core_random_, effects);
     boot_ = BootId{world_.random.next() | 1};
-    // Above those of the former life: late answers to its questions are still on their way.
+    // Start above all numbers of the previous process, because responses to its requests may still
+    // be in flight.
     const std::uint64_t first = 1 + world_.scheduler.now() * 1'000;
     requests::PendingOptions pending = settings_.requests;
     pending.node = id_;
@@ -171,7 +172,8 @@ void SimNode::set_release(Release release) {
   if (release == Release::next) settings_.apply.forms = next::forms;
 }
 
-// The first release knows no entry that changes the version, and finds old versions by key alone.
+// Checks that a node of the first release can read its store. That release does not support log
+// entries that change the cluster version, and it finds old record versions only under their key.
 void SimNode::check_readable() const {
   if (version_max() > 1) return;
   if (const auto view = store_->records().read()) {
@@ -232,7 +234,8 @@ void SimNode::crash(bool power) {
   end_transfers();
   store_.reset();
   std::size_t lost = 0;
-  // A failed disk may have lost what the page cache showed, or shows it to the next life still.
+  // After a disk failure, the unsynced data in the page cache is either lost or still visible to
+  // the next process.
   const bool forgets = disk_.failure_happened() && world_.random.between(0, 1) == 0;
   if (power || forgets) lost = disk_.power_cut(world_.random);
   world_.trace.say(id_.value, "{}; {} unsynced blocks and changes lost",
@@ -278,7 +281,7 @@ void SimNode::start_over() {
 
 void SimNode::roll_back(const Image& image) {
   const bool same_member = image.incarnation == incarnation_;
-  // The leader remembers nothing of a replaced incarnation.
+  // The leader does not track the acknowledgements of a replaced incarnation.
   acknowledged_to_ = same_member && driver_ ? core().status().last : 0;
   crash(false);
   world_.trace.mark("roll back", id_.value);
@@ -327,12 +330,13 @@ void SimNode::tick() {
     fetched(false);
   else
     fetch();
-  // Pages of the last checkpoint are not used again: without a next one the file only grows.
+  // LMDB cannot reuse the pages of the last checkpoint, so the file would keep growing without
+  // regular checkpoints.
   if (++ticks_ % (settings_.sync_every / settings_.tick + 1) == 0)
     demand(store_->records().sync_in_background(), "record sync");
-  // Nothing may be applied for long while somebody waits for a snapshot.
+  // Also check for snapshot requests here, because no entry may be applied for a long time.
   if (ticks_ % 16 == 0) maintain();
-  // Others may have come to where this one is only now.
+  // Check an altered node again, because the other nodes may only just have reached its index.
   if (ticks_ % 16 == 0 && is_altered(applied_)) look_through(1);
 }
 
@@ -355,7 +359,8 @@ void SimNode::run() {
   if (on_role_) on_role_(*this, role_);
 }
 
-// A deposed leader may cause a passing conflict without any rollback, but never a confirmed one.
+// Checks the log conflict that the core reports. Without a rollback, a deposed leader may cause a
+// temporary conflict, but never a confirmed one.
 void SimNode::check_conflict() const {
   const std::optional<consensus::Conflict>& conflict = core().conflict();
   if (!conflict || world_.invariants.suspended()) return;
@@ -394,7 +399,8 @@ void SimNode::persist(Persist persist) {
 
 void SimNode::write_disk() {
   if (persists_.empty() || std::exchange(disk_busy_, true)) return;
-  const std::size_t count = persists_.size();  // what comes meanwhile waits for the next write
+  // Requests that arrive during this write wait for the next one.
+  const std::size_t count = persists_.size();
   after(world_.random.between(settings_.disk_min, settings_.disk_max), [this, count] {
     std::vector<const Persist*> group;
     for (std::size_t i = 0; i < count; ++i) group.push_back(&persists_[i]);

@@ -1,7 +1,10 @@
-// One simulated node: the replica, the waiting requests and the stores as they ship, driven in
-// virtual time over a simulated disk and network. This class is what the actors are in the daemon:
-// a log write is queued, later reaches the disk, and later still is reported. So a crash can fall
-// before a write, inside it, between it and its report, and before or after any message.
+// One simulated node. It runs the production code of the replica, the request handling and the
+// stores in virtual time, over a simulated disk and network. This class takes the role of the
+// daemon's actors.
+//
+// A log write is first queued, later reaches the disk, and is reported later still. A crash can
+// therefore happen before a write, during it, between the write and its report, and before or after
+// any message.
 #pragma once
 
 #include <deque>
@@ -30,24 +33,29 @@
 
 namespace mainstay::harness {
 
-// How fast and how careful one node is; drawn per seed, changed by the nemesis.
+// The timing and the storage settings of one node. They are drawn for each seed, and the fault
+// injector (nemesis) changes them during the run.
 struct NodeSettings {
   SimTime tick = 10 * sim_ms;
-  SimTime disk_min = 100, disk_max = 400;    // one log write
-  SimTime report_min = 0, report_max = 100;  // from the write to the replica hearing of it
+  SimTime disk_min = 100, disk_max = 400;  // The duration of one log write.
+  // The delay between a log write and its report to the replica.
+  SimTime report_min = 0, report_max = 100;
   SimTime apply_min = 50, apply_max = 300;
   std::int64_t wall_skew_ms = 0;
-  // A node of release 0.5 makes a snapshot every `compact_every` entries (0: when one is needed),
-  // and keeps `keep_entries` behind it. The current release derives its retention from both.
+  // A node of release 0.5 takes a snapshot every `compact_every` entries, or only on demand if that
+  // is 0. It keeps `keep_entries` entries before the snapshot. The current release derives its log
+  // retention from both values.
   bool periodic_snapshots = true;
   std::uint32_t compact_every = 0;
   std::uint32_t keep_entries = 0;
-  bool loses_snapshots = false;  // but those that a member needs
+  bool loses_snapshots = false;  // The node loses its snapshots, except those that a member needs.
+  // The node keeps the log entries that lagging members still need.
   bool honour_pins = true;
-  SimTime sync_every = 500 * sim_ms;  // checkpoints of the records
+  SimTime sync_every = 500 * sim_ms;  // The interval between checkpoints of the record store.
   record::ApplyOptions apply;
-  std::uint64_t clock_rate = 1;     // milliseconds that the wall clocks go on in one
-  std::uint32_t audit_one_in = 64;  // applies after which everything is looked through
+  std::uint64_t clock_rate = 1;  // The speed of the wall clock relative to virtual time.
+  // On average, one in this many apply steps is followed by a full audit of the records.
+  std::uint32_t audit_one_in = 64;
   std::size_t chunk_bytes = 8192;
   replica::DriverOptions driver;
   requests::PendingOptions requests;
@@ -63,12 +71,13 @@ struct SimWorld {
   ClusterId cluster;
 };
 
-// The process of a node has stopped itself (promise P7).
+// Thrown when a node's process stops itself after a storage error (P7 in docs/guarantees.md).
 struct NodeStopped {
   Error error;
 };
 
-// Which versions of the cluster a node knows: 1 alone, or that of tests/next, too.
+// The release that a node runs. `first` supports only cluster version 1, and `next` also supports
+// the version that tests/next defines.
 enum class Release { first, next };
 
 class SimNode final : private replica::Effects {
@@ -91,31 +100,33 @@ class SimNode final : private replica::Effects {
   consensus::Index applied() const { return applied_; }
   bool leads() const { return up() && core().role() == consensus::CoreRole::leader; }
 
-  // How it opens its store.
+  // Returns the options with which the node opens its store.
   store::StoreOptions store_options() const;
-  // Makes an empty disk a member's: `initial` is the cluster's first membership, or empty for one
-  // that joins later.
+  // prepare() creates the store on an empty disk, and form() makes it part of the cluster.
+  // `initial` is the cluster's first membership, or empty for a node that joins later.
   Incarnation prepare();
   void form(const consensus::Membership& initial);
-  // Both for a node that joins later; false when its disk failed meanwhile, which leaves it empty.
+  // Calls prepare() and form() for a node that joins later. If the disk fails meanwhile, leaves it
+  // empty and returns false.
   bool prepare_empty();
   void start();
-  // The process ends in peace; nothing is left to replay.
+  // Shuts the process down cleanly, so that the next start has nothing to replay.
   void stop();
-  // Of its next start.
+  // Sets the release that the node runs from its next start.
   void set_release(Release release);
   record::ClusterVersion version_max() const {
     return record::newest_version(settings_.apply.forms);
   }
-  // As an operator asks the leader. `linked`: the nodes that run, and the newest version that each
-  // knows. The entry that changes it; 0: none does.
+  // Asks the leader to change the cluster version, as an operator would. `linked` maps each running
+  // node to the newest version that it supports. Returns the index of the entry that changes the
+  // version, or 0 if there is none.
   consensus::Index ask_version(record::ClusterVersion to,
                                const std::map<NodeId, record::ClusterVersion>& linked);
-  // The process ends at once; with `power`, so does what was not synced.
+  // Ends the process immediately. If `power` is set, unsynced data may be lost too.
   void crash(bool power);
-  // The same in the middle of what the process writes, after so many more operations on its disk.
+  // Like crash(), but in the middle of a write, after `operations` more disk operations.
   void die_in_write(std::uint64_t operations, bool power);
-  // An empty disk under the same node id; the process must be down.
+  // Replaces the disk with an empty one, and keeps the node ID. The process must be down.
   void lose_disk();
   // A VM snapshot of the running node.
   struct Image {
@@ -125,63 +136,74 @@ class SimNode final : private replica::Effects {
   Image take_image() const { return {disk_.take_image(), incarnation_}; }
   // Ends the process and replaces its disk.
   void roll_back(const Image& image);
-  // It was rolled back and has not caught up with what it had, so it may have to start over.
+  // Returns whether the node was rolled back and has not regained the entries that it had. Such a
+  // node may have to start over.
   bool lacks_acknowledged() const { return applied_ < acknowledged_to_; }
   bool is_quarantined() const { return quarantined_; }
   bool holds_lost_writes() const { return driver_ && driver_->holds_lost_writes(); }
   void pause();
   void resume();
-  // What the store said when it stopped by itself, with no fault injected: a finding.
+  // Declares that the node may stop because of injected damage. Otherwise, a stop without a disk
+  // fault is a Violation.
   void expect_trouble(bool expected) { trouble_expected_ = expected; }
-  // It ended at damaged data: its next life is suspect.
+  // Returns whether the node has stopped because it read corrupted data from its current disk. Its
+  // next process then starts as suspect, unless it is the only voter.
   bool met_damage() const { return met_damage_; }
   // Reads the whole log, as the scrubber does.
   void scrub();
 
-  // The next write of a plain value that it applies becomes another one.
+  // Makes the node apply the next plain write with a wrong value.
   void alter_next() { alter_next_ = up(); }
   void alter_no_more() { alter_next_ = false; }
-  // It holds, or soon will, what the log does not say, or nobody knows whether it does.
+  // Returns whether the node's records have diverged from the log, are about to, or cannot be
+  // trusted.
   bool differs() const { return alter_next_ || is_altered(applied_) || (driver_ && !is_trusted()); }
-  // Though nothing is seen of it any more, a hash that was reported before can put it out yet.
+  // Returns whether the node may still be quarantined or have to start over. A state hash that it
+  // reported earlier can cause that even after its records have become correct again.
   bool may_be_put_out() const {
     return differs() || was_altered() || to_start_over_ || lacks_acknowledged();
   }
   bool was_altered() const { return altered_at_ != 0; }
-  // Called in the middle of the node's work when it has put itself out: only schedule from here.
+  // Sets the callback for when the node quarantines itself. It runs in the middle of the node's
+  // work, so it may only schedule events.
   void watch_quarantine(std::function<void(SimNode&)> on_quarantined) {
     on_quarantined_ = std::move(on_quarantined);
   }
-  // Told when it has stopped at a version that its release does not know: only schedule from here.
+  // Sets the callback for when the node stops at a cluster version that its release does not
+  // support. The callback may only schedule events.
   void watch_outdated(std::function<void(SimNode&)> on_outdated) {
     on_outdated_ = std::move(on_outdated);
   }
-  // What it had is set aside by its next start, which makes another member of it; it must be down.
+  // Makes the next start set the node's data aside, so that it becomes a different member. The node
+  // must be down.
   void start_over();
 
-  // Called in the middle of the node's work when its role has changed: only schedule from here.
+  // Sets the callback for a change of the node's Raft role. It runs in the middle of the node's
+  // work, so it may only schedule events.
   void watch_role(std::function<void(SimNode&, consensus::CoreRole)> on_role) {
     on_role_ = std::move(on_role);
   }
-  // The same when it begins to fetch a snapshot.
+  // Sets the callback for when the node starts to fetch a snapshot. The callback may only schedule
+  // events.
   void watch_receiving(std::function<void(SimNode&)> on_receiving) {
     on_receiving_ = std::move(on_receiving);
   }
 
   bool fetches_rows() const { return rows_.has_value(); }
 
-  // What this life's core was told lately.
+  // Returns the recording of the recent inputs to the core of the current or last process.
   std::string recording() const { return driver_ ? driver_->inputs().dump() : last_recording_; }
 
   void deliver(NodeId from, const Parcel& parcel);
-  // Never answered when the outcome is not known in time: ask again.
-  // Without `within`, that time is random.
+  // Submits a command. If its outcome is still unknown after `within`, `on_outcome` is never
+  // called, and the client must retry. By default, the time limit is random.
   void submit(record::Command command, OnOutcome on_outcome, std::optional<Millis> within = {});
-  // A linearizable read of one record.
+  // Performs a linearizable read of one record.
   void look_up(std::string collection, std::string key, OnFound on_found);
-  // What this node has applied; null while it cannot be had.
+  // Returns a view of the records that this node has applied, or null if none is available.
   std::unique_ptr<store::ReadView> local_view();
-  // Runs `what` on the core, which no request could, and the effects after it.
+  // Calls `what` directly on the Raft core, for actions that no request can trigger. It then
+  // processes the core's output.
   void operate(const std::function<void(consensus::RecordedCore&)>& what);
 
  private:
@@ -190,7 +212,8 @@ class SimNode final : private replica::Effects {
     using Driver::recorded_core;
   };
 
-  // Runs now, later when paused, never when this life is over.
+  // Runs `what` in the process that has the number `life`. The call is deferred while that process
+  // is paused, and dropped if it has ended.
   void enter(std::uint64_t life, std::function<void()> what);
   void guarded(const std::function<void()>& what);
   void after(SimTime delay, std::function<void()> what);
@@ -232,9 +255,11 @@ class SimNode final : private replica::Effects {
   void apply_some();
   void install_some();
   void tell_applied(const store::ApplyResult& result, bool jumped);
-  // A copy would flush too, but could not stop the node. False: the power went meanwhile.
+  // Flushes the records before a snapshot. The copy would flush them too, but could not stop the
+  // node on an error. Returns false if the power was cut meanwhile.
   bool flush_records();
-  // What the records hold now: the state hash always, everything once in so many times.
+  // Checks the state hash of the records. With a probability of 1 / `one_in`, it also audits all
+  // rows.
   void look_through(std::uint32_t one_in);
   void compare(consensus::Index before, const store::ApplyResult& result) const;
   void alter(std::vector<consensus::Entry>& entries);
@@ -262,27 +287,29 @@ class SimNode final : private replica::Effects {
   SimDisk disk_;
   NodeSettings settings_;
   State state_ = State::down;
+  // The number of the current process. Events of an earlier process are dropped.
   std::uint64_t life_ = 0;
   bool trouble_expected_ = false;
   bool met_damage_ = false;
-  consensus::Index acknowledged_to_ = 0;  // The end of its log before it was rolled back.
-  bool kill_in_write_ = false;            // when the disk's cut comes, it is no power cut
+  // The last index of the node's log before it was rolled back.
+  consensus::Index acknowledged_to_ = 0;
+  bool kill_in_write_ = false;  // The disk's armed cut simulates kill -9 instead of a power cut.
 
-  // The entry that was applied with another value (0: none), and where nothing was seen of it any
-  // more: what was altered can be forgotten in time.
+  // `altered_at_` is the entry that was applied with a wrong value, or 0. `mended_at_` is the index
+  // at which the records were correct again, for example because the wrong value had expired.
   consensus::Index altered_at_ = 0, mended_at_ = consensus::Index{0} - 1;
 
   std::function<void(SimNode&, consensus::CoreRole)> on_role_;
   std::function<void(SimNode&)> on_quarantined_, on_receiving_, on_outdated_;
 
-  // One life of the process.
+  // The state of the current process.
   consensus::CoreRole role_ = consensus::CoreRole::follower;
   std::unique_ptr<SeededRandom> core_random_;
   std::unique_ptr<store::NodeStore> store_;
   std::unique_ptr<Replica> driver_;
   std::optional<requests::PendingOperations> operations_;
   std::optional<requests::ReadBatcher> reads_;
-  std::string last_recording_;  // while the node is down
+  std::string last_recording_;  // The last process's recording, for use while the node is down.
   BootId boot_;
   NodeId leader_;
   std::deque<consensus::Persist> persists_;
@@ -290,17 +317,17 @@ class SimNode final : private replica::Effects {
   std::optional<consensus::SnapshotMeta> to_install_;
   consensus::Index applied_ = 0;
   consensus::Term applied_term_ = 0;
-  std::optional<replica::LogKeeper> log_keeper_;  // One of these two is set.
+  std::optional<replica::LogKeeper> log_keeper_;  // Either this or `released_keeper_` is set.
   std::optional<ReleasedLogKeeper> released_keeper_;
   MonotonicTime snapshot_used_until_;
   std::uint64_t ticks_ = 0;
-  std::uint32_t slept_ticks_ = 0;  // that the driver has not been given yet
+  std::uint32_t slept_ticks_ = 0;  // The number of ticks that the driver has not received yet.
   std::optional<replica::ChunkWindow> window_;
   std::optional<replica::RowFetch> rows_;
   std::optional<replica::RowServer> row_server_;
   bool disk_busy_ = false, apply_busy_ = false, asks_soon_ = false;
   bool quarantined_ = false;
-  bool to_start_over_ = false;  // it was quarantined, in this life or an earlier one
+  bool to_start_over_ = false;  // The node was quarantined, in this process or an earlier one.
   bool alter_next_ = false;
   std::vector<std::function<void()>> backlog_;
 };

@@ -1,4 +1,4 @@
-// What clients ask of a simulated node: the gateway's part.
+// The part of SimNode that handles client requests, as the gateway actor does in the daemon.
 #include "runtime/wire/codec.hpp"
 #include "tests/harness/sim_node.hpp"
 
@@ -33,7 +33,7 @@ void SimNode::look_up(std::string collection, std::string key, OnFound on_found)
   });
 }
 
-// Both ways in which the daemon reads.
+// Reads a record, randomly by a direct lookup or through a read view. The daemon uses both ways.
 void SimNode::show(const std::string& collection, const std::string& key, const OnFound& on_found) {
   if (is_altered(applied_) || !may_serve()) return;
   if (world_.random.between(0, 1) == 0) {

@@ -1,5 +1,5 @@
-// How a simulated node fetches a snapshot from another and hands out its own: the part of the
-// snapshots actor.
+// The part of SimNode that fetches snapshots from other nodes and serves its own, as the snapshots
+// actor does in the daemon.
 #include "runtime/consensus/row_offer.hpp"
 #include "tests/harness/sim_node.hpp"
 

@@ -1,5 +1,6 @@
-// The simulated applier: entries into the record store, snapshots, compaction, and the comparison
-// of all of it with the model.
+// The part of SimNode that does the work of the applier actor. It applies entries to the record
+// store, takes snapshots and compacts the log. It also compares the results with the reference
+// model.
 #include <algorithm>
 
 #include "runtime/record/state_hash.hpp"
@@ -32,7 +33,8 @@ void SimNode::apply(std::vector<Entry> entries) {
   apply_soon();
 }
 
-// Entries that it covers may still be queued; those after it come only after it.
+// Any queued entries are covered by the snapshot, so they are dropped. Later entries arrive only
+// after this call.
 void SimNode::install(const SnapshotMeta& snapshot) {
   to_apply_.clear();
   to_install_ = snapshot;
@@ -74,13 +76,14 @@ void SimNode::look_through(std::uint32_t one_in) {
   if (disk_.cut_happened() || world_.invariants.suspended()) return;
   const auto view = store_->records().read();
   if (!view) return;
-  // What was altered may have been refused, repeated, undone by a power cut, or forgotten since.
+  // The altered write may have left no trace. It may have been rejected, skipped as a duplicate,
+  // undone by a power cut, or expired.
   if (is_altered(applied_) && world_.invariants.is_known_state((*view)->state().counters()))
     mended_at_ = applied_;
   if (is_altered(applied_)) return;
   world_.invariants.on_applied(key(), (*view)->state().counters());
-  // Which versions a history still holds shows in the few moments before it is as short as it shall
-  // be.
+  // Always audit while a history is only partly expired. Only in this short period can the audit
+  // check which versions expire first.
   if (world_.model.forgot_in_part(applied_)) one_in = 1;
   if (world_.random.between(1, one_in) == 1) audit((*view)->state(), world_.model, id_);
 }
@@ -113,7 +116,7 @@ void SimNode::apply_some() {
   maintain();
 }
 
-// The gateway, then the replica.
+// Reports the applied entries, first to the request handling and then to the replica.
 void SimNode::tell_applied(const store::ApplyResult& result, bool jumped) {
   std::vector<record::BatchOutcome> own;
   for (const record::BatchOutcome& batch : result.outcomes)
@@ -124,7 +127,7 @@ void SimNode::tell_applied(const store::ApplyResult& result, bool jumped) {
   ask_soon();
 }
 
-// As if memory had failed while an entry was applied: one value is not what the log says.
+// Changes one written value, as if a memory error had occurred while the entry was applied.
 void SimNode::alter(std::vector<Entry>& entries) {
   for (Entry& entry : entries) {
     if (entry.kind != EntryKind::batch || entry.index <= applied_) continue;
@@ -145,7 +148,7 @@ void SimNode::alter(std::vector<Entry>& entries) {
   }
 }
 
-// What each command was answered, against what the model says of its entry.
+// Compares the outcome of each applied command with the model's outcome.
 void SimNode::compare(Index before, const store::ApplyResult& result) const {
   std::size_t batch = 0;
   for (Index index = before + 1; index <= result.applied; ++index)
@@ -199,8 +202,8 @@ void SimNode::make_snapshot(auto& keeper) {
   world_.trace.say(id_.value, "makes a snapshot at {}", made.index);
 }
 
-// As the applier: the log is forgotten behind the checkpoint, and a snapshot file exists only while
-// a member needs one.
+// Compacts the log as the daemon's applier does. Entries are discarded only up to the checkpoint of
+// the records, and a snapshot file exists only while a member needs it.
 void SimNode::maintain() {
   const bool wanted = applied_ > 0 && core().role() == consensus::CoreRole::leader &&
                       core().status().snapshot_wanted;
@@ -223,13 +226,13 @@ void SimNode::maintain() {
   make_snapshot(*log_keeper_);
 }
 
-// As the applier of release 0.5: a snapshot when the log has grown long or somebody needs more than
-// it holds, and what is behind it forgotten.
+// Compacts the log as the applier of release 0.5 does. It takes a snapshot when the log has grown
+// long or a member needs discarded entries. It then discards the entries before the snapshot.
 void SimNode::maintain_periodically(bool wanted) {
   ReleasedLogKeeper& keeper = *released_keeper_;
   const store::RecordStore& records = store_->records();
   keeper.serve_older_releases(records.newest_row_version() == 1, applied_);
-  const bool due = !differs() &&  // others would take over what it should not have
+  const bool due = !differs() &&  // Other nodes must not install a snapshot of diverged records.
                    keeper.wants_snapshot(records.durable_applied(), 0, wanted);
   if (due) {
     keeper.copy_begins();
@@ -246,7 +249,8 @@ void SimNode::forget_log(Index to) {
   if (to == 0) return;
   world_.trace.mark("compact", id_.value, to);
   world_.trace.say(id_.value, "forgets the log up to {}", to);
-  // A received snapshot moves the log's start before the records switch to it: no compaction did.
+  // A received snapshot moves the start of the log before the record store installs it. That is not
+  // a compaction, so it must not be checked as one.
   const Index before = store_->log().first_index();
   if (before > store_->records().durable_applied() + 1)
     world_.trace.say(id_.value, "compacts between the receipt of a snapshot and its installation");
