@@ -1,4 +1,5 @@
-// The workers that write: sets, counters, ledgers, transactions.
+// The torture test's workers that write: the set, counter, ledger and transaction clients.
+// worker.hpp declares them.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -10,7 +11,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr const char* json_type = "application/json";
-constexpr std::size_t told_max = 5;  // rows of one comparison
+constexpr std::size_t told_max = 5;  // The most rows that one finding names.
 constexpr Millis list_patience{20'000};
 
 std::string record_target(const std::string& collection, const std::string& key) {
@@ -26,7 +27,8 @@ Ask put(const std::string& collection, const std::string& key, std::string body,
           {{"Content-Type", json_type}}};
 }
 
-// Every row of a list at one node, page by page. False: the node did not give them.
+// Calls `take` for every row of a list on one node, page by page. Returns false if a page could not
+// be read.
 template <class Take>
 bool each_row(Courier& courier, std::uint32_t node, const std::string& target,
               const std::string& member, const Take& take) {
@@ -43,15 +45,16 @@ void tell(Evidence& evidence, const char* check, const std::string& what, std::u
   evidence.wrong(check, std::move(text));
 }
 
-// What all writers of numbered rows do: each row once, with a definite outcome; and at the end the
-// rows of every node compared.
+// The base of the workers that write numbered rows. It determines a definite outcome for each
+// write. At the end, compare() checks the rows on every node.
 class NumberedWriter : public Worker {
  public:
   NumberedWriter(Courier& courier, Evidence& evidence, const std::string& name)
       : Worker{courier, evidence}, made_{name} {}
 
  protected:
-  // Whether it happened. `operation` is named after the row.
+  // Sends a write, and returns true if it was applied. If there is no response, it fences the write
+  // to learn the outcome. The request must be for the row that `made_` generated last.
   bool write(const Ask& ask) {
     const Answer answer = courier_.ask(ask);
     evidence_.looked(check::outcome);
@@ -205,7 +208,8 @@ class PairWriter final : public NumberedWriter {
     if (write(ask)) transfer.add_to(sums_);
   }
 
-  // One page is a view of one moment: both of a pair are of the same commit.
+  // Checks that transactions are atomic. One page is a consistent snapshot, so both records of a
+  // pair must come from the same commit.
   void look() {
     const Answer answer =
         courier_.ask({http::Method::get, "/v1/collections/torture-pairs/records?limit=1000"});

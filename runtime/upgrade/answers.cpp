@@ -22,8 +22,9 @@ std::optional<record::Commit> commit_at(const record::StateReader& view,
   return found;
 }
 
-// Gathers all that has the same place, in its order. A record's value is one part: the names of its
-// members are the users', too. Whether a page has a next one depends on what else there is by then.
+// Appends each leaf value to the text for its path. Array elements share one path and stay in
+// order. A record's value counts as a single part, because its field names are user data too. The
+// field `next` is skipped, because it depends on other records that exist at the time.
 void gather_parts(Parts& texts, const std::string& place, const json::Value& value) {
   if (value.is(json::Type::array)) {
     for (const json::Value& item : value.items()) gather_parts(texts, place, item);
@@ -43,7 +44,8 @@ const Parts& parts_in(const Answers& answers, const std::string& read) {
 
 }  // namespace
 
-// Revisions leap where a cluster was restored.
+// A restore makes revisions jump, so a random revision may not exist. The range is then halved
+// towards the newest commit.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
   const record::Counters counters = view.counters();
   for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)
@@ -75,7 +77,7 @@ std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Re
                    revision - 1),
        salt},
       {"operation", "/v1/operations/" + percent_encode(commit->operation), salt}};
-  // Without the record it would show others, which come and go.
+  // If the record is deleted, a list would show other records, which may come and go.
   if (const auto newest = view.find_record(change.collection, change.key);
       newest && !newest->tombstone)
     reads.push_back({"list", fmt::format("{}?level=local&limit=1&prefix={}", records, key), salt});
@@ -85,9 +87,9 @@ std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Re
 Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view body) {
   Parts parts;
   if (!etag.empty()) parts["ETag"] = etag;
-  if (read.is_value)
-    parts["/value"] = body;
-  else if (const auto value = json::parse(body))  // not with a value that is nested too deeply
+  if (read.is_value) parts["/value"] = body;
+  // Parsing fails if a record's value is nested too deeply.
+  else if (const auto value = json::parse(body))
     gather_parts(parts, "", *value);
   for (auto& [place, text] : parts)
     text = fmt::format("{:016x}", xxh3_128(text.insert(0, read.salt))[0]);

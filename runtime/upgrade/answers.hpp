@@ -1,6 +1,9 @@
-// What two releases answer to the same reads: a checksum for each part of each answer. A later
-// release may say more, but nothing else. Releases compute them apart, so that the reads, their
-// parts and the checksums never change. Pure.
+// Shadow reads check that two releases give the same responses during an upgrade. Nodes on both
+// releases run the same reads, and compare a checksum of each part of each response. A later
+// release may add fields, but must not change or remove any.
+//
+// Each release computes these checksums independently, so the reads, their parts and the checksum
+// algorithm must never change. These functions do no I/O.
 #pragma once
 
 #include <map>
@@ -16,29 +19,33 @@ namespace mainstay::upgrade {
 struct ShadowRead {
   std::string name;
   std::string target;
-  // Of the checksums: without it, whoever may not read a record could find a short value by trying.
+  // The salt of the checksums. Without it, a user who may not read a record could find a short
+  // value by brute force.
   std::string salt;
-  bool is_value = false;  // it is answered with a record's value alone
+  bool is_value = false;  // True if the response body is just a record's value.
 };
 
-// The revision of one of the commits in the timeline; 0: there is none.
+// Uses the random number `chance` to pick one of the retained commits. Returns its revision, or 0
+// if none is found.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance);
 
-// Reads around what a commit changed. Whatever is written later, none of them is answered one way,
-// another way, and the first way again. None: the commit has left the timeline.
+// Returns the reads for the first record that a commit changed. Later writes cannot make the
+// response to any of them change and then change back. Returns no reads if the commit is no longer
+// retained.
 std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Revision revision);
 
-// By the place in the answer: "/versions/time".
+// The checksums of one response, keyed by the path of the JSON field, such as "/versions/time".
 using Parts = std::map<std::string, std::string>;
 Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view body);
 
-// By the name of the read.
+// The checksums of all responses, keyed by the name of the read.
 using Answers = std::map<std::string, Parts>;
 json::Value to_value(const Answers& answers);
 Answers answers_of(const json::Value& value);
 
-// The first read and part that `other` lacks or has differently, of the reads that were answered
-// the same `before` and `after` it; "": none.
+// Compares another node's responses (`other`) with this node's responses from `before` and `after`
+// them. Reads whose response changed between `before` and `after` are skipped. Returns the first
+// read and part that `other` lacks or that differs, or "" if there is none.
 std::string first_difference(const Answers& before, const Answers& other, const Answers& after);
 
 }  // namespace mainstay::upgrade

@@ -15,7 +15,7 @@ namespace mainstay::upgrade {
 namespace {
 
 constexpr std::size_t file_bytes_max = 64 * 1024;
-// It stands in a record, and in messages.
+// Limits a daemon's error text, which is stored in a record and shown in messages.
 constexpr std::size_t said_bytes_max = 2048;
 constexpr Millis check_max{20'000};
 constexpr std::string_view check_config_flag = "--check-config";
@@ -25,7 +25,7 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// Without the program's name.
+// Returns the command-line arguments without the program's name.
 std::vector<std::string> arguments_of_process() {
   const std::string all = sys::read_file("/proc/self/cmdline", 1 << 20).value_or("");
   std::vector<std::string> words;
@@ -48,7 +48,8 @@ std::string findings_in(const std::string& output) {
   return findings.empty() ? output : findings;
 }
 
-// What a daemon says that is to do something else than start.
+// Runs a daemon with a `flag` that makes it perform a check instead of starting, and returns its
+// output. If it fails, the output becomes the error message.
 Result<std::string> ask_daemon(const sys::Path& program, std::vector<std::string> words,
                                std::string_view flag, Millis most,
                                const std::function<bool()>& go_on = {}) {

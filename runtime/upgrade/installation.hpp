@@ -1,5 +1,6 @@
-// This process as one of the releases that its host has: started by the starter (runtime/starter),
-// which the environment tells. Functions are thread-safe; those that may take long say so.
+// Lets the daemon inspect the releases that are installed on its host, and choose which one starts
+// next. The starter (runtime/starter) launches the chosen release, and passes its settings in
+// environment variables. All functions are thread-safe. The slow ones are marked.
 #pragma once
 
 #include <functional>
@@ -12,13 +13,15 @@
 
 namespace mainstay::upgrade {
 
-// What the starter tells a release: where it is itself, and where the releases are.
+// The environment variables in which the starter passes its own path and the directory of the
+// releases.
 inline constexpr const char* starter_variable = "MAINSTAY_STARTER";
 inline constexpr const char* releases_variable = "MAINSTAY_RELEASES";
 
 class Installation {
  public:
-  // Null: the process runs without the starter, as in a build, and keeps its release.
+  // Returns null if the process runs without the starter, as in a build directory. It then cannot
+  // switch releases.
   static std::unique_ptr<Installation> of_process(const std::string& release,
                                                   const sys::Path& data_directory);
 
@@ -27,33 +30,36 @@ class Installation {
   Choice choice() const;
   bool on_trial() const { return choice().trial == release_; }
 
-  // Asks another release whether it would start with this process' configuration: seconds. What
-  // this release does not accept either is no difference. Errors: not_found: it is not installed;
-  // invalid_argument, with its own words.
+  // Checks that another release would start with this process's configuration, which takes seconds.
+  // The check also passes if this release would reject the configuration too. Fails with
+  // `not_found` if the release is not installed, or with `invalid_argument` and that release's
+  // error message.
   Result<void> check(const std::string& release) const;
-  // What another release says of the copy that was left for it (runtime/store/rehearsal.hpp):
-  // minutes. Errors: those of sys::run_program(); invalid_argument, with its own words.
+  // Runs another release on the copy of the data that was prepared for it (see
+  // runtime/store/rehearsal.hpp), and returns its output. This takes minutes. Fails with the errors
+  // of sys::run_program(), or with `invalid_argument` and that release's error message.
   Result<std::string> rehearse(const std::string& release, Millis most,
                                const std::function<bool()>& go_on) const;
 
-  // From the next start on, for good. Errors: io_error.
+  // Makes `release` the permanent choice from the next start on. Fails with `io_error`.
   Result<void> choose(const std::string& release);
-  // To be tried. `applied`: the last entry of the log that was.
+  // Makes `release` start next, on trial. `applied` is the index of the last applied log entry.
   Result<void> choose_for_trial(const std::string& release, std::uint64_t applied);
   Result<void> forget_failure();
   Result<void> tell_recomputed();
-  // This release has come up: the starter's alarm is off, and it is the one that starts from now
-  // on, unless it is only tried.
+  // Reports that this release is ready, which cancels the starter's timeout. Unless the release is
+  // on trial, it becomes the permanent choice.
   Result<void> tell_ready();
-  // It is given up: the settled one starts next.
+  // Abandons the trial, so that the permanent (`settled`) release starts next.
   Result<void> give_up(const std::string& why);
-  // What is stored has a version of the cluster that this release does not know: the next newer
-  // one starts from now on, or the settled one. Errors: not_found: none is installed.
+  // Called when the stored data has a cluster version that this release does not support. It
+  // abandons a trial, or else chooses the next newer release. Fails with `not_found` if no newer
+  // release is installed.
   Result<void> leave_to_later();
-  // The process ends because somebody wanted it to: that start does not count.
+  // Reports a deliberate stop, so that this start does not count as a failure of the trial.
   Result<void> tell_clean_end();
 
-  // Becomes the release that was chosen; returns only when that fails.
+  // Replaces this process with the starter, which runs the chosen release. Returns only on failure.
   Error start_again() const;
 
  private:
@@ -68,13 +74,14 @@ class Installation {
   mutable std::mutex mutex_;
 };
 
-// What is kept in this data directory; nothing kept, or nothing that can be read, is a Choice
-// without any.
+// Reads the Choice file of a data directory. Returns an empty Choice if the file is missing or
+// unreadable.
 Choice read_choice(const sys::Path& file);
 Result<void> write_choice(const sys::Path& file, const Choice& choice);
 
-// Whether the program would start with these arguments; false: `other` would not either. Errors:
-// invalid_argument, with its words: only `other` would.
+// Returns true if `program` would start with these arguments, and false if neither it nor `other`
+// would. If only `other` would start, it fails with `invalid_argument` and the error message of
+// `program`.
 Result<bool> check_start(const sys::Path& program, const sys::Path& other,
                          const std::vector<std::string>& arguments);
 std::string boot_of_host();

@@ -16,13 +16,15 @@ namespace {
 using json::Value;
 using Figure = std::uint64_t Window::*;
 
-// Three nodes, two figures, four looks: less than one upgrade in fifty is taken back for nothing.
+// An upgrade makes up to 24 tests: three nodes, reads and writes, and four comparisons each. This
+// significance level keeps false rollbacks below one in fifty upgrades.
 constexpr double slower_chance = 0.02 / 24;
 constexpr double as_good_chance = 0.05;
-// What two processes of one release may differ by.
+// Two processes of the same release may differ by this factor, so a smaller slowdown is ignored.
 constexpr double slower_from = 1.2;
 const double as_good_by = std::log(1.25);
-// In each of the latest windows, since a process may take much for a moment.
+// A leak needs this factor in each of the last `leaking_windows` windows, because a process may use
+// much memory for a moment.
 constexpr double leaking_from = 2;
 constexpr std::ptrdiff_t leaking_windows = 3;
 
@@ -33,8 +35,8 @@ double median(std::vector<double> values) {
   return (*middle + *std::max_element(values.begin(), middle)) / 2;
 }
 
-// How much longer than the others the node took in that window, as a logarithm. Load slows down
-// those that follow more than the one that leads.
+// Returns the logarithm of the ratio between the node's latency and the other nodes' median in the
+// same window. Leaders are excluded, because load slows followers down more than the leader.
 std::optional<double> beside_others(const Window& window,
                                     const std::vector<std::vector<Window>>& others, Figure figure) {
   std::vector<double> theirs;
@@ -84,14 +86,17 @@ Judgement compare_speeds(const std::vector<Window>& node,
       judgement.verdict = Verdict::slower;
       break;
     }
+    // The node counts as good only if it is significantly faster than the old latencies plus 25%.
     if (rank_chance(series->after, moved(series->before, as_good_by)) > as_good_chance)
       judgement.verdict = Verdict::unclear;
   }
   return judgement;
 }
 
-// A process starts small and grows for half an hour, so that a healthy one may take several times
-// what the others do, or what it did before. What any of them was seen to need is no leak.
+// Returns the node's recent memory use relative to the highest use of any other node or of its own
+// old release, or 0 if unknown. A process starts small and grows for half an hour. A healthy node
+// may therefore use several times as much as another at the same moment, so only the peak is a fair
+// limit.
 double compare_memory(const std::vector<Window>& node,
                       const std::vector<std::vector<Window>>& others, const std::string& release) {
   std::uint64_t needed = 0;
@@ -153,7 +158,8 @@ Window window_of(const Value& value) {
           json::flag_at(value, "leads"),     json::number_at(value, "memory_kib")};
 }
 
-// Wilcoxon's rank sum test, by the normal distribution: from a dozen values on it is close.
+// This is the Wilcoxon rank-sum test with the normal approximation, which is accurate from about a
+// dozen values on.
 double rank_chance(const std::vector<double>& before, const std::vector<double>& after) {
   double above = 0;
   for (const double later : after)

@@ -1,6 +1,7 @@
-// Whether a node answers more slowly with another release than it did with the last, or takes more
-// and more memory. Hosts differ, and so does what they do beside it, hence a node is compared with
-// the others at the same time, and that with how it was before. Pure.
+// Decides whether a node has become slower with a new release, or is leaking memory. Hosts differ
+// in speed and in their other load. A node's latency is therefore taken relative to the other nodes
+// at the same time, and that ratio is compared before and after the switch. These functions do no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,46 +13,55 @@
 
 namespace mainstay::upgrade {
 
-// What a node's own probes took within a while; all nodes begin theirs at the same time.
+// The measurements of one node's own probes in one time window. The windows start at the same times
+// on all nodes.
 struct Window {
   std::uint64_t number = 0;
   std::string release;
-  std::uint64_t read_us = 0, write_us = 0;  // medians
-  bool leads = false;            // such a node answers sooner: its times are not compared
-  std::uint64_t memory_kib = 0;  // at the end, without pages of files; 0: not measured
+  std::uint64_t read_us = 0, write_us = 0;  // The median latencies, in microseconds.
+  // True if the node was the leader. A leader responds faster, so its latencies are not compared.
+  bool leads = false;
+  // The memory in use at the end of the window, without file-backed pages. It is 0 if not measured.
+  std::uint64_t memory_kib = 0;
 
   bool operator==(const Window&) const = default;
 };
 json::Value to_value(const Window& window);
 Window window_of(const json::Value& value);
 
-// A node is compared when it has so many, and again with each so many more.
+// A node is first compared when it has this many windows, and again after each further group of
+// this size.
 inline constexpr std::size_t windows_needed = 12;
 inline constexpr std::size_t windows_kept = 5 * windows_needed;
-inline constexpr Millis window_min{1'000};  // a shorter one says nothing
+inline constexpr Millis window_min{1'000};  // A shorter window is not meaningful.
 
 enum class Verdict : std::uint8_t {
-  unknown,       // not enough windows yet
-  incomparable,  // it led all the time, or was not measured before
+  unknown,       // There are not enough windows yet.
+  incomparable,  // The node was always the leader, or was not measured with the old release.
   as_good,
   slower,
-  unclear,  // whether it is slower
+  unclear,  // The node may be slower, but the result is inconclusive.
   leaking,
 };
 std::string_view to_string(Verdict verdict);
 
 struct Judgement {
   Verdict verdict = Verdict::unknown;
-  double reads = 1, writes = 1;  // how many times as long they take
-  double memory = 0;             // how many times that of the others; 0: not measured
-  std::string why = {};          // the node "is slower: …", and the like; "": it may go on
+  double reads = 1, writes = 1;  // The factors by which the latencies have grown.
+  // The node's memory use relative to the highest use of the other nodes or of its old release. It
+  // is 0 if not measured.
+  double memory = 0;
+  // The reason as a phrase about the node, such as "is slower: …". It is empty if the upgrade may
+  // continue.
+  std::string why = {};
 };
 
-// `others`: the windows of each other node.
+// Judges a node that runs `release`, from its windows. `others` has the windows of each other node.
 Judgement judge(const std::vector<Window>& node, const std::vector<std::vector<Window>>& others,
                 const std::string& release);
 
-// The chance that values like `before` rank as high among them as `after` does.
+// Returns the one-sided p-value for the hypothesis that the values in `after` tend to be larger
+// than those in `before`.
 double rank_chance(const std::vector<double>& before, const std::vector<double>& after);
 
 }  // namespace mainstay::upgrade

@@ -1,4 +1,4 @@
-// What an operator must know before the nodes return to an older release.
+// The warnings that an operator must see before the nodes return to an older release.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace mainstay::upgrade {
 
-// The warnings about a change from one release to another. `peer_version` is the cluster version of
-// the other region, or 0 if there is none.
+// Returns the warnings about a change from release `from` to release `to`. `peer_version` is the
+// cluster version of the other region, or 0 if there is none.
 std::vector<cluster::CodedText> older_release_warnings(const std::string& from,
                                                        const std::string& to,
                                                        record::ClusterVersion peer_version = 0);

@@ -12,20 +12,22 @@ namespace mainstay::upgrade {
 
 namespace {
 
-// The first release whose nodes know of upgrades.
+// The first release that supports rolling upgrades.
 constexpr const char* first_to_know = "0.5.1";
-// A node that has not said it by then does not hear the question.
+// The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
-// A node that is neither surely slower nor surely as good is watched so many times as long.
+// If the latency comparison is inconclusive, a node is monitored for up to this many periods.
 constexpr int looks_max = 4;
-// Longer than a trial may take (releases.hpp), and than a node needs that computes its records
-// anew.
+// The time limit for one node's switch. It exceeds the time limit of a trial (releases.hpp), and
+// the time that a node needs to rebuild its records.
 constexpr Millis step_max{180'000};
 constexpr Millis rehearses_max{3'600'000};
-// A longer wait for a node's snapshot first raises the alert, and then ends the upgrade.
+// A wait for a node's snapshot raises an alert after the first time, and ends the upgrade after the
+// second.
 constexpr Millis snapshot_alert_after{15 * 60'000}, snapshot_wait_max{2 * 3'600'000};
 constexpr const char* snapshot_wait = "waiting for the snapshot that a rollback would need on ";
-// Nobody is told of it for ever that one was taken back.
+// An upgrade that is not finalized raises an alert after `soaks_max`. A rollback is reported only
+// for the period `told_for`.
 constexpr Millis soaks_max{7 * 24 * 3'600'000}, told_for{24 * 3'600'000};
 
 const Host* find_host(const Facts& facts, std::uint64_t node) {
@@ -43,6 +45,7 @@ std::string named(std::uint64_t node) {
   return "node " + std::to_string(node);
 }
 
+// Returns the plan in another state.
 Plan with(Plan plan, State state, std::uint64_t now, std::string why,
           Plan::Cause cause = Plan::Cause::other) {
   if (plan.state == State::rehearsing && (state == State::returning || state == State::ended))
@@ -64,14 +67,16 @@ bool serves(const Facts& facts, std::uint64_t node) {
   return host != nullptr && host->ready_since != 0 && !has(facts.silent, node);
 }
 
-// True if every voter that can be expected back serves again, as the next upgrade requires.
+// Returns true if every voter that can be expected to return is serving again, as the next upgrade
+// requires.
 bool has_recovered(const Facts& facts) {
   return std::all_of(facts.voters.begin(), facts.voters.end(), [&facts](std::uint64_t node) {
     return serves(facts, node) || has(facts.lost, node) || has(facts.unready, node);
   });
 }
 
-// A majority serves while the node is away; or the node does not serve anyway.
+// Returns true if the node is safe to stop. That holds if a quorum keeps serving without it, or if
+// it is not serving anyway.
 bool can_spare(const Plan& plan, const Facts& facts, std::uint64_t node) {
   if (plan.accept_gap || !serves(facts, node)) return true;
   if (has(facts.needed, node)) return false;
@@ -85,8 +90,8 @@ bool waits_for_snapshot(const Plan& plan) {
   return plan.cause == Plan::Cause::snapshot;
 }
 
-// A node that has yet to move, and cannot. One with a problem comes before one that is still
-// creating its snapshot.
+// Returns a node that still has to switch but cannot yet, or null. A node with a problem takes
+// precedence over a node that is still creating its snapshot.
 const Host* find_unprepared(const Plan& plan, const Facts& facts) {
   const Host* preparing = nullptr;
   for (const Host& host : facts.hosts) {
@@ -97,7 +102,7 @@ const Host* find_unprepared(const Plan& plan, const Facts& facts) {
   return preparing;
 }
 
-// Why the node has not switched to the new release.
+// Returns the reason why the node has not switched to the new release.
 std::string why_not_moved(std::uint64_t node, const Host* host) {
   if (host != nullptr && !host->problem.empty()) return named(node) + ": " + host->problem;
   if (host != nullptr && host->preparing)
@@ -107,7 +112,8 @@ std::string why_not_moved(std::uint64_t node, const Host* host) {
   return named(node) + " did not become ready with the new release";
 }
 
-// Copying a large store can take longer than a node may take for its step.
+// Waits for a node's snapshot, or gives up if the node has a problem. This wait has its own time
+// limit, because copying a large store can take longer than `step_max`.
 std::optional<Plan> await_node(const Plan& plan, const Host& host, std::uint64_t now) {
   if (plan.paused) return std::nullopt;
   const bool waits = waits_for_snapshot(plan);
@@ -133,7 +139,7 @@ std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_
   return further;
 }
 
-// Why the nodes on the new release must not go on with it; "": nothing is wrong.
+// Returns the reason why the nodes on the new release must roll back, or "" if there is none.
 std::string fault(const Plan& plan, const Facts& facts) {
   if (!facts.hashes_agree) return "the nodes' records have diverged";
   for (const Host& host : facts.hosts)
@@ -167,7 +173,7 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
     return with(plan, State::ended, now,
                 named(node) + " timed out during its rehearsal (a trial run of the new release)");
   }
-  // How the nodes do before it.
+  // Measures the nodes with the old release for one period, as a baseline.
   if (plan.window() != Millis{} && !waits_for_snapshot(plan) && !is_over(plan, plan.watch, now))
     return std::nullopt;
   if (version_needed_by(plan.to, facts)) return with(plan, State::lowering, now, "");
@@ -175,7 +181,7 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
   return next_node(plan, facts, now);
 }
 
-// How long it may take, the node knows.
+// This state has no timeout here, because the rehearsing node enforces its own.
 std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t now) {
   const std::uint64_t node = plan.order[plan.moved];
   if (!has(facts.voters, node))
@@ -197,7 +203,7 @@ std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t
   return with(plan, State::ended, now, named(node) + ": " + host->problem);
 }
 
-// Neither surely slower nor surely as good: people decide.
+// Pauses the upgrade after an inconclusive comparison, so that an operator can decide.
 std::optional<Plan> held(const Plan& plan, std::uint64_t node, const Judgement& judgement,
                          std::uint64_t now) {
   Plan waits = with(plan, State::moving, now, named(node) + " " + judgement.why);
@@ -241,7 +247,7 @@ std::optional<Plan> soak(const Plan& plan, const Facts& facts, std::uint64_t now
   return with(plan, State::returning, now, std::move(why));
 }
 
-// The cluster writes what the release can write once every member knows it.
+// The upgrade ends when the cluster version has reached the highest one that every member supports.
 std::optional<Plan> finalize(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (facts.version_max != 0 && facts.version >= facts.version_max)
     return with(plan, State::ended, now, "");
@@ -250,8 +256,8 @@ std::optional<Plan> finalize(const Plan& plan, const Facts& facts, std::uint64_t
               "the upgrade cannot be finalized until every node responds");
 }
 
-// One after the other, the last one that was moved first. A node that is silent, or cannot go back,
-// holds nobody up: it finds the plan when it can.
+// Rolls the nodes back one at a time, in reverse order. A node that does not respond or cannot roll
+// back does not block the others. It follows the plan later, when it can.
 std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (plan.moved < plan.order.size()) {
     const std::uint64_t node = plan.order[plan.moved];
@@ -263,7 +269,8 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
     if (!has_recovered(facts) && !is_over(plan, step_max, now)) return std::nullopt;
     return with(plan, State::ended, now, plan.why, plan.cause);
   }
-  // Not for ever: the release that it leaves may be why the others do not serve.
+  // This wait is limited, because the release that is being rolled back may be the reason why other
+  // nodes do not serve.
   if (!can_spare(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
     return std::nullopt;
   Plan further = with(plan, State::returning, now, plan.why, plan.cause);
@@ -396,7 +403,8 @@ Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leade
                     (unfinalized_version(std::nullopt, facts)
                          ? ". To raise the cluster version, run `mainstay upgrade finalize`"
                          : ""));
-  // An earlier release has served here, and need not know what a later one has added.
+  // A downgrade gets no rehearsal or shadow reads. The older release has already served here, and
+  // need not support what a later one added.
   const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
   plan.rehearse = is_later && !wish.skip_rehearsal;
   plan.shadow_reads = is_later && !wish.skip_shadow_reads;
@@ -414,7 +422,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
       if (plan.state == State::returning)
         return fail(Errc::conflict,
                     "cannot pause or resume a rollback. Reason for the rollback: " + plan.why);
-      // Who lets a node go on that was neither slower nor as good goes by its faults alone.
+      // Resuming after an inconclusive comparison turns the comparison off. Only faults can then
+      // cause a rollback.
       if (ask == Ask::resume && plan.paused && !plan.why.empty() && !waits_for_snapshot(plan))
         plan.compare = false;
       if (ask == Ask::resume) plan = with(plan, plan.state, plan.since, "");

@@ -1,4 +1,5 @@
-// The rows that an upgrade consists of.
+// Converts an upgrade's Plan and each node's Host status (see plan.hpp) to and from their JSON
+// rows.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -18,7 +19,7 @@ using json::Value;
 constexpr std::array<std::string_view, 8> state_names{
     "checking", "rehearsing", "lowering", "moving", "soaking", "finalizing", "returning", "ended"};
 
-// Rows have times as texts; 0: none.
+// Rows store times as text. The time 0 is stored as null.
 Value time_value(std::uint64_t millis) {
   return millis == 0 ? Value{} : Value::string(time_text(WallTime{Millis{millis}}));
 }
@@ -93,7 +94,7 @@ Result<Plan> plan_of(const Value& value) {
   plan.accept_loss = in.boolean("accept_loss");
   plan.since = millis_at(value, "since");
   plan.why = in.text("why");
-  // Releases up to 0.6.0 store only these words.
+  // Releases up to 0.6.0 store no `cause`, so it is also derived from the text of `why`.
   const std::string cause = in.text("cause");
   if (cause == "snapshot" || plan.why.starts_with("waiting for the snapshot that a rollback"))
     plan.cause = Plan::Cause::snapshot;

@@ -69,7 +69,7 @@ std::optional<ReleaseFigures> figures_of(const Host& host, const std::string& re
   std::vector<Window> windows = host.windows;
   std::erase_if(windows, [&release](const Window& window) { return window.release != release; });
   if (windows.empty()) return std::nullopt;
-  // A leader answers sooner, so those measurements count only if there are no others.
+  // A leader responds faster, so its measurements are used only if there are no others.
   const auto leads = [](const Window& window) { return window.leads; };
   if (!std::all_of(windows.begin(), windows.end(), leads)) std::erase_if(windows, leads);
   return ReleaseFigures{median_figure(windows, &Window::read_us),
@@ -77,7 +77,7 @@ std::optional<ReleaseFigures> figures_of(const Host& host, const std::string& re
                         median_figure(windows, &Window::memory_kib), windows.size()};
 }
 
-// The plan stops waiting for such a node after a while, so this also applies when it has ended.
+// A rollback stops waiting for such a node after a while, so a plan that has ended is checked too.
 std::vector<CodedText> blocked_rollbacks(const Plan& plan, const std::vector<Host>& hosts) {
   std::vector<CodedText> blocked;
   for (const Host& host : hosts)

@@ -13,7 +13,7 @@ namespace {
 
 using json::Value;
 
-// Up to the first sign that belongs to no number.
+// Parses the dot-separated numbers, up to the first other character.
 std::vector<std::uint64_t> numbers_of(const std::string& release) {
   std::vector<std::uint64_t> numbers{0};
   for (const char c : release) {

@@ -1,5 +1,6 @@
-// Which release of the daemon a node runs. Releases lie side by side on its host, each in a folder
-// of its own; a file in the node's data directory says which one starts. Pure, but for installed().
+// Decides which release of the daemon a node runs. Releases are installed side by side, each in its
+// own directory. A file in the node's data directory records which one starts. A release can run on
+// trial, and is rolled back automatically if it fails. Only installed() does I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +15,37 @@
 
 namespace mainstay::upgrade {
 
-// By their numbers: 0.5.10 is newer than 0.5.9.
+// Compares releases numerically, so that 0.5.9 is older than 0.5.10.
 bool is_older(const std::string& release, const std::string& than);
 
-// The newest version of the cluster that the release knows, as far as this one does.
+// Returns the highest cluster version that `release` supports. For a release newer than this
+// program, it returns this program's highest version.
 record::ClusterVersion version_known_by(const std::string& release);
 
-// The folders of `directory` that hold a daemon, the oldest first. None: there is no such
-// directory.
+// Returns the names of the subdirectories that contain a daemon, oldest release first. The list is
+// empty if `directory` does not exist.
 std::vector<std::string> installed(const sys::Path& directory);
 sys::Path program_of(const sys::Path& directory, const std::string& release);
 
-// A release that a node tries must be ready so soon, at its first start.
+// A release on trial must become ready within this time at its first start.
 inline constexpr Millis trial_ready_max{45'000};
-// One that was ready is given up when it has ended by itself so often.
+// A trial that has been ready is abandoned when it has exited unexpectedly more often than this.
 inline constexpr std::uint64_t trial_ends_max = 2;
 
-// The file `release.json` in the data directory.
+// The contents of the file `release.json` in the data directory.
 struct Choice {
-  std::string settled = {};           // "": the newest that is installed
-  std::string trial = {};             // "": none
-  std::uint64_t starts = 0;           // of the trial, but for those that somebody ended
-  bool ready = false;                 // the trial has been
-  std::uint64_t applied = 0;          // the last entry of the log that was, before the trial
-  std::string boot = {};              // of the host, at the trial's last start
-  std::string failed = {}, why = {};  // the last trial that was taken back
-  // The records are to be computed anew, from no later entry: a trial had them. 0: they are right.
+  // The permanent release. If empty, the newest installed release is used.
+  std::string settled = {};
+  std::string trial = {};  // The release on trial, if any.
+  // How often the trial has started, not counting runs that were stopped deliberately.
+  std::uint64_t starts = 0;
+  bool ready = false;         // True if the trial has become ready at least once.
+  std::uint64_t applied = 0;  // The index of the last log entry that was applied before the trial.
+  std::string boot = {};      // The host's boot ID at the trial's last start.
+  // The last release whose trial was rolled back, and the reason.
+  std::string failed = {}, why = {};
+  // If this is not 0, an abandoned trial may have written wrong records. They must then be rebuilt
+  // from a state at or before this log index.
   std::uint64_t recompute = 0;
 
   bool operator==(const Choice&) const = default;
@@ -52,8 +58,9 @@ void begin_trial(Choice& choice, const std::string& release, std::uint64_t appli
 void end_trial(Choice& choice);
 void take_back(Choice& choice, const std::string& why);
 
-// The release to start now, and what is to be kept of it. A trial counts this start, unless the
-// host was started anew, which is no fault of the release. REQUIRES: some are installed.
+// Returns the release to start, and updates `choice`, which the caller must save. Each start of a
+// trial is counted. A run that ended with a reboot of the host is not, because that is not the
+// release's fault. `installed` must not be empty.
 std::string next_start(Choice& choice, const std::vector<std::string>& installed,
                        const std::string& boot);
 

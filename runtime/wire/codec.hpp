@@ -1,6 +1,9 @@
-// Bytes of everything durable. Schema: schemas/log.capnp and schemas/record.capnp. Encoding the
-// same value gives the same bytes; decoders take any bytes and answer `corrupt` for what is not
-// theirs. Values of unknown newer kinds answer `wrong_version`: stop, never skip.
+// Encodes and decodes everything that a node stores on disk. The schemas are schemas/log.capnp and
+// schemas/record.capnp.
+//
+// Encoding is deterministic. Decoders accept arbitrary bytes, and fail with `corrupt` if they are
+// invalid. They fail with `wrong_version` for a kind of value from a newer release. The caller must
+// then stop, and never skip the value.
 #pragma once
 
 #include <string>
@@ -13,20 +16,21 @@
 
 namespace mainstay::wire {
 
-// Log entry payloads. A LogBatch embeds encoded Batches as they came from the accepting nodes,
-// without re-encoding them.
+// The payloads of log entries. A LogBatch embeds the encoded Batches exactly as they came from the
+// nodes that accepted the writes.
 std::string encode(const record::Batch& batch);
-Result<record::Batch> decode_batch(Bytes bytes);  // values share `bytes`
+Result<record::Batch> decode_batch(Bytes bytes);  // The values in the result point into `bytes`.
 std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches);
 std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches,
                              const record::TimeProof& proof);
-Result<record::LogBatch> decode_log_batch(Bytes bytes);  // values share `bytes`
+// The values in the result point into `bytes`.
+Result<record::LogBatch> decode_log_batch(Bytes bytes);
 std::string encode(const record::VersionChange& change);
 Result<record::VersionChange> decode_version_change(std::string_view bytes);
 
-// Log store values.
+// The values in the log store.
 std::string encode(const consensus::Entry& entry);
-Result<consensus::Entry> decode_entry(Bytes bytes);  // payload shares `bytes`
+Result<consensus::Entry> decode_entry(Bytes bytes);  // The payload points into `bytes`.
 std::string encode(const consensus::HardState& state);
 Result<consensus::HardState> decode_hard_state(std::string_view bytes);
 std::string encode(const consensus::Membership& membership);
@@ -34,8 +38,9 @@ Result<consensus::Membership> decode_membership(std::string_view bytes);
 std::string encode(const consensus::SnapshotMeta& snapshot);
 Result<consensus::SnapshotMeta> decode_snapshot_meta(std::string_view bytes);
 
-// Record store values, tied to the `key` of their row (seal.hpp): under another one they are
-// corrupt. Decoders copy out of the database page; the values of a decoded row share that one copy.
+// The values in the record store. Each checksum covers the `key` of the value's row (see seal.hpp),
+// so decoding with another key fails with `corrupt`. A decoder makes one copy of the database
+// page's bytes, which all values of the decoded row share.
 std::string encode(const record::Record& record, std::string_view key = {});
 Result<record::Record> decode_record(std::string_view bytes, std::string_view key = {});
 std::string encode(const record::Operation& operation, std::string_view key = {});

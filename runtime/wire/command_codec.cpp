@@ -1,4 +1,6 @@
-// Batches of commands, as they travel and stand in the log. Schema: schemas/record.capnp.
+// Encodes and decodes batches of commands, for both the network and the log. The schema is
+// schemas/record.capnp. To "seal" a message is to add its checksum header (see seal.hpp). Each
+// *_words function returns an encoded size in Cap'n Proto words of 8 bytes.
 #include <algorithm>
 #include <type_traits>
 
@@ -13,11 +15,12 @@ namespace mainstay::wire {
 namespace {
 
 constexpr std::size_t batch_sealed_bytes_max = limits::frame_bytes_max;
-// Texts whose own limit depends on the state (values of dimensions) or is the proposer's alone: a
-// batch that was committed must be readable on every replica, so only its whole size bounds them.
+// The limit for texts that have no fixed limit of their own, such as the values of dimensions.
+// Their real limit depends on the state, or is checked only by the proposing node. Every replica
+// must be able to decode a committed batch, so only the batch's size limits them here.
 constexpr std::size_t any_text_bytes_max = batch_sealed_bytes_max;
 
-// --- conditions ---
+// --- Conditions ---
 
 std::size_t condition_words(const record::Condition& condition) {
   return words_of<schema::Condition> + condition.version_is_not.size() +
@@ -69,7 +72,7 @@ Result<record::Condition> read_condition(schema::Condition::Reader in, const Byt
   return condition;
 }
 
-// --- the parts of a command ---
+// --- The parts of a command ---
 
 std::size_t check_words(const record::RecordCheck& check) {
   return text_words(check.collection) + text_words(check.key) + condition_words(check.condition);
@@ -204,9 +207,9 @@ Result<record::Action> read_action(schema::Action::Reader in, const Bytes& messa
   return action;
 }
 
-// --- commands ---
+// --- Commands ---
 
-// Below its struct.
+// Returns the size of the command's texts and lists, without its own struct.
 std::size_t command_words(const record::Command& command) {
   return text_words(command.operation) + data_words(command.author.view()) +
          list_words<schema::RecordCheck>(command.checks, check_words) +
@@ -279,7 +282,7 @@ Result<record::Command> read_command(schema::SteppedCommand::Reader in, const By
   return command;
 }
 
-// --- batches ---
+// --- Batches ---
 
 template <class Schema, class Item>
 std::string seal_batch(const record::Batch& batch) {
@@ -299,9 +302,10 @@ std::string seal_without_steps(const record::Batch& batch) {
              : seal_batch<schema::Batch, schema::Command>(batch);
 }
 
-// The cluster version can be lowered while a command waits. The command must not run without its
-// ranges and steps, so it gets a condition that never holds. If it has run, its outcome is
-// repeated.
+// Encodes a batch in which some commands have range checks or steps. The cluster version may have
+// been lowered while such a command waited, and the older format cannot hold these fields. The
+// command must not run without them, so it gets a condition that never holds. If it has already
+// run, deduplication still returns its stored outcome.
 std::string seal_with_steps(const record::Batch& batch) {
   if (batch.version >= record::serial_turns_version)
     return seal_batch<schema::SteppedBatch, schema::SteppedCommand>(batch);

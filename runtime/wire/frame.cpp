@@ -1,4 +1,5 @@
-// Frames. Schema: schemas/peer.capnp; rules: docs/formats/frame.md.
+// Encodes and decodes the frames that nodes exchange. The schema is schemas/peer.capnp, and
+// docs/formats/frame.md describes the rules.
 #include "runtime/wire/frame.hpp"
 
 #include "runtime/base/limits.hpp"
@@ -10,12 +11,13 @@ namespace mainstay::wire {
 
 namespace {
 
-// A refusal that this release does not know is answered like one that may pass.
+// Parses the name of an error code. A code that this release does not know is treated as the
+// temporary error `unavailable`.
 Errc known_refusal(capnp::Text::Reader name) {
   return errc_of({name.begin(), name.size()}).value_or(Errc::unavailable);
 }
 
-// --- words each body takes below its pointer ---
+// --- The estimated size of each body, in Cap'n Proto words of 8 bytes ---
 
 std::size_t body_words(const Hello& hello) {
   return words_of<schema::Hello> + text_words(hello.release) + text_words(hello.peer_address) +
@@ -80,7 +82,7 @@ std::size_t body_words(const StatusReport& report) {
   return words_of<schema::StatusReport> + data_words(report.json.view());
 }
 
-// --- writing ---
+// --- Writing ---
 
 void write(schema::Frame::Body::Builder body, const Hello& hello) {
   auto out = body.initHello();
@@ -240,7 +242,7 @@ void write(schema::Frame::Body::Builder body, const StatusReport& report) {
   body.initStatusReport().setJson(data_of(report.json.view()));
 }
 
-// --- reading ---
+// --- Reading ---
 
 Result<Body> read(schema::Hello::Reader in) {
   Hello hello;
@@ -451,8 +453,8 @@ Result<Frame> read_frame(schema::Frame::Reader in, const Bytes& bytes) {
   Frame frame;
   frame.version = in.getVersion();
   const bool known = frame.version >= protocol_version_min && frame.version <= protocol_version_max;
-  // A hello says which versions its sender speaks, so it must be readable whatever the version of
-  // its frame.
+  // A Hello lists the versions that its sender supports, so it must be readable in a frame of any
+  // version.
   if (!known && in.getBody().which() != schema::Frame::Body::HELLO)
     return fail(Errc::wrong_version, "frame: protocol version " + std::to_string(frame.version) +
                                          " is not supported by this release (supported versions: " +

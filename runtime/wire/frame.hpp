@@ -1,6 +1,6 @@
-// The one thing that travels between nodes: a frame. Its envelope says who speaks to whom, in which
-// cluster and protocol version, and carries a checksum of the body. Schema: schemas/peer.capnp;
-// formats: docs/formats/frame.md.
+// Defines the frames that nodes exchange. All traffic between nodes consists of frames. A frame's
+// envelope has the sender, the receiver, the cluster, the protocol version and a checksum of the
+// body. The schema is schemas/peer.capnp, and docs/formats/frame.md describes the format.
 #pragma once
 
 #include <cstdint>
@@ -18,22 +18,24 @@
 
 namespace mainstay::wire {
 
-// Protocol versions this program speaks. A connection uses the highest version both sides know.
+// The protocol versions that this program supports. A connection uses the highest version that both
+// sides support.
 inline constexpr std::uint32_t protocol_version_min = 1;
 inline constexpr std::uint32_t protocol_version_max = 1;
 
-// First frame in each direction on a new connection, and again when it changes.
+// The first frame in each direction on a new connection. It is sent again when its contents change.
 struct Hello {
   std::uint32_t version_min = protocol_version_min;
   std::uint32_t version_max = protocol_version_max;
-  std::string release;  // "0.5.0"
-  // the node belongs to a formed cluster (ClusterId of the envelope is set)
+  std::string release;  // For example, "0.5.0".
+  // True if the node belongs to a formed cluster. The envelope's cluster ID is then set.
   bool formed = false;
-  std::string peer_address;  // as this node advertises itself
+  std::string peer_address;  // The address that this node advertises.
   std::string api_address;
-  // as far as this node knows: the other one may have missed who came since
+  // The membership that this node knows. The receiver may have missed recent changes.
   consensus::Membership membership;
-  record::ClusterVersion cluster_version_max = 1;  // the newest one that this node can apply
+  // The highest cluster version that this node supports.
+  record::ClusterVersion cluster_version_max = 1;
   // The node understands StatusReport and AdminRequest::Kind::end_drain.
   bool shares_status = false;
   std::string zone = {};  // Empty if the node has no zone label.
@@ -41,13 +43,14 @@ struct Hello {
   bool routes_actors = false;  // The node understands ActorCall and ActorReply.
 };
 
-// Forming a cluster from empty nodes (runtime/consensus/formation.hpp): the coordinator's offer.
+// The coordinator's offer to form a cluster from empty nodes (see runtime/consensus/formation.hpp).
 struct FormationOffer {
   ClusterId cluster;
   consensus::Membership initial;
 };
 
-// A node without a place asks the leader (through anyone) to be taken in as a learner.
+// Sent by a node that is not a member, to ask the leader to add it as a learner. It may be sent to
+// any node.
 struct JoinRequest {
   consensus::Member member;
 };
@@ -56,22 +59,23 @@ struct ConsensusMessages {
   std::vector<consensus::Message> messages;
 };
 
-// A batch of commands for the leader; the body is an encoded record::Batch. Answered by
-// ProposeReply with the same id.
+// Sends a batch of commands to the leader. `batch` is an encoded record::Batch. The response is a
+// ProposeReply with the same `id`.
 struct ProposeRequest {
   std::uint64_t id = 0;
   Bytes batch;
 };
 struct ProposeReply {
   std::uint64_t id = 0;
-  bool accepted = false;  // appended by the leader at (term, index): not yet committed
+  // True if the leader has appended the batch at `term` and `index`. It is not committed yet.
+  bool accepted = false;
   Errc refused = Errc::not_leader;
   std::uint64_t term = 0;
   std::uint64_t index = 0;
 };
 
-// A piece of a snapshot file. Answered by SnapshotChunk; `data` empty and `refused` set when the
-// source does not hold it any more.
+// Requests a part of a snapshot file. The response is a SnapshotChunk. If the source no longer has
+// the snapshot, the chunk has `refused` set and no data.
 struct SnapshotRequest {
   std::string id;
   std::uint64_t offset = 0;
@@ -85,14 +89,14 @@ struct SnapshotChunk {
   bool refused = false;
 };
 
-// State hash at an applied check entry.
+// The sender's state hash after it applied the check entry at `index`.
 struct StateHashReport {
   std::uint64_t index = 0;
   Hash128 hash{};
 };
 
-// Administration that only the leader can do, or a node itself (drain), forwarded by the node that
-// was asked.
+// An administrative request, forwarded by the node that received it. A drain request goes to the
+// affected node, and all others go to the leader.
 struct AdminRequest {
   enum class Kind : std::uint8_t {
     add_member = 0,
@@ -105,8 +109,10 @@ struct AdminRequest {
   };
   std::uint64_t id = 0;
   Kind kind = Kind::transfer;
-  consensus::Member member;            // add: whole; else: id (transfer: 0 is any)
-  record::ClusterVersion version = 0;  // set_version
+  // `add_member` uses all fields, and the other kinds use only the ID. For `transfer`, the ID 0
+  // means any node.
+  consensus::Member member;
+  record::ClusterVersion version = 0;  // Only for `set_version`.
 };
 struct AdminReply {
   std::uint64_t id = 0;
@@ -115,18 +121,20 @@ struct AdminReply {
   std::string message;
 };
 
-// The sender stops soon: connections and leadership go elsewhere.
+// Announces that the sender will stop soon, so that connections and leadership move to other nodes.
 struct GoAway {};
 
-// The sender's wall clock when it sent this, so that clocks which differ are noticed.
+// Carries the sender's wall-clock time, so that clock differences between nodes are detected.
 struct ClockReport {
   std::uint64_t wall_millis = 0;
-  // For the round-trip time (actors/peer_link/round_trip.hpp). Releases before 0.6.0 send 0.
+  // These two fields measure the round-trip time (actors/peer_link/round_trip.hpp). Releases before
+  // 0.6.0 send 0.
   std::uint64_t sent_micros = 0;
   std::uint64_t echo_micros = 0;
 };
 
-// A zone drill: the receiver drops its links to the nodes of other zones for this time.
+// Starts a zone drill. The receiver drops its links to the nodes of other zones for this many
+// seconds.
 struct Isolate {
   std::uint32_t seconds = 0;
 };
@@ -141,18 +149,19 @@ using Body =
                  ProposeReply, SnapshotRequest, SnapshotChunk, StateHashReport, AdminRequest,
                  AdminReply, GoAway, ClockReport, StatusReport, Isolate, ActorCall, ActorReply>;
 
-// False if the node that sent `peer` cannot decode this body, and would end the link.
+// Returns false if the node that sent the Hello `peer` cannot decode this body. Sending it would
+// make that node close the link.
 bool is_understood(const Body& body, const Hello& peer);
 
 struct Frame {
   std::uint32_t version = protocol_version_max;
-  ClusterId cluster;  // zero before formation
+  ClusterId cluster;  // Zero until the cluster has formed.
   GroupId group = first_group;
   NodeId from;
   Incarnation from_incarnation;
   BootId from_boot;
-  // none in the dialler's first Hello when it does not know the other's incarnation yet:
-  // to_incarnation is then zero
+  // The receiver. In the first Hello of the connecting node, `to_incarnation` is zero if that node
+  // does not know it yet.
   NodeId to;
   Incarnation to_incarnation;
   Body body;
@@ -160,8 +169,8 @@ struct Frame {
 
 std::string encode(const Frame& frame);
 
-// Any bytes are safe to give. Errors: corrupt (checksum, structure), wrong_version (outside our
-// window), too_large.
+// Decodes a frame from untrusted bytes. Fails with `corrupt` for a wrong checksum or structure,
+// with `wrong_version` for an unsupported protocol version, or with `too_large`.
 Result<Frame> decode_frame(Bytes bytes);
 
 }  // namespace mainstay::wire

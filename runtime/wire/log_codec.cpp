@@ -1,4 +1,4 @@
-// Values of the log store. Schema: schemas/log.capnp.
+// Encodes and decodes the values of the log store. The schema is schemas/log.capnp.
 #include "runtime/wire/log_codec.hpp"
 
 #include "runtime/base/limits.hpp"
@@ -8,7 +8,8 @@ namespace mainstay::wire {
 
 namespace {
 
-// Memberships, snapshot descriptions and hard states are small; entries carry a payload.
+// The size limit for memberships, snapshot descriptions and hard states. An entry also has a
+// payload.
 constexpr std::size_t small_bytes_max = 64 * limits::kib;
 constexpr std::size_t entry_bytes_max = limits::frame_bytes_max + small_bytes_max;
 

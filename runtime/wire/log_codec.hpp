@@ -1,5 +1,5 @@
-// Parts of log values that frames carry too. Only for the .cpp files of this folder (see
-// sealed_message.hpp).
+// Cap'n Proto conversions for the Raft values that appear both in the log store and in frames. Only
+// the .cpp files of this directory may include this header (see sealed_message.hpp).
 #pragma once
 
 #include "runtime/consensus/types.hpp"
@@ -8,7 +8,7 @@
 
 namespace mainstay::wire {
 
-// Words below the pointer, the struct itself included.
+// These functions return the encoded size in Cap'n Proto words, including the struct itself.
 std::size_t words_below(const consensus::Member& member);
 std::size_t words_below(const consensus::Membership& membership);
 std::size_t words_below(const consensus::Entry& entry);
@@ -19,7 +19,8 @@ void write_membership(schema::Membership::Builder out, const consensus::Membersh
 void write_entry(schema::Entry::Builder out, const consensus::Entry& entry);
 void write_snapshot(schema::SnapshotMeta::Builder out, const consensus::SnapshotMeta& snapshot);
 
-// Errors: corrupt, wrong_version (an enum value of a later release). Payloads share `message`.
+// These functions fail with `corrupt`, or with `wrong_version` for an enum value from a later
+// release. An entry's payload points into `message`.
 Result<consensus::Member> read_member(schema::Member::Reader in);
 Result<consensus::Membership> read_membership(schema::Membership::Reader in);
 Result<consensus::Entry> read_entry(schema::Entry::Reader in, const Bytes& message);

@@ -1,4 +1,5 @@
-// What commands and rows have in common. Only for the .cpp files of this folder.
+// Helpers for decimals and lists that the codecs of commands and of stored rows share. Only the
+// .cpp files of this directory may include this header.
 #pragma once
 
 #include "runtime/base/decimal.hpp"
@@ -14,7 +15,7 @@ inline void write_decimal(schema::Decimal::Builder out, const Decimal& value) {
   out.setScale(static_cast<std::uint8_t>(value.scale()));
 }
 
-// Errors: corrupt (more digits than a Decimal has).
+// Fails with `corrupt` if the number has more digits than a Decimal can hold.
 inline Result<Decimal> read_decimal(schema::Decimal::Reader in) {
   constexpr auto units_end = [] {
     Decimal::Units end = 1;
@@ -34,7 +35,8 @@ void write_list(typename capnp::List<Struct>::Builder out, const Items& items, W
   for (const auto& item : items) write(out[place++], item);
 }
 
-// `read` makes one item; at most `most` of them. Errors: corrupt, naming the list.
+// Converts each item of a list with `read`. Fails with `corrupt`, naming the list, if it has more
+// than `most` items.
 template <class Item, class List, class Read>
 Result<std::vector<Item>> read_list(const List& in, std::size_t most, const char* name, Read read) {
   if (in.size() > most) return too_many(in.size(), most, name);
@@ -47,7 +49,8 @@ Result<std::vector<Item>> read_list(const List& in, std::size_t most, const char
   return items;
 }
 
-// Words of a list of structs outside its struct: the tag, the items and what hangs below them.
+// Returns the size of a list of structs in Cap'n Proto words. It counts the list's tag word, the
+// structs, and the data that each struct points to, which `below` returns.
 template <class Schema, class Items, class Below>
 std::size_t list_words(const Items& items, Below below) {
   if (items.empty()) return 0;

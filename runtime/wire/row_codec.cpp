@@ -1,4 +1,4 @@
-// The rows of the record store. Schema: schemas/record.capnp.
+// Encodes and decodes the rows of the record store. The schema is schemas/record.capnp.
 #include "runtime/base/limits.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/refusal_note.hpp"
@@ -9,19 +9,21 @@ namespace mainstay::wire {
 
 namespace {
 
-// A row holds one value and a few short fields, or a transaction's list of changes.
+// A row holds either one value and a few short fields, or a transaction's list of changes.
 constexpr std::size_t row_bytes_max = limits::record_value_bytes_max + 4 * limits::kib;
 static_assert(limits::record_value_bytes_max + 2 * record::author_bytes_max < row_bytes_max);
 constexpr std::size_t change_bytes_max =
     64 + limits::collection_name_bytes_max + limits::record_key_bytes_max;
 static_assert(limits::transaction_actions_max * change_bytes_max < row_bytes_max);
-// A dropped index keeps its state until its rows are gone, so there can be more than are declared.
+// A dropped index keeps its state until its rows are deleted, so there can be more states than
+// declared indexes.
 constexpr std::size_t collection_indexes_max = 16 * limits::indexes_max;
 
-// Every row is read from a copy: it aligns the message and outlives the database page.
+// Decodes a row from a copy of its bytes. The copy is aligned, and outlives the database page.
 template <class Schema, class Row, class Read>
 Result<Row> decode_row(SealKind kind, std::string_view bytes, std::string_view key, Read read) {
   std::string copy{bytes};
+  // This undoes the encoder's tie(), so the checksum matches only for the right key.
   tie(copy, key);
   const Bytes message{std::move(copy)};
   return decode_sealed<Schema, Row>(
@@ -36,7 +38,7 @@ std::string encode_row(SealKind kind, std::size_t words, std::string_view key, F
   return sealed;
 }
 
-// --- records ---
+// --- Records ---
 
 Result<record::Record> read_record(schema::AuthoredRecord::Reader in, const Bytes& message) {
   record::Record row;
@@ -53,7 +55,7 @@ Result<record::Record> read_record(schema::AuthoredRecord::Reader in, const Byte
   return row;
 }
 
-// All but the author.
+// Writes all fields except the author.
 template <class Builder>
 void write_stored_version(Builder out, const record::Record& row) {
   out.setVersion(row.version);
@@ -66,9 +68,10 @@ void write_stored_version(Builder out, const record::Record& row) {
   if (!row.value.empty()) out.setValue(data_of(row.value.view()));
 }
 
-// --- operations ---
+// --- Outcomes of operations ---
 
-// A refusal this release does not know means that it cannot repeat the answer: stop.
+// Parses a stored error code. An unknown code is an error, because this release could not repeat
+// the original response.
 Result<std::optional<Errc>> read_refusal(capnp::Text::Reader name) {
   if (name.size() == 0) return std::optional<Errc>{};
   const std::optional<Errc> code = errc_of({name.begin(), name.size()});
@@ -119,7 +122,7 @@ Result<record::Operation> read_operation(schema::NotedOperation::Reader in, cons
   return row;
 }
 
-// All but the text of a refusal.
+// Writes all fields except the text of a rejection.
 template <class Builder>
 void write_operation(Builder out, const record::Operation& row) {
   const record::Outcome& outcome = row.outcome;
@@ -140,7 +143,7 @@ void write_operation(Builder out, const record::Operation& row) {
   out.setFoundVersion(outcome.found_version);
 }
 
-// --- the timeline ---
+// --- Commits ---
 
 Result<record::ChangeKind> read_kind(schema::ChangeKind kind) {
   if (kind > schema::ChangeKind::REMOVE)
@@ -184,7 +187,7 @@ Result<record::Commit> read_commit(schema::Commit::Reader in, const Bytes&) {
   return row;
 }
 
-// --- collections, balances, counters ---
+// --- Collections, balances and counters ---
 
 Result<record::IndexState> read_index(schema::IndexState::Reader in) {
   record::IndexState index;

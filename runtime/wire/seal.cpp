@@ -97,7 +97,7 @@ Result<void> check_seal(SealKind kind, std::string_view sealed, std::size_t byte
   if (!MUTANT(crc_not_checked) && get_little_endian(sealed, 0, 4) != crc32c(sealed.substr(4)))
     return corrupt(kind, "the checksum does not match");
   const std::uint32_t format = format_of(sealed);
-  // The apply step refuses a batch that is for another version.
+  // A batch's format is its cluster version. That is checked later, when the batch is applied.
   if (format != seal_format && (kind != SealKind::batch || format == 0))
     return fail(Errc::wrong_version, std::string{to_string(kind)} + ": format " +
                                          std::to_string(format) +

@@ -1,15 +1,15 @@
-// The seal in front of every durable value and every frame: 8 bytes that say what follows and
-// whether it is whole.
+// A seal is the 8-byte header in front of every stored value and every frame. It identifies the
+// type of the data and holds its checksum.
 //
-//   offset  bytes  what
+//   offset  bytes  content
 //   0       4      CRC32C of everything from offset 4 on, little endian
 //   4       2      kind (SealKind), little endian
-//   6       2      format, little endian: 1; of a batch the version of the cluster that it is for
+//   6       2      format, little endian: 1, or for a batch its cluster version
 //   8       ...    one Cap'n Proto message of exactly one segment, with its segment table
 //
-// The message starts at a multiple of 8 bytes, so that sealed bytes in aligned memory, also those
-// nested in another message, are read in place. Pure functions, any thread. docs/formats/frame.md
-// has the same grammar.
+// The message starts at a multiple of 8 bytes. Sealed data in aligned memory can therefore be read
+// in place, even if it is nested in another message. Any thread may call these functions.
+// docs/formats/frame.md describes the same layout.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@
 
 namespace mainstay::wire {
 
-// What is sealed. Numbers are never used again.
+// The type of the sealed data. A number must never be reused.
 enum class SealKind : std::uint16_t {
   frame = 1,
   batch = 2,
@@ -45,23 +45,26 @@ inline constexpr std::uint16_t seal_format = 1;
 
 std::string_view to_string(SealKind kind);
 
-// Writes the seal into the first 8 bytes of `sealed`, whose message stands behind them already.
+// Writes the seal into the first 8 bytes of `sealed`. The message must already follow these bytes.
 void close_seal(SealKind kind, std::string& sealed, std::uint16_t format = seal_format);
-// REQUIRES: check_seal() was good.
+// Returns the seal's format field. check_seal() must have succeeded.
 std::uint16_t format_of(std::string_view sealed);
 
-// Rows of a table are tied to their keys, which have no checksum of their own: kind and format are
-// combined (exclusive or) with the CRC32C of the key. Tying again unties. Does nothing to what is
+// Binds a row's seal to its key, which has no checksum of its own. It XORs the kind and format
+// fields with the CRC32C of the key, so a second call undoes the first. Does nothing if `sealed` is
 // too short for a seal.
 void tie(std::string& sealed, std::string_view key);
-// Whether the seal in front of a row was tied to this key. Reads those 8 bytes only.
+// Returns true if the row's seal was bound to this key by tie(). It reads only the 8 bytes of the
+// seal.
 bool is_tied(std::string_view sealed, std::string_view key);
 
-// Checks the seal. REQUIRES nothing of the bytes. Errors: corrupt (too short, checksum, another
-// kind), wrong_version (a newer format), too_large (more than `bytes_max`).
+// Verifies the seal of arbitrary bytes. Fails with `corrupt` if they are too short, or have a wrong
+// checksum or another kind. Fails with `wrong_version` for a newer format, and with `too_large` for
+// more than `bytes_max` bytes.
 Result<void> check_seal(SealKind kind, std::string_view sealed, std::size_t bytes_max);
 
-// The same bytes at an address that Cap'n Proto can read in place: `bytes` itself, or a copy.
+// Returns `bytes` itself if it is aligned so that Cap'n Proto can read it in place, and otherwise
+// an aligned copy.
 Bytes aligned(Bytes bytes);
 
 }  // namespace mainstay::wire

@@ -18,8 +18,8 @@ kj::ArrayPtr<capnp::word> StringBuilder::allocateSegment(unsigned minimum) {
 std::size_t StringBuilder::words_needed() {
   std::size_t words = 0;
   for (const auto& segment : getSegmentsForOutput()) words += segment.size();
-  // Overflow wastes the end of the first segment, and pointers between segments take words that one
-  // segment does not need.
+  // The sum is enough for a single segment. The unused end of the first segment is not counted, and
+  // pointers between segments take extra words that a single segment does not need.
   return words + 1;
 }
 
@@ -28,7 +28,8 @@ std::string StringBuilder::seal(SealKind kind) {
   ASSERT(fits() && segments.size() == 1);
   const std::size_t words = segments[0].size();
   bytes_.resize(message_offset + words * sizeof(capnp::word));
-  const auto count = static_cast<std::uint32_t>(words);  // the number of segments less one stays 0
+  // The segment table holds the number of segments minus one, which stays 0, and then this size.
+  const auto count = static_cast<std::uint32_t>(words);
   for (unsigned i = 0; i < 4; ++i)
     bytes_[seal_bytes + 4 + i] = static_cast<char>(count >> (8 * i) & 0xffu);
   close_seal(kind, bytes_);
@@ -74,7 +75,8 @@ Failure too_many(std::size_t items, std::size_t most, const char* list) {
 }
 
 capnp::Text::Reader refusal_name(Errc code) {
-  // Names come from a table of string literals, so they end in a zero byte as Cap'n Proto wants it.
+  // The names are string literals, so they have the terminating zero byte that Cap'n Proto
+  // requires.
   return capnp::Text::Reader{to_string(code).data(), to_string(code).size()};
 }
 

@@ -1,5 +1,7 @@
-// Cap'n Proto messages behind a seal: the one place where messages are built and opened, and where
-// kj exceptions end. Only for the .cpp files of this folder: nobody else may see capnp.
+// Builds and opens Cap'n Proto messages that are preceded by a seal (the checksum header in
+// seal.hpp). All messages pass through here, and kj exceptions are converted to errors here. Only
+// the .cpp files of this directory may include this header, so that no other code depends on Cap'n
+// Proto.
 #pragma once
 
 #include <string>
@@ -16,14 +18,14 @@
 
 namespace mainstay::wire {
 
-// Behind the seal: the segment table of a message with one segment.
+// The size of the segment table that follows the seal, for a message with one segment.
 inline constexpr std::size_t segment_table_bytes = 8;
 inline constexpr std::size_t message_offset = seal_bytes + segment_table_bytes;
 
-// Words of a struct's own data and pointers.
+// The size of a struct's own data and pointers, in words of 8 bytes.
 template <class Schema>
 constexpr std::size_t words_of = capnp::_::structSize<Schema>().total();
-// Words that a text or data field takes outside its struct.
+// These functions return the words that a text or data field takes outside its struct.
 constexpr std::size_t text_words(std::string_view text) {
   return text.size() / 8 + 1;
 }
@@ -31,9 +33,9 @@ constexpr std::size_t data_words(std::string_view data) {
   return (data.size() + 7) / 8;
 }
 
-// Builds a message in the memory of the string that is returned in the end. When the room given at
-// first is too small, the rest goes to throw-away segments and the caller starts again with
-// words_needed(): the bytes never depend on the guess.
+// Builds a message directly in the string that seal() returns. If the initial size is too small,
+// the rest goes into temporary segments, and the caller must start again with words_needed(). The
+// resulting bytes therefore never depend on the size estimate.
 class StringBuilder final : public capnp::MessageBuilder {
  public:
   explicit StringBuilder(std::size_t words)
@@ -43,7 +45,7 @@ class StringBuilder final : public capnp::MessageBuilder {
 
   bool fits() { return overflow_.empty(); }
   std::size_t words_needed();
-  // The finished bytes. REQUIRES: fits(). The builder must not be used afterwards.
+  // Returns the finished bytes. fits() must be true, and the builder must not be used afterwards.
   std::string seal(SealKind kind);
 
  private:
@@ -53,8 +55,8 @@ class StringBuilder final : public capnp::MessageBuilder {
   std::vector<std::vector<std::uint64_t>> overflow_;
 };
 
-// `fill` writes the root struct and is called again if `words` (without the root pointer) was a bad
-// guess.
+// Builds a sealed message. `fill` writes the root struct. `words` estimates the size without the
+// root pointer. If the estimate is too small, `fill` is called again.
 template <class Schema, class Fill>
 std::string encode_sealed(SealKind kind, std::size_t words, Fill&& fill) {
   for (std::size_t room = words + 1;;) {
@@ -65,19 +67,20 @@ std::string encode_sealed(SealKind kind, std::size_t words, Fill&& fill) {
   }
 }
 
-// The segment behind a seal that was checked. Errors: corrupt.
+// Returns the message's segment. The seal must have been checked. Fails with `corrupt`.
 Result<kj::ArrayPtr<const capnp::word>> open_segment(SealKind kind, std::string_view sealed);
 Failure not_readable(SealKind kind, const kj::Exception& exception);
 
-// `read` takes Schema::Reader and returns Result<T>. `sealed` must be aligned.
+// Checks the seal and decodes the message. `read` takes a Schema::Reader and returns Result<T>.
+// `sealed` must be aligned.
 template <class Schema, class T, class Read>
 Result<T> decode_sealed(SealKind kind, std::string_view sealed, std::size_t bytes_max,
                         Read&& read) {
   TRY(check_seal(kind, sealed, bytes_max));
   TRY_ASSIGN(const kj::ArrayPtr<const capnp::word> segment, open_segment(kind, sealed));
   capnp::ReaderOptions options;
-  // A sound message is walked about once; pointers that alias each other to blow a small message up
-  // end here.
+  // A valid message is traversed about once. This limit stops a malicious message that makes itself
+  // appear huge by pointing to the same data many times.
   options.traversalLimitInWords = 2 * segment.size() + 64;
   options.nestingLimit = 16;
   try {
@@ -99,7 +102,7 @@ inline std::string string_of(capnp::Text::Reader text) {
 inline capnp::Data::Reader data_of(std::string_view data) {
   return capnp::Data::Reader{reinterpret_cast<const kj::byte*>(data.data()), data.size()};
 }
-// Shares the owner of the bytes that the message was read from.
+// Returns `data` as a slice that shares the memory of `message`, without copying.
 inline Bytes slice_of(const Bytes& message, capnp::Data::Reader data) {
   if (data.size() == 0) return {};
   return message.slice(std::string_view{reinterpret_cast<const char*>(data.begin()), data.size()});
@@ -115,13 +118,13 @@ Hash128 read_hash(Group group) {
   return {group.getHigh(), group.getLow()};
 }
 
-// A text no longer than `bytes_max`. Errors: corrupt, naming the field.
+// Copies a text field. Fails with `corrupt`, naming the field, if it is longer than `bytes_max`.
 Result<std::string> read_text(capnp::Text::Reader text, std::size_t bytes_max, const char* field);
 
-// A list with more items than may be.
+// Returns the error for a list that has too many items.
 Failure too_many(std::size_t items, std::size_t most, const char* list);
 
-// Refusals travel by their stable name, "" for none.
+// Returns the stable name by which an error code is stored and sent. An empty name means no error.
 capnp::Text::Reader refusal_name(Errc code);
 
 }  // namespace mainstay::wire

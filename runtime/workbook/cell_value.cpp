@@ -19,10 +19,11 @@ namespace {
 using text::SheetCell;
 using FormatKind = NumberFormat::Kind;
 
-constexpr int spreadsheet_digits = 15;  // Spreadsheets keep and show no more.
+constexpr int spreadsheet_digits = 15;  // Spreadsheets keep at most this many digits.
 constexpr std::int64_t day_ms = 86'400'000;
-constexpr std::int64_t missing_leap_day = 60;  // Excel counts 29 February 1900.
-constexpr double serial_end = 2'958'466;       // 1 January 10000.
+// The serial number of 29 February 1900, a day that Excel counts although it did not exist.
+constexpr std::int64_t missing_leap_day = 60;
+constexpr double serial_end = 2'958'466;  // The serial number of 1 January 10000.
 
 void replace_each(std::string& text, std::string_view old, std::string_view with) {
   for (std::size_t at = text.find(old); at != text.npos; at = text.find(old, at + with.size()))
@@ -35,8 +36,9 @@ SheetCell faulty_cell(std::string_view stored, std::string fault) {
 
 // The first section of a format code, which is the one for positive numbers.
 struct FormatSection {
-  std::string symbols;  // In lower case, without literal text, colors and conditions.
-  std::string mask;     // See NumberFormat.
+  // The format characters in lower case, without literal text, colors and conditions.
+  std::string symbols;
+  std::string mask;  // See NumberFormat::mask.
   std::string literals;
   bool is_elapsed = false;
 
@@ -68,21 +70,24 @@ struct FormatSection {
       return is_alphanumeric(c) || static_cast<unsigned char>(c) >= 0x80;
     });
   }
-  // A point that is only text moves the decimal point: 0"."0000 shows 120000 as 12.0000.
+  // Returns true if the format has a literal point between digits, which only looks like a decimal
+  // point. For example, 0"."0000 shows 120000 as 12.0000.
   bool has_false_point() const {
     const std::size_t point = mask.find('.');
     return !has(".") && std::ranges::count(mask, '.') == 1 && point != 0 &&
            (mask[point - 1] == '\0' || mask[point - 1] == '#') && point + 1 < mask.size() &&
            mask[point + 1] == '\0';
   }
-  // A code such as 00"."000 has a fixed number of digits before its point. An amount has not.
+  // Returns true for the format of a code, such as 00"."000. Unlike an amount, a code has a fixed
+  // number of digits before any point.
   bool is_code() const {
     const std::size_t end = has_false_point() ? mask.find('.') : mask.size();
     return symbols.find_first_not_of("0-/ ()") == symbols.npos &&
            std::ranges::count(std::string_view{mask}.substr(0, end), '\0') > 1;
   }
 
-  // A comma that no digit follows divides by 1000.
+  // Describes how the format displays a number. A percent sign scales it, and so does a comma
+  // without a following digit, which divides by 1000.
   text::NumberLook look() const {
     if (has("%") || has_false_point() || symbols.find(",.") != symbols.npos ||
         symbols.find(',', symbols.find_last_of("0#?")) != symbols.npos)
@@ -94,7 +99,8 @@ struct FormatSection {
   }
 };
 
-// The number without an exponent, rounded as a spreadsheet shows it: 0.1 + 0.2 is 0.3.
+// Formats the number without an exponent, rounded to 15 digits as a spreadsheet shows it. For
+// example, 0.1 + 0.2 becomes 0.3.
 std::string plain_decimal(double value) {
   if (value == 0) return "0";
   const std::string scientific = fmt::format("{:.{}e}", std::abs(value), spreadsheet_digits - 1);
@@ -107,8 +113,9 @@ std::string plain_decimal(double value) {
   return value < 0 ? "-" + digits : digits;
 }
 
-// Whether a program stored an integer of more than 15 digits in full. A spreadsheet pads such a
-// number with zeros, and writes up to 17 digits of which the last may be rounding noise.
+// Returns true if the file has all digits of an integer that is longer than 15 digits. Only other
+// programs write such numbers. A spreadsheet pads them with zeros, and writes up to 17 digits of
+// which the last may be rounding noise.
 bool is_stored_in_full(std::string_view stored, double value) {
   constexpr double exact_integers_end = 9'007'199'254'740'992.0;
   if (stored.starts_with('-')) stored.remove_prefix(1);
@@ -117,6 +124,8 @@ bool is_stored_in_full(std::string_view stored, double value) {
   return significant > (std::abs(value) < exact_integers_end ? 15U : 17U);
 }
 
+// Fills the digit positions of `mask` from the right, and pads with zeros. The first position takes
+// all remaining digits.
 std::string masked_digits(std::string digits, std::string mask) {
   for (std::size_t at = mask.rfind('\0'); at != mask.npos; at = mask.rfind('\0')) {
     const bool is_first = mask.find('\0') == at;
@@ -133,7 +142,7 @@ std::string clock_text(std::int64_t ms) {
   return ms % 1'000 == 0 ? text : fmt::format("{}.{:03}", text, ms % 1'000);
 }
 
-// `day` is "2025-03-04". `time` may be empty.
+// Formats a date and an optional time. `day` has the form "2025-03-04".
 std::string date_text(std::string_view day, std::string_view time, const CellForm& form) {
   const bool is_iso = form.date_format.empty();
   std::string text = is_iso ? std::string{day} : form.date_format;
@@ -146,6 +155,8 @@ std::string date_text(std::string_view day, std::string_view time, const CellFor
   return time.empty() ? text : text.append(is_iso ? "T" : " ").append(time);
 }
 
+// Converts a serial number, which counts days since the workbook's epoch, to a date, time or
+// duration.
 SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
                       const CellForm& form) {
   namespace chrono = std::chrono;
@@ -179,7 +190,8 @@ SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
           .hides_time = !has_time && ms % day_ms != 0};
 }
 
-// The UTF-16 unit of an escape such as _x000D_ at the start of the text, or 0.
+// Returns the UTF-16 code unit of an escape such as _x000D_ at the start of the text, or 0 if there
+// is none.
 std::uint32_t escaped_unit(std::string_view text) {
   if (text.size() < 7 || !text.starts_with("_x") || text[6] != '_') return 0;
   std::uint32_t unit = 0;
@@ -238,7 +250,8 @@ NumberFormat NumberFormat::of_code(std::string_view code) {
   return format;
 }
 
-// ECMA-376 part 1, 18.8.30. The numbers from 27 to 36 and above 49 are Asian formats.
+// The built-in format IDs are listed in ECMA-376 part 1, 18.8.30. The IDs from 27 to 36 and above
+// 49 are Asian formats.
 NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;

@@ -1,5 +1,6 @@
-// Turns the stored value of a cell into text. A workbook stores dates, times and codes with leading
-// zeros as numbers, and only the cell's number format tells them apart. Pure.
+// Converts the stored value of a workbook cell to text. A workbook stores dates, times and codes
+// with leading zeros as numbers, and only the cell's number format distinguishes them. These
+// functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +11,11 @@
 
 namespace mainstay::workbook {
 
-// How cells are written as text.
+// The options for converting cells to text.
 struct CellForm {
   char decimal_mark = '.';
-  std::string date_format = {};  // With %Y, %y, %m and %d. Empty: ISO 8601.
-  bool keep_spaces = false;      // Around the text, and no-break spaces.
+  std::string date_format = {};  // A pattern with %Y, %y, %m and %d. If empty, ISO 8601 is used.
+  bool keep_spaces = false;      // Keep leading, trailing and no-break spaces.
 };
 
 struct NumberFormat {
@@ -29,24 +30,26 @@ struct NumberFormat {
   };
   Kind kind = Kind::number;
   bool has_milliseconds = false;
-  std::string mask = {};  // For digits: the literal text, with a zero byte in place of each digit.
+  // For the kind `digits`, the format's literal text, with a zero byte in place of each digit.
+  std::string mask = {};
   text::NumberLook look = {};
-  bool labels_text = false;  // Like "SN"@.
+  bool labels_text = false;  // True if the format adds a label to text, as "SN"@ does.
 
   static NumberFormat of_code(std::string_view code);
   static NumberFormat built_in(std::uint64_t id);
 };
 
-// Each function fills in the text of a cell, and its fault if the value is not usable.
+// Each of the following functions returns a cell with its text. The cell's `fault` is set if the
+// value is not usable. `is_1904` is true if the workbook counts dates from 1904 instead of 1900.
 text::SheetCell number_cell(std::string_view stored, const NumberFormat& format, bool is_1904,
                             const CellForm& form);
-// For a date that is stored as ISO 8601 text.
+// Converts a date that is stored as ISO 8601 text.
 text::SheetCell iso_date_cell(std::string_view stored, const NumberFormat& format,
                               const CellForm& form);
 // Decodes _xHHHH_ escapes, and composes accents that are stored as separate characters.
 text::SheetCell text_cell(std::string stored, const CellForm& form);
 
-// Whether the pattern has a year, a month, a day and no other specifier.
+// Returns true if the pattern has a year, a month, a day and no other specifier.
 bool is_date_format(std::string_view pattern);
 
 }  // namespace mainstay::workbook

@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::size_t part_piece_bytes = 64U << 10;
 
-// People rename files, and some programs export other formats under the name .xlsx.
+// Gives a helpful error for a file that is not a ZIP archive. Users rename files, and some programs
+// export other formats under the name .xlsx.
 Result<void> check_signature(const Bytes& bytes) {
   TRY_ASSIGN(const std::string beginning, bytes.read_at(0, 4));
   if (beginning.starts_with("PK")) return {};
@@ -31,11 +32,11 @@ Result<void> check_signature(const Bytes& bytes) {
 
 }  // namespace
 
-// Lets libzip read from Bytes.
+// A libzip data source that reads from Bytes.
 struct Package::Input {
   Bytes bytes;
   std::uint64_t offset = 0;
-  std::optional<Error> failed = {};  // The cause, which libzip cannot carry.
+  std::optional<Error> failed = {};  // The original read error, which libzip cannot pass on.
   zip_error_t error = {};
 
   zip_int64_t read(void* data, zip_uint64_t size) {

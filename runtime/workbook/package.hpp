@@ -1,4 +1,5 @@
-// The ZIP archive that a workbook is. This is the only file that uses libzip. One thread.
+// Reads the ZIP archive that contains a workbook. The files in the archive are called parts. Only
+// package.cpp uses libzip. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +13,14 @@ struct zip;
 
 namespace mainstay::workbook {
 
-// The content of a file, wherever it is kept.
+// Random access to the contents of a file, which may be on disk or in memory.
 struct Bytes {
   std::uint64_t size = 0;
-  // Returns fewer bytes only at the end.
+  // Returns fewer bytes than requested only at the end of the file.
   std::function<Result<std::string>(std::uint64_t offset, std::size_t bytes)> read_at;
 
   static Bytes of(std::string content);
-  // Errors: not_found, io_error.
+  // Fails with `not_found` or `io_error`.
   static Result<Bytes> of_file(const std::string& path);
 };
 
@@ -28,24 +29,27 @@ using PartReader = std::function<Result<std::string>()>;
 
 class Package : public std::enable_shared_from_this<Package> {
  public:
-  // Errors: invalid_argument; too_large if the parts have more than `unpacked_bytes_max` together.
+  // Fails with `invalid_argument` if this is not a valid archive, and with `too_large` if the total
+  // unpacked size of the parts exceeds `unpacked_bytes_max`.
   static Result<std::shared_ptr<Package>> open(Bytes bytes, std::uint64_t unpacked_bytes_max);
   explicit Package(Bytes bytes);
   Package(const Package&) = delete;
   Package& operator=(const Package&) = delete;
   ~Package();
 
-  // Names are not case-sensitive, and a backslash in the archive counts as a slash:
-  // "xl/workbook.xml".
+  // Returns true if the archive has a part with this name, such as "xl/workbook.xml". Names are not
+  // case-sensitive, and a backslash in the archive counts as a slash.
   bool has(const std::string& part) const;
-  // The reader keeps the package alive. It fails if the part's size or checksum is not the one that
-  // the archive states. Errors: invalid_argument; those of reading the bytes.
+  // Opens a part for reading. The reader keeps the package alive, and fails if the part's size or
+  // checksum differs from what the archive states. The errors are `invalid_argument` and those of
+  // Bytes::read_at.
   Result<PartReader> read(const std::string& part);
 
  private:
   struct Input;
 
-  std::int64_t index_of(const std::string& part) const;  // Negative if there is no such part.
+  // Returns a negative number if there is no such part.
+  std::int64_t index_of(const std::string& part) const;
   Failure failure(const std::string& cause) const;
   Result<void> check_size(std::uint64_t unpacked_bytes_max) const;
 
@@ -53,9 +57,10 @@ class Package : public std::enable_shared_from_this<Package> {
   ::zip* archive_ = nullptr;
 };
 
-// "the workbook is damaged: <cause>. …"
+// Returns the error for a corrupted workbook, with `cause` as the detail.
 Failure damaged(const std::string& cause);
-// "<what> exceeds the limit …", with the names of the option and the setting.
+// Returns the error that `what` exceeds the size limit. It names the option and the setting that
+// raise the limit.
 Failure exceeds_unpacked_limit(const std::string& what, std::uint64_t limit);
 
 }  // namespace mainstay::workbook

@@ -14,7 +14,8 @@ namespace {
 
 using StringPlace = std::array<std::uint64_t, 2>;
 
-// Limits the memory for the lists of one part. Excel allows 65,490 styles.
+// Limits the memory that the lists of one part can use. The limit leaves room for the 65,490 styles
+// that Excel allows.
 class ListBudget {
  public:
   Result<void> spend(std::size_t text_bytes) {
@@ -29,11 +30,11 @@ class ListBudget {
   std::size_t bytes_ = 0;
 };
 
-// The parts that one part refers to.
+// Parses a .rels file, which lists the parts that one part refers to.
 class Relationships final : public XmlStream {
  public:
   struct Target {
-    std::string type;  // The last word of the type's URI: "worksheet".
+    std::string type;  // The last segment of the type's URI, such as "worksheet".
     std::string part;
   };
 
@@ -45,7 +46,7 @@ class Relationships final : public XmlStream {
     const auto found = targets_.find(id);
     return found == targets_.end() ? nullptr : &found->second;
   }
-  // "" if there is none.
+  // Returns the first part of this type, or "" if there is none.
   std::string part_of_type(std::string_view type) const {
     for (const auto& [id, target] : targets_)
       if (target.type == type) return target.part;
@@ -83,7 +84,8 @@ class WorkbookPart final : public XmlStream {
     const std::string_view state = attributes.text("state");
     const bool is_hidden = !state.empty() && state != "visible";
     if (target == nullptr && !is_hidden) return damaged("the sheet '" + sheet + "' is missing");
-    if (target == nullptr || target->type != "worksheet") return {};  // A chart or a macro.
+    // Skips charts and macro sheets.
+    if (target == nullptr || target->type != "worksheet") return {};
     parts_.sheets.push_back({sheet, target->part, is_hidden});
     return budget_.spend(sheet.size() + target->part.size());
   }
@@ -118,7 +120,7 @@ class StylesPart final : public XmlStream {
 
   std::vector<NumberFormat>& formats_;
   std::map<std::uint64_t, NumberFormat> custom_;
-  std::string list_;  // Other lists have elements of the same names.
+  std::string list_;  // The list that is being parsed. Other lists use the same element names.
   ListBudget budget_;
 };
 
@@ -135,7 +137,7 @@ class StringsPart final : public XmlStream {
     rich_.end(name);
     return name == "si" ? strings_.add(std::exchange(text_, {})) : Result<void>{};
   }
-  // A longer text is rejected with the row that uses it.
+  // An overlong text is cut off here. The row that uses it is rejected later.
   Result<void> on_text(std::string_view text) override {
     if (rich_.is_in_text() && text_.size() <= row_text_bytes_max) text_ += text;
     return {};
@@ -199,7 +201,8 @@ Result<std::shared_ptr<SharedParts>> SharedParts::read(Bytes bytes,
   TRY(WorkbookPart(links, *parts).parse_all(package, workbook));
   if (const std::string styles = links.part_of_type("styles"); !styles.empty())
     TRY(StylesPart(parts->formats).parse_all(package, styles));
-  // Some writers refer to the part even if they store all texts in the cells.
+  // Some programs refer to this part although it is missing, because they store all texts in the
+  // cells.
   if (const std::string strings = links.part_of_type("sharedStrings"); package.has(strings))
     TRY(StringsPart(parts->strings).parse_all(package, strings));
   return parts;

@@ -1,5 +1,5 @@
-// The parts of a workbook that all sheets share: the list of sheets, the number formats and the
-// shared strings (ECMA-376 part 1, chapter 18). One thread.
+// Reads the parts of a workbook that all sheets share. These are the list of sheets, the number
+// formats and the shared strings (ECMA-376 part 1, chapter 18). Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,12 @@
 
 namespace mainstay::workbook {
 
-// Excel allows 32,767 characters in a cell. Other programs write more.
+// The limit for the text of one row. Excel allows 32,767 characters in a cell, but other programs
+// write more.
 inline constexpr std::size_t row_text_bytes_max = 1U << 20;
 
-// Collects the text of a string element from its runs. Phonetic hints are not part of the text.
+// Tracks whether the XML parser is inside the text of a string element, which may consist of
+// several runs. Phonetic hints are not part of the text.
 class RichText {
  public:
   void start(std::string_view element);
@@ -29,11 +31,12 @@ class RichText {
   bool is_phonetic_ = false;
 };
 
-// Cells refer to their texts by number. A large workbook has more of them than should be in memory.
+// The workbook's table of strings, to which cells refer by index. It spills to temporary files,
+// because it can be too large for memory.
 class SharedStrings {
  public:
   Result<void> add(std::string_view text);
-  // Errors: invalid_argument if there is no such string; io_error.
+  // Fails with `invalid_argument` if there is no such string, or with `io_error`.
   Result<std::string> at(std::uint64_t index);
 
  private:
@@ -50,14 +53,17 @@ struct SheetEntry {
 struct SharedParts {
   std::shared_ptr<Package> package;
   std::uint64_t unpacked_bytes_max = 0;
-  std::vector<SheetEntry> sheets;  // Worksheets only, in the order of their tabs.
+  // The worksheets in the order of their tabs, without charts and macro sheets.
+  std::vector<SheetEntry> sheets;
+  // True if dates are counted from 1904 instead of 1900.
   bool is_1904 = false;
-  // The writer asks for all formulas to be calculated, so a result of 0 may be a placeholder.
+  // True if the file requests a recalculation of all formulas on load. A stored result of 0 may
+  // then be a placeholder.
   bool needs_calculation = false;
-  std::vector<NumberFormat> formats;  // By style.
+  std::vector<NumberFormat> formats;  // The number formats, indexed by cell style.
   SharedStrings strings;
 
-  // Errors: those of Package.
+  // Opens the workbook and reads its shared parts. Fails with the errors of Package.
   static Result<std::shared_ptr<SharedParts>> read(Bytes bytes, std::uint64_t unpacked_bytes_max);
 };
 

@@ -23,7 +23,7 @@ struct CellPlace {
   std::uint32_t row = 0, column = 0;
 };
 
-// "C5"
+// Parses a cell reference such as "C5".
 Result<CellPlace> place_of(std::string_view reference) {
   std::uint32_t column = 0;
   std::size_t at = 0;
@@ -59,7 +59,8 @@ class MergedRangeList final : public XmlStream {
   std::vector<MergedRange> ranges_;
 };
 
-// Searching the bytes is several times faster than parsing them. UTF-16 has zero bytes.
+// A quick search of the raw bytes, which is several times faster than parsing. A zero byte
+// indicates UTF-16, which this search cannot handle, so it also returns true.
 Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   constexpr std::string_view element = "mergeCell";
   TRY_ASSIGN(const PartReader read, package.read(part));
@@ -73,7 +74,8 @@ Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   }
 }
 
-// Applies the merged ranges to rows that come from top to bottom.
+// Copies the value of each merged range into the range's later rows. The rows must be passed from
+// top to bottom.
 class Unmerger {
  public:
   explicit Unmerger(MergedRanges ranges) : ranges_{std::move(ranges)} {}
@@ -85,14 +87,14 @@ class Unmerger {
       if (const MergedRange& range = (*ranges_)[next_]; range.bottom >= row.number)
         open_.insert_or_assign(range.left, Open{range, {}});
     if (open_.empty()) return;
-    // A covered cell may still hold an old value that nobody sees.
+    // A cell that is covered by a merged range may still hold an old, invisible value.
     std::erase_if(row.cells, [&](const SheetCell& cell) {
       const Open* open = covering(cell.column);
       return open != nullptr && (open->range.top != row.number || open->range.left != cell.column);
     });
     for (const SheetCell& cell : row.cells)
       if (const auto open = open_.find(cell.column); open != open_.end()) open->second.value = cell;
-    if (row.cells.empty()) return;  // The row only makes the one above it taller.
+    if (row.cells.empty()) return;  // An otherwise empty row only makes the row above it taller.
     for (const auto& [column, open] : open_) {
       if (open.range.top == row.number || !open.value) continue;
       row.cells.push_back(*open.value);
@@ -117,7 +119,8 @@ class Unmerger {
 
   MergedRanges ranges_;
   std::size_t next_ = 0;
-  std::map<std::uint32_t, Open> open_;  // The ranges of the current row, by their left column.
+  // The ranges that cover the current row, by their left column.
+  std::map<std::uint32_t, Open> open_;
 };
 
 struct StoredCell {
@@ -132,7 +135,7 @@ struct StoredRow {
   bool is_hidden = false;
 };
 
-// The rows as the file stores them.
+// Parses the rows of a sheet into their raw stored values.
 class StoredRows final : public XmlStream {
  public:
   Result<std::optional<StoredRow>> next() {
@@ -163,7 +166,7 @@ class StoredRows final : public XmlStream {
     if (!is_in_data_) return {};
     is_in_value_ = false;
     rich_.end(name);
-    // Some programs write a value as well as the inline string.
+    // Some programs write both a value and an inline string. The string takes precedence.
     if (name == "c" && !inline_text_.empty()) {
       if (cell_.type == "s") cell_.type = "inlineStr";
       cell_.value = std::exchange(inline_text_, {});
@@ -182,7 +185,7 @@ class StoredRows final : public XmlStream {
     return row_bytes_ > row_text_bytes_max ? row_too_long(row_) : Result<void>{};
   }
 
-  // Rows and cells without a reference follow the previous one.
+  // A row or cell without a reference directly follows the previous one.
   Result<void> start_row(const Attributes& attributes) {
     const std::uint64_t number = attributes.number("r").value_or(row_ + 1);
     if (number <= row_) return damaged(fmt::format("row {} follows row {}", number, row_));
@@ -207,7 +210,7 @@ class StoredRows final : public XmlStream {
     return {};
   }
 
-  std::deque<StoredRow> complete_;  // From the last piece of XML.
+  std::deque<StoredRow> complete_;  // The parsed rows that next() has not returned yet.
   std::vector<StoredCell> cells_;
   StoredCell cell_;
   std::string inline_text_;
@@ -252,7 +255,8 @@ class SheetReader {
     return row;
   }
 
-  // Shared strings and merged cells repeat text, so a small file can stand for a huge table.
+  // Enforces the limits on the expanded text. Shared strings and merged cells repeat text, so a
+  // small file can expand to a huge table.
   Result<void> count_text(const SheetRow& row) {
     std::size_t bytes = 0;
     for (const SheetCell& cell : row.cells) bytes += cell.text.size();

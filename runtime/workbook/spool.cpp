@@ -18,7 +18,8 @@ Failure spool_failure(const Error& error) {
                   ". Set the environment variable TMPDIR to a writable directory with free space");
 }
 
-// The directory keeps other users from opening the file before it has lost its name.
+// Creates a temporary file and unlinks it. It is created in a private directory, so that no other
+// user can open it before it is unlinked.
 Result<sys::File> nameless_file() {
   std::error_code error;
   const sys::Path parent = std::filesystem::temp_directory_path(error);

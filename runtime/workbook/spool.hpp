@@ -1,5 +1,5 @@
-// Bytes that are appended once and then read in any order. The first few MiB stay in memory, and
-// the rest goes to a temporary file without a name. One thread.
+// A Spool is an append-only byte buffer with random read access. The first few MiB stay in memory,
+// and the rest goes to an unnamed temporary file. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +17,9 @@ class Spool {
  public:
   explicit Spool(std::size_t memory_bytes = 4U << 20) : memory_bytes_{memory_bytes} {}
 
-  // Errors: io_error, of the temporary file.
+  // Fails with `io_error` if the temporary file cannot be written.
   Result<void> append(std::string_view bytes);
-  // Returns fewer bytes only at the end. Errors: io_error.
+  // Returns fewer bytes than requested only at the end. Fails with `io_error`.
   Result<std::string> read(std::uint64_t offset, std::size_t bytes);
   std::uint64_t size() const { return head_.size() + file_bytes_ + tail_.size(); }
 
@@ -30,16 +30,16 @@ class Spool {
   };
 
   Result<void> flush();
-  // Some bytes from `offset` on: at least one. REQUIRES: offset < size().
+  // Returns at least one byte, starting at `offset`, which must be less than size().
   Result<std::string_view> bytes_at(std::uint64_t offset);
 
   std::size_t memory_bytes_;
   // The content is head_, then the file, then tail_.
   std::string head_;
   std::optional<sys::File> file_;
-  std::uint64_t file_bytes_ = 0;  // Whole blocks.
+  std::uint64_t file_bytes_ = 0;  // Always a multiple of the block size.
   std::string tail_;
-  std::vector<Block> cache_;  // Of the file, by block number modulo its size.
+  std::vector<Block> cache_;  // A direct-mapped cache of the file's blocks.
 };
 
 }  // namespace mainstay::workbook

@@ -22,8 +22,8 @@ std::string sheet_names(const std::vector<SheetEntry>& sheets) {
   return text::quoted_names(names);
 }
 
-// How well a sheet fits. Sheets that have most of the expected columns fit equally well. A sheet
-// with a single column is taken for notes.
+// Ranks how well a sheet matches the expected table. All sheets that have most of the expected
+// columns rank equally. A sheet with a single column is assumed to contain notes.
 struct SheetFit {
   std::size_t expected_columns = 0;
   bool is_table = false;
@@ -75,8 +75,8 @@ Result<void> Workbook::select_named() {
                                                   form_.sheet, sheet_names(sheets)));
 }
 
-// A sheet that has the required columns but cannot be read counts as well. Otherwise, a mistake in
-// it would silently select another sheet.
+// Chooses the visible sheet that matches best. A sheet that has the required columns but cannot be
+// read is not skipped. Otherwise, an error in that sheet would silently select another one.
 Result<void> Workbook::select_best() {
   std::vector<SheetEntry> best;
   MergedRanges best_merged;

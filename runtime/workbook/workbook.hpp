@@ -1,6 +1,6 @@
 // Reads one sheet of an Excel workbook (.xlsx) as a table. Rows are streamed, and shared strings
-// beyond a few MiB go to a temporary file, so memory does not grow with the number of rows, except
-// for 16 bytes for each merged range. One thread.
+// beyond a few MiB go to a temporary file. Memory use therefore does not grow with the number of
+// rows, except for 16 bytes for each merged range. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,28 +14,31 @@
 namespace mainstay::workbook {
 
 struct WorkbookForm {
-  // The sheet's name, or its position from 1. Empty: the only visible sheet that has such a table.
+  // The sheet's name, or its position counted from 1. If empty, the only visible sheet with a
+  // matching table is used.
   std::string sheet = {};
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
   CellForm cells = {};
 };
 
-// Whether a file that starts with these bytes can be a workbook.
+// Returns true if a file that starts with these bytes can be a workbook.
 inline bool has_zip_signature(std::string_view beginning) {
   return beginning.starts_with("PK\x03\x04");
 }
 
 class Workbook {
  public:
-  // Chooses the sheet. Errors: invalid_argument if the file is not an intact workbook, or if no
-  // sheet or several sheets fit; too_large; io_error.
+  // Opens the workbook and chooses the sheet. Fails with `invalid_argument` if the file is not an
+  // intact workbook, or if no sheet or several sheets match. It can also fail with `too_large` or
+  // `io_error`.
   static Result<Workbook> open(Bytes bytes, WorkbookForm form, text::TableForm table);
 
   const std::string& sheet_name() const { return sheet_.name; }
-  // The visible sheets with content that open() passed over. Empty if the form names the sheet.
+  // The visible, non-empty sheets that open() did not choose. The list is empty if
+  // WorkbookForm::sheet named the sheet.
   const std::vector<std::string>& other_sheets() const { return other_sheets_; }
-  // Starts at the sheet's first row on each call. The table may outlive this object. Errors: those
-  // of open() and of Table::open_sheet().
+  // Returns the sheet as a table, starting at its first row on each call. The table may outlive
+  // this object. Fails with the errors of open() and of Table::open_sheet().
   Result<text::Table> table() const;
 
  private:

@@ -8,7 +8,8 @@ namespace mainstay::workbook {
 
 namespace {
 
-// Expat keeps each open element and the whole of an unfinished tag in memory.
+// These limits bound Expat's memory, which holds each open element and the whole of an unfinished
+// tag.
 constexpr std::size_t xml_depth_max = 64;
 constexpr std::size_t xml_tag_bytes_max = 4U << 20;
 
@@ -53,7 +54,8 @@ XmlStream::XmlStream() : parser_{XML_ParserCreate(nullptr)} {
     XmlStream& stream = *static_cast<XmlStream*>(self);
     stream.stop_at_error(stream.on_text({text, static_cast<std::size_t>(size)}));
   });
-  // The format forbids them, and only they can define entities.
+  // Document type declarations are rejected. The format forbids them, and without them no entities
+  // can be defined.
   XML_SetStartDoctypeDeclHandler(
       parser_, [](void* self, const char*, const char*, const char*, int) {
         XmlStream& stream = *static_cast<XmlStream*>(self);

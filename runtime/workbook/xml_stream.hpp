@@ -1,5 +1,6 @@
-// Parses one XML part of a workbook piece by piece. This is the only file that uses Expat. Names
-// are given without their namespace prefix, because writers choose different prefixes. One thread.
+// A streaming parser for one XML part of a workbook. Only xml_stream.cpp uses Expat. Names are
+// passed without their namespace prefix, because different programs use different prefixes. Not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ namespace mainstay::workbook {
 class Attributes {
  public:
   explicit Attributes(const char** pairs) : pairs_{pairs} {}
-  // "" if the element has no such attribute.
+  // Returns "" if the element has no such attribute.
   std::string_view text(std::string_view name) const;
   std::optional<std::uint64_t> number(std::string_view name) const;
   bool is_true(std::string_view name) const { return text(name) == "1" || text(name) == "true"; }
@@ -26,10 +27,11 @@ class Attributes {
   const char** pairs_;
 };
 
-// nullopt unless the whole text is an unsigned integer.
+// Returns nullopt unless the whole text is an unsigned integer.
 std::optional<std::uint64_t> unsigned_of(std::string_view text);
 
-// A derived class receives the elements. The first error that it returns ends the parsing.
+// A derived class receives the elements through the on_* functions. The first error that it returns
+// ends the parsing.
 class XmlStream {
  public:
   XmlStream(const XmlStream&) = delete;
@@ -37,7 +39,8 @@ class XmlStream {
   virtual ~XmlStream();
 
   Result<void> open(Package& package, const std::string& part);
-  // Parses the next piece. Returns false at the end. Errors: invalid_argument; those of the part.
+  // Parses the next piece of the part. Returns false at the end. Fails with `invalid_argument` for
+  // malformed XML, or with the error from reading the part.
   Result<bool> parse_more();
   Result<void> parse_all(Package& package, const std::string& part);
 

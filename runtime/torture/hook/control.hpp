@@ -1,5 +1,6 @@
-// What the hook in a node and the lab share: one page of memory, a file that both map. Every field
-// is written by the lab and read by the hook, but for `recorded` and `syncs`.
+// The memory page that the torture test shares with the hook library (hook.cpp) in a node. Both
+// processes map the same file. The test sets the fault fields, and the hook updates the counters
+// `recorded` and `syncs`.
 #pragma once
 
 #include <atomic>
@@ -7,17 +8,22 @@
 
 namespace mainstay::torture {
 
-// Environment variables of a hooked process; not of the kind that a node takes for options.
-inline constexpr const char* control_variable = "TORTURE_CONTROL";  // the page's file
-inline constexpr const char* data_variable = "TORTURE_DATA";        // faults concern files below
-inline constexpr const char* record_variable = "TORTURE_RECORD";    // where to; else none
+// The environment variables that configure the hook. They lack the prefix MAINSTAY_, so that a node
+// does not read them as settings.
+inline constexpr const char* control_variable = "TORTURE_CONTROL";  // The path of the shared page.
+// Disk faults affect only the files below this directory.
+inline constexpr const char* data_variable = "TORTURE_DATA";
+// The file in which disk operations are recorded. If it is unset, nothing is recorded.
+inline constexpr const char* record_variable = "TORTURE_RECORD";
 
 struct Control {
-  std::atomic<std::int64_t> clock_ahead_ms;  // of the wall clock; time since boot stays as it is
-  std::atomic<std::uint32_t> sync_delay_ms;  // each sync takes this much longer
-  std::atomic<std::uint32_t> sync_error;     // an errno; the next sync fails with it, once
-  std::atomic<std::uint64_t> recorded;       // records written so far; by the hook
-  std::atomic<std::uint64_t> syncs;          // by the hook
+  // The offset of the wall clock. The monotonic clock is not affected.
+  std::atomic<std::int64_t> clock_ahead_ms;
+  std::atomic<std::uint32_t> sync_delay_ms;  // Each sync takes this much longer.
+  // If this is not 0, the next sync fails with this errno, and the hook resets the field.
+  std::atomic<std::uint32_t> sync_error;
+  std::atomic<std::uint64_t> recorded;  // The number of operations recorded so far.
+  std::atomic<std::uint64_t> syncs;     // The number of syncs so far.
 };
 
 static_assert(std::atomic<std::uint64_t>::is_always_lock_free);

@@ -1,8 +1,8 @@
-// A library that the lab preloads into a node (LD_PRELOAD): it stands between the node and the C
-// library for the calls by which files change and the wall clock is read. It makes syncs slow or
-// fail, shifts the clock, and records what is written, as the page it shares with the lab says
-// (control.hpp). Without the variables it does nothing. Depends on nothing but the C library, for
-// it lives in processes it does not know.
+// A library that the torture test preloads into a node with LD_PRELOAD. It intercepts the C
+// library's calls that change files or read the wall clock. It delays or fails syncs, shifts the
+// clock and records writes, as the shared page requests (see control.hpp). Without its environment
+// variables, it has no effect. It depends only on the C library, because it can be loaded into any
+// process.
 #include <atomic>
 #include <cerrno>
 #include <climits>
@@ -41,7 +41,7 @@ struct KnownFile {
 };
 
 Control* control = nullptr;
-char data[PATH_MAX];  // with a slash at its end
+char data[PATH_MAX];  // The data directory, with a trailing slash.
 std::size_t data_bytes = 0;
 int recording = -1;
 std::uint64_t recorded_bytes = 0;
@@ -49,7 +49,8 @@ KnownFile known[files_max];
 std::size_t known_count = 0;
 std::uint32_t next_file = 1;
 std::atomic<std::uint64_t> next_sync{1};
-int (*real_clock)(clockid_t, timespec*) = nullptr;  // without a system call, unlike the kernel's
+// The C library's clock_gettime, which avoids the cost of a system call.
+int (*real_clock)(clockid_t, timespec*) = nullptr;
 pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 
 class Locked {
@@ -86,7 +87,8 @@ bool is_below(const char* path) {
   return std::strncmp(path, data, data_bytes) == 0;
 }
 
-// Where a descriptor leads; false when not below the directory.
+// Stores the path of a descriptor in `path`. Returns false unless it is the data directory or lies
+// below it.
 bool path_of(int fd, char (&path)[PATH_MAX]) {
   char link[64];
   std::snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
@@ -94,14 +96,15 @@ bool path_of(int fd, char (&path)[PATH_MAX]) {
   if (bytes <= 0) return false;
   path[bytes] = '\0';
   if (is_below(path)) return true;
-  path[bytes] = '/';  // the directory itself
+  path[bytes] = '/';  // The data directory itself matches only with a trailing slash.
   path[bytes + 1] = '\0';
   const bool itself = std::strcmp(path, data) == 0;
   path[bytes] = '\0';
   return itself;
 }
 
-// An absolute path; false when not below the directory.
+// Resolves `path` against `directory`, and stores the absolute path in `out`. Returns false if it
+// is not below the data directory.
 bool absolute(int directory, const char* path, char (&out)[PATH_MAX]) {
   if (path[0] == '/') {
     std::snprintf(out, sizeof out, "%s", path);
@@ -115,14 +118,14 @@ bool absolute(int directory, const char* path, char (&out)[PATH_MAX]) {
   return is_below(out);
 }
 
-// REQUIRES: the lock is held.
+// Appends one operation to the recording. The caller must hold the lock.
 void record(RecordKind kind, std::uint32_t file, std::uint64_t offset, const void* body,
             std::uint64_t bytes) {
   if (recorded_bytes > mainstay::torture::recording_bytes_max) return;
   RecordHeader header{kind, file, offset, bytes};
   iovec parts[] = {{&header, sizeof header}, {const_cast<void*>(body), bytes}};
   const auto whole = static_cast<ssize_t>(sizeof header + bytes);
-  // A recording with a hole proves nothing: better none from here on.
+  // A recording with a gap would be misleading, so recording stops after a failed write.
   if (::syscall(SYS_writev, recording, parts, bytes == 0 ? 1 : 2) != whole) {
     recorded_bytes = UINT64_MAX;
     return;
@@ -135,7 +138,8 @@ void record_path(RecordKind kind, const char* path) {
   record(kind, 0, 0, path, std::strlen(path));
 }
 
-// The number of a regular file below the directory; 0 for any other. REQUIRES: the lock is held.
+// Returns the recording's ID for a regular file below the data directory, or 0 for any other
+// descriptor. The first use of a file records its name. The caller must hold the lock.
 std::uint32_t number_of(int fd, off_t size_before_call = -1) {
   struct stat status {};
   if (::fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) return 0;
@@ -143,7 +147,8 @@ std::uint32_t number_of(int fd, off_t size_before_call = -1) {
     if (known[i].inode == status.st_ino && known[i].device == status.st_dev) return known[i].number;
   char path[PATH_MAX];
   const bool ours = path_of(fd, path);
-  if (known_count == files_max) known_count = 0;  // they are made known again
+  // When the table is full, it is cleared. Each file then gets a new ID on its next use.
+  if (known_count == files_max) known_count = 0;
   known[known_count++] = {status.st_dev, status.st_ino, ours ? next_file : 0};
   if (!ours) return 0;
   const off_t size = size_before_call >= 0 ? size_before_call : status.st_size;
@@ -151,7 +156,8 @@ std::uint32_t number_of(int fd, off_t size_before_call = -1) {
   return next_file++;
 }
 
-// Before its name goes: its inode may be another file's next. REQUIRES: the lock is held.
+// Removes a file from the table before it is unlinked, because another file may reuse its inode.
+// The caller must hold the lock.
 void forget(const char* path) {
   struct stat status {};
   if (::lstat(path, &status) != 0) return;
@@ -398,7 +404,8 @@ time_t time(time_t* out) noexcept {
   return now.tv_sec;
 }
 int gettimeofday(struct timeval* out, void* /*zone*/) noexcept {
-  // jemalloc's threads sleep until a time of day, by the kernel's clock: they would spin.
+  // jemalloc's background threads get the real time. They sleep until an absolute time on the
+  // kernel's clock, so a shifted clock would make them spin.
   char thread[16] = {};
   if (::prctl(PR_GET_NAME, thread) == 0 && std::strcmp(thread, "jemalloc_bg_thd") == 0)
     return static_cast<int>(::syscall(SYS_gettimeofday, out, nullptr));

@@ -1,11 +1,14 @@
-// The recording of what a process did to the files below a directory, in the order in which it was
-// done: what the hook writes and crash_image.cpp reads. A record of a write stands behind the
-// write, that of a sync's begin before it and that of its end behind it: whatever the process could
-// rely on is covered.
+// The format of a recording, which lists a process's operations on the files below a directory, in
+// order. The hook writes it, and crash_image.cpp reads it.
+//
+// A write is recorded after it has completed. A sync is recorded both before it begins and after it
+// ends. A write that the process could rely on as durable therefore precedes the begin record of a
+// completed sync.
 //
 //   recording := record*
 //   record    := kind:u32 ∙ file:u32 ∙ offset:u64 ∙ bytes:u64 ∙ body (bytes)
-//   Byte order of the machine: it is read where it was made.
+//
+// Integers are in the machine's byte order, because a recording is read where it was made.
 #pragma once
 
 #include <cstdint>
@@ -13,27 +16,27 @@
 namespace mainstay::torture {
 
 enum class RecordKind : std::uint32_t {
-  name = 1,   // body: path of `file`, which is seen for the first time; offset: its size then
-  write = 2,  // body: the data
-  write_through = 3,   // the same, through a descriptor with O_DSYNC: durable
-  resize = 4,          // offset: the new size
-  sync_begin = 5,      // of `file`; offset: a number that its end has, too
-  sync_end = 6,        // only if it succeeded
-  sync_directory = 7,  // body: its path; stands behind it
-  rename = 8,          // body: from ∙ '\0' ∙ to
-  unlink = 9,          // body: path
+  name = 1,           // The first use of `file`. The body is its path, and `offset` is its size.
+  write = 2,          // The body is the data.
+  write_through = 3,  // A write through a descriptor with O_DSYNC, which is durable at once.
+  resize = 4,         // `offset` is the new size.
+  sync_begin = 5,     // `offset` is a number that identifies the sync.
+  sync_end = 6,  // Has the number of its sync_begin. It is recorded only if the sync succeeded.
+  sync_directory = 7,  // Recorded after the sync. The body is the directory's path.
+  rename = 8,          // The body is the old path, '\0' and the new path.
+  unlink = 9,          // The body is the path.
   make_directory = 10,
   remove_directory = 11,
 };
 
 struct RecordHeader {
   RecordKind kind;
-  std::uint32_t file;  // from 1; a file keeps its number when it is renamed
+  std::uint32_t file;  // The file's ID, starting at 1. A rename does not change it.
   std::uint64_t offset;
   std::uint64_t bytes;
 };
 static_assert(sizeof(RecordHeader) == 24);
 
-inline constexpr std::uint64_t recording_bytes_max = 512ULL << 20;  // then nothing more is recorded
+inline constexpr std::uint64_t recording_bytes_max = 512ULL << 20;  // Recording stops at this size.
 
 }  // namespace mainstay::torture
