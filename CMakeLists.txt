@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 include(config/cmake/MainstayCompiler.cmake)
 # C only for the checks of imported packages (CapnProto looks for libatomic in C).
-project(mainstay VERSION 0.8.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
+project(mainstay VERSION 0.9.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/config/cmake")
 
@@ -11,7 +11,7 @@ option(MAINSTAY_BENCH "Build the benchmarks" OFF)
 option(MAINSTAY_FUZZ "Build the fuzzers (clang only)" OFF)
 option(MAINSTAY_COVERAGE "Count which lines the tests reach (clang only)" OFF)
 option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (never install such a build)" OFF)
-option(MAINSTAY_NEXT "Build the test release 0.9.0 instead, which knows a later cluster version (tests/next)" OFF)
+option(MAINSTAY_NEXT "Build the test release 0.10.0 instead, which knows a later cluster version (tests/next)" OFF)
 set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address', 'address,undefined' or 'thread'")
 
 set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)

@@ -1,4 +1,4 @@
-// The record format of "next" (0.9.0), a made-up future release for testing upgrades. That release
+// The record format of "next" (0.10.0), a made-up future release for testing upgrades. That release
 // adds one cluster version.
 //
 // In that version, a record's `origin_region` is 1 plus the ID of the node that accepted the write,

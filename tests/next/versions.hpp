@@ -17,7 +17,7 @@
 namespace mainstay::next {
 
 // This must match the release number in this directory's CMakeLists.txt.
-inline constexpr std::string_view release = "0.9.0";
+inline constexpr std::string_view release = "0.10.0";
 inline constexpr record::ClusterVersion version = 6;
 
 static_assert(1 + record::own_forms.size() < version,

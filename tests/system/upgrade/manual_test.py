@@ -22,7 +22,7 @@ from .hosts import GOOD, Hosts
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, NEW = "0.7.0", "0.8.0"
+OLD, NEW = "0.8.0", "0.9.0"
 
 
 class ManualTest(unittest.TestCase):
@@ -70,8 +70,7 @@ class ManualTest(unittest.TestCase):
         self.check_all_show("release", NEW)
         preview, downgrade, *afterwards = page.pop("Downgrade after finalization")
         self.follow([preview, downgrade])
-        # This daemon only pretends to be the old release, so finalizing raises the version again.
-        self.check_all_show("cluster_version", 4)
+        self.check_all_show("cluster_version", 5)
         self.follow(afterwards)
         self.check_all_show("release", OLD)
         self.assertEqual({}, page, "procedures that were not followed")

@@ -18,7 +18,7 @@ from tests.system.lab.process import SLOWNESS, wait_until
 
 from .hosts import GOOD, Hosts
 
-RELEASES = ("0.8.1", "0.8.2")
+RELEASES = ("0.9.1", "0.9.2")
 
 
 class Outcome(typing.NamedTuple):

@@ -100,7 +100,7 @@ class UpgradeTest(unittest.TestCase):
         hosts.cluster.run_tool("upgrade", "pause")
         wait_until(lambda: any(node["release"] == NEW for node in hosts.status()["nodes"]), 60 * SLOWNESS, "a node on trial")
         choice = hosts.cluster.node_directory(last) / "data/release.json"
-        choice.write_text(json.dumps({"settled": "0.8.0", "trial": OLD, "starts": 1}), encoding="utf-8")
+        choice.write_text(json.dumps({"settled": "0.9.0", "trial": OLD, "starts": 1}), encoding="utf-8")
         wait_until(lambda: json.loads(choice.read_bytes()) == {"settled": OLD}, 10 * SLOWNESS, choice.read_text)
         self.assertEqual(hosts.status()["upgrade"]["state"], "moving")
         self.assertEqual(json.loads((hosts.cluster.node_directory(first) / "data/release.json").read_bytes())["trial"], NEW)
