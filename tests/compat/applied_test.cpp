@@ -9,9 +9,11 @@
 //   applied_test --rewrite  regenerates the results in the transcript of this release
 //
 // Each block of a transcript is one command. It has the operation ID, the conditions ("if …"), the
-// actions, and then the result ("= …"). A line "by NAME NOTE" sets the command's author. Instead of
-// actions, a block may have a line "region …" (see region_command()). The following lines apply to
-// all later blocks:
+// actions, and then the result ("= …"). A line "by NAME NOTE" sets the command's author, and "turn
+// KIND NOTE" makes an actor the author. "step" begins the next step, and "range …" is a condition
+// on rows (see read_range_check()). "fence OPERATION PATTERN…" is a fence, which is limited if it
+// has patterns. Instead of actions, a block may have a line "region …" (see region_command()). The
+// following lines apply to all later blocks:
 //
 //   time N, wait N   set or advance the leader's clock
 //   proof S J C U    the four fields of the leader's TimeProof
@@ -23,12 +25,16 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <iterator>
 #include <map>
 #include <sstream>
 
 #include <gtest/gtest.h>
 
 #include "runtime/record/author.hpp"
+#include "runtime/record/fences.hpp"
+#include "runtime/record/index_key.hpp"
+#include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -113,6 +119,30 @@ Action read_action(ActionKind kind, std::istringstream& in) {
   return action;
 }
 
+// "range DIGEST COLLECTION LIMIT records [PREFIX [AFTER]]", "… index NAME JSON" or
+// "… balances name=value …". DIGEST stands for the rows that the sender has read.
+RangeCheck read_range_check(std::istringstream& in) {
+  RangeCheck check;
+  RowRange& range = check.range;
+  std::string digest, kind;
+  in >> digest >> range.collection >> range.limit >> kind;
+  check.digest = {std::stoull(digest.substr(0, 16), nullptr, 16),
+                  std::stoull(digest.substr(16), nullptr, 16)};
+  if (kind == "records") {
+    in >> range.match >> range.after;
+  } else if (kind == "index") {
+    range.kind = RangeKind::index;
+    in >> range.index;
+    range.match = index_key(json::parse(rest_of(in)).value()).value();
+  } else {
+    range.kind = RangeKind::balances;
+    for (std::string pair; in >> pair;)
+      range.dimensions.emplace_back(pair.substr(0, pair.find('=')),
+                                    pair.substr(pair.find('=') + 1));
+  }
+  return check;
+}
+
 // Runs the commands of a transcript on an empty state.
 class Transcript {
  public:
@@ -159,6 +189,7 @@ class Transcript {
     if (verb == "home") return move_home(first, second);
     if (verb == "hand-over") return hand_over(first == "back");
     if (verb == "take-over") return take_over();
+    if (verb == "set-times") return set_times({std::stoull(first), std::stoull(second)});
     if (verb == "pause") return pause_link(std::stoull(first));
     EXPECT_EQ(verb, "remove");
     return remove_region();
@@ -189,14 +220,24 @@ class Transcript {
     if (read_setting(word, in)) return;
     if (!started_) command_ = {};
     started_ = true;
-    if (word == "fence") command_.kind = CommandKind::fence;
-    if (word == "operation" || word == "fence") {
+    if (word == "operation") {
       in >> command_.operation;
+    } else if (word == "fence") {
+      in >> word;
+      command_ = fence_command(word, {std::istream_iterator<std::string>{in}, {}});
+    } else if (word == "step") {
+      command_.steps.push_back(static_cast<std::uint32_t>(command_.actions.size()));
+    } else if (word == "range") {
+      command_.ranges.push_back(read_range_check(in));
     } else if (word == "region") {
       command_ = region_command(in);
     } else if (word == "by") {
       in >> word;
       command_.author = encode_author({.name = word, .note = rest_of(in)});
+    } else if (word == "turn") {
+      in >> word;
+      command_.author =
+          encode_author({.kind = AuthorKind::actor, .name = word, .note = rest_of(in)});
     } else if (word == "if") {
       read_condition(in, command_);
     } else {
