@@ -8,7 +8,7 @@ import pathlib
 import unittest
 
 from tests.compat.releases import CLUSTER_VERSION, chosen_releases, extract
-from tests.compat.stored_actors import KIND, check_work_continues, install_actors
+from tests.compat.stored_actors import ASKING_KIND, KIND, check_answer_arrives, check_work_continues, install_actors, install_asker
 from tests.compat.stored_backup import history_of
 from tests.compat.stored_plant import held_by
 from tests.compat.transcript import value_matches
@@ -45,6 +45,8 @@ class StoredBackupTest(unittest.TestCase):
         if KIND in expected:
             install_actors(place / "services")
             cluster.options["services.directory"] = str(place.resolve() / "services")
+        if ASKING_KIND in expected:
+            install_asker(place / "services")
         cluster.prepare()
         restore(cluster, place / "repository", place / "recovery.key", *(["--before", before] if before else []))
         cluster.start()
@@ -56,6 +58,8 @@ class StoredBackupTest(unittest.TestCase):
             self.assertEqual(held["history"], history_of(cluster))
         if KIND in expected:
             check_work_continues(self, cluster)
+        if ASKING_KIND in expected:
+            check_answer_arrives(self, cluster)
         cluster.stop()
 
     def check_catalogue(self, place, cluster, verify):

@@ -9,7 +9,7 @@ import unittest
 
 from tests.compat.plant_test import differences
 from tests.compat.releases import chosen_releases, extract
-from tests.compat.stored_actors import KIND, check_work_continues, install_actors
+from tests.compat.stored_actors import ASKING_KIND, KIND, check_answer_arrives, check_work_continues, install_actors, install_asker
 from tests.compat.stored_regions import StoredRegions, receive, shown_by
 from tests.compat.transcript import value_matches
 from tests.system.lab import scratch
@@ -31,11 +31,13 @@ class StoredRegionsCase(unittest.TestCase):
         pair = StoredRegions(place, build, held["first_port"])
         self.addCleanup(pair.stop)
         (pair.north.services / "backup.toml").unlink()  # The repository from which south joined is not stored.
-        has_actors = KIND in held["north"]["collections"]
+        has_actors, has_question = (kind in held["north"]["collections"] for kind in (KIND, ASKING_KIND))
         pair.cut()
         for region in pair.both:
             if has_actors:
                 install_actors(region.services)
+            if has_question:
+                install_asker(region.services)
             region.daemon = daemons.get(region.region, region.daemon)
             region.token = held["admin_token"]
             region.token_file.write_text(held["link_token"], encoding="ascii")
@@ -54,6 +56,8 @@ class StoredRegionsCase(unittest.TestCase):
             pair.north.give_homes("hand-over")
             wait_until(lambda: pair.south.status()["is_primary"], PATIENCE_SECONDS, "south is the primary")
             check_work_continues(self, pair.south)
+        if has_question:
+            check_answer_arrives(self, pair.south)
         self.doCleanups()
 
     def check_holds(self, region, held):

@@ -21,6 +21,18 @@ def deliver(turn):
     turn.send("probe", "A", "give", "B")
 serve(courier)
 """
+ASKING_KIND = "asker"
+ASKER = """from mainstay_actor import Kind, serve
+asker = Kind("asker")
+@asker.on
+def ask(turn):
+    turn.state["answers"] = []
+    turn.send("probe", "R", "add", {"amount": 7}, reply_to="hear")
+@asker.on
+def hear(turn):
+    turn.state["answers"].append(turn.body)
+serve(asker)
+"""
 
 
 def install_actors(services: pathlib.Path) -> None:
@@ -28,6 +40,14 @@ def install_actors(services: pathlib.Path) -> None:
         archive.extractall(services / "actors")
     (services / "actors/courier.py").write_text(COURIER, encoding="utf-8")
     (services / "actors/courier.toml").write_text('[settings]\nprogram = ["python3", "courier.py"]\n', encoding="utf-8")
+
+
+def install_asker(services: pathlib.Path) -> None:
+    """It needs the library of 0.8.0, and therefore has its own directory."""
+    with tarfile.open(WORKERS / "0.8.0.tar.xz") as archive:
+        archive.extract("mainstay_actor.py", services / "actors/asker")
+    (services / "actors/asker/asker.py").write_text(ASKER, encoding="utf-8")
+    (services / "actors/asker.toml").write_text('[settings]\nprogram = ["python3", "asker/asker.py"]\n', encoding="utf-8")
 
 
 def actor(cluster: Cluster, verb: str, *words: object) -> typing.Any:
@@ -44,6 +64,19 @@ def leave_work(cluster: Cluster) -> None:
     cluster.run_tool("service", "pause", KIND)
     cluster.run_tool("actor", "call", "courier", "C", "deliver")
     assert summary(cluster) == PENDING, summary(cluster)
+
+
+def leave_question(cluster: Cluster) -> None:
+    """Call it after leave_work. The message keeps the cluster version at 5 or later, so a plant, whose test lowers it, has none."""
+    cluster.run_tool("--deadline", "50s", "actor", "call", ASKING_KIND, "Q", "ask")
+    assert len(actor(cluster, "show", "R")["messages"]) == 1
+
+
+def check_answer_arrives(case: unittest.TestCase, cluster: Cluster) -> None:
+    """Call it after check_work_continues."""
+    cluster.run_tool("service", "resume", ASKING_KIND)  # A restore pauses every service.
+    answers = wait_until(lambda: json.loads(cluster.run_tool("get", ASKING_KIND, "Q"))["answers"], 60 * SLOWNESS, "the answer")
+    case.assertEqual([{"reply": 7}], answers)
 
 
 def summary(cluster: Cluster) -> list[tuple[int, ...]]:

@@ -11,7 +11,7 @@ import tarfile
 import time
 
 from tests.compat.releases import RELEASED
-from tests.compat.stored_actors import install_actors, leave_work
+from tests.compat.stored_actors import install_actors, install_asker, leave_question, leave_work
 from tests.compat.stored_plant import held_by, write_more
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -55,12 +55,14 @@ def make(build, release):
         backups = Backups(home / "backup", cluster)
         (backups.directory / "services/levels.toml").write_text('kind = "service-levels"\n', encoding="utf-8")
         install_actors(backups.directory / "services")
+        install_asker(backups.directory / "services")
         try:
             cluster.start()
             availability = measure_availability(cluster)
             backups.wait_restorable(time.time())
             write_more(cluster)
             leave_work(cluster)
+            leave_question(cluster)
             cluster.run_tool("backup", "run", "--full", "--wait")
             before = {"after-full": change_records(cluster, "after-full")}
             backups.wait_restorable(time.time())

@@ -11,7 +11,7 @@ import pathlib
 import tarfile
 
 from tests.compat.releases import RELEASED
-from tests.compat.stored_actors import install_actors, leave_work
+from tests.compat.stored_actors import install_actors, install_asker, leave_question, leave_work
 from tests.compat.stored_plant import claim_port, held_by
 from tests.system.lab import scratch
 from tests.system.lab.regions import MARKERS, Regions
@@ -78,10 +78,12 @@ def make(build, release, first_port):
         pair = StoredRegions(home, build, first_port)
         for region in pair.both:
             install_actors(region.services)
+            install_asker(region.services)
         try:
             pair.start()
             token = pair.north.make_token("admin")
             leave_work(pair.north)
+            leave_question(pair.north)
             write_shared(pair)
             write_unsent(pair)
             held = {"first_port": first_port, "admin_token": token, "link_token": pair.north.token_file.read_text(encoding="ascii"),

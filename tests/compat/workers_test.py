@@ -29,6 +29,14 @@ class WorkersTest(unittest.TestCase):
         wait_until(lambda: int(self.call("B", "add", {"amount": 0})) == 101 * times, 60, "the message and the timer arrive")
         self.assertNotIn("timer", self.cluster.run_tool("actor", "show", "probe", "A"))
         self.assertIn("the field 'amount'", self.call("A", "add", {}, check=False).stderr)
+        if self.has_queries:
+            self.use_queries_and_answers(times)
+
+    def use_queries_and_answers(self, times):
+        found = json.loads(self.call("Q", "survey", "A4"))
+        self.assertEqual({"found": ["P-1"], "more": True, "balances": {"STORE": times, "SUPPLIER": -times}, "caller": "anonymous"}, found)
+        answers = [answer for number in range(1, times + 1) for answer in (number, "conflict")]
+        wait_until(lambda: json.loads(self.cluster.run_tool("get", "probe", "Q"))["answers"] == answers, 60, "a reply and a refusal")
 
     def check(self, archive, place, hosts):
         with tarfile.open(archive) as files:
@@ -38,6 +46,10 @@ class WorkersTest(unittest.TestCase):
         hosts.start()
         self.cluster.declare("notes")
         self.cluster.declare("stock", kind="ledger", ledger={"dimensions": ["at"], "scale": 0})
+        self.has_queries = not archive.name.startswith("0.7.0")
+        self.cluster.declare("parts", indexes=[{"name": "by-bin", "pointer": "/bin"}])
+        for key, place_in_store in (("P-1", "A4"), ("P-2", "B1")):
+            self.cluster.run_tool("put", "parts", key, json.dumps({"bin": place_in_store}))
         self.use_every_effect(1)
         hosts.wait_able(NEXT)
         self.cluster.run_tool("upgrade", "run", "--to", NEXT, "--watch", "2s", "--skip-rehearsal", "--wait", seconds=300)
