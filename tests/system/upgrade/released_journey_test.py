@@ -1,8 +1,8 @@
-"""Three nodes under load upgrade from the real 0.7.0, roll back, upgrade again, finalize and downgrade.
+"""Three nodes under load upgrade from a real release, roll back, upgrade again, finalize and downgrade.
 
-The tool, the Python client, the example adapter and the example actor are those of 0.7.0. Only the adapter's directory is adapted.
+The tool, the Python client, the example adapter and the example actor are those of that release. Only the adapter's directory is adapted.
 
-    python3 -m tests.system.upgrade.released_journey_test --build DIR
+    python3 -m tests.system.upgrade.released_journey_test --build DIR [--release RELEASE]
 """
 import argparse
 import concurrent.futures
@@ -18,7 +18,7 @@ import unittest
 from contextlib import closing
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import CLUSTER_VERSION, build_of
+from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
 from tests.system.alerts.receivers import WebServer
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -29,7 +29,7 @@ from .hosts import Hosts
 from .release_numbers import THIS_RELEASE, THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = "0.7.0"
+OLD = chosen_releases("commit")[-1]
 OLD_VERSION, OLD_TREE = CLUSTER_VERSION[OLD], build_of(OLD).parents[1]
 PATIENCE = 120 * SLOWNESS
 TOKEN = "mst_" + "a" * 52
@@ -219,9 +219,10 @@ class ReleasedJourneyTest(unittest.TestCase):
         last = self.back_up()
         verified = self.verify("--backup", last)
         self.assertEqual(0, verified.returncode, verified.stderr)
-        # As docs/upgrade.md warns, only the newer tool reads the backups that were made at the newer cluster version.
-        self.assertRegex(self.verify().stderr, rf"{newer}: .*\(wrong_version\)")
-        self.cluster.tool = self.cluster.build / "bin/mainstay"
+        if OLD_VERSION < THIS_VERSION:
+            # As docs/upgrade.md warns, only the newer tool reads the backups that were made at the newer cluster version.
+            self.assertRegex(self.verify().stderr, rf"{newer}: .*\(wrong_version\)")
+            self.cluster.tool = self.cluster.build / "bin/mainstay"
         verified = self.verify()
         self.assertEqual(0, verified.returncode, verified.stderr)
 

@@ -22,6 +22,7 @@ from .release_numbers import THIS_VERSION
 OPTIONS = argparse.Namespace(build="build/check")
 OLD = chosen_releases("commit")[-1]
 OLD_VERSION, RESETS = CLUSTER_VERSION[OLD], OLD == "0.6.0"
+IS_BEHIND, HIDES_NOTICES = OLD_VERSION < THIS_VERSION, OLD_VERSION < CLUSTER_VERSION["0.8.0"]
 WARNING = "resets the standard collections"
 ADAPTER = """kind = "file"
 [settings]
@@ -112,19 +113,20 @@ class ReleasedPairTest(unittest.TestCase):
 
         self.upgrade()
         self.told(self.north, "upgrade", "finalize")
-        wait_until(lambda: "from the other region" in self.told(self.south, "upgrade", "rollback", "--dry-run"), PATIENCE_SECONDS,
-                   "a warning that the other region is finalized")
+        if IS_BEHIND:
+            wait_until(lambda: "from the other region" in self.told(self.south, "upgrade", "rollback", "--dry-run"), PATIENCE_SECONDS,
+                       "a warning that the other region is finalized")
         self.told(self.south, "upgrade", "finalize")
         for degrees in (80, 95):
             self.assertLess(self.south.put("recipes", "R", degrees).status, 300)
         self.check_works(CURRENT, THIS_VERSION)
         self.told(self.north, "collection", "patch", "recipes", '{"retention": {"history_hours": 100}}', "--accept-loss")
         preview = ("downgrade", "--to", OLD, "--accept-gap", "--dry-run")
-        self.assertIn("from the other region", self.told(self.south, *preview))
+        self.assertEqual(IS_BEHIND, "from the other region" in self.told(self.south, *preview))
         self.assertNotRegex(self.told(self.north, *preview), "notices|verifying")
         (self.files / "in/link.json").symlink_to(self.place / "adapters/item.json")
         wait_until(lambda: self.north.read("/v1/adapters/erp/notices")["notices"], PATIENCE_SECONDS, "a notice about the link")
-        self.assertIn("open notices of the adapter 'erp'", self.told(self.north, *preview))
+        self.assertEqual(HIDES_NOTICES, "open notices of the adapter 'erp'" in self.told(self.north, *preview))
         (self.files / "in/link.json").unlink()
         self.assertEqual(200, self.north.call_patiently("POST", "/v1/cluster/version", {"to": OLD_VERSION}).status)
         for region in self.both:

@@ -1,13 +1,13 @@
-"""The previous release's tool plans and performs every step of an upgrade, at the cluster version that the steps themselves leave.
+"""A released tool plans and performs every step of an upgrade, at the cluster version that the steps themselves leave.
 
-    python3 -m tests.system.upgrade.released_tool_test --build DIR
+    python3 -m tests.system.upgrade.released_tool_test --build DIR [--release RELEASE]
 """
 import argparse
 import pathlib
 import time
 import unittest
 
-from tests.compat.releases import CLUSTER_VERSION, RELEASES, build_of
+from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
 from tests.compat.transcript import text_matches
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -19,10 +19,11 @@ from .regions_test import CURRENT, NEW
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = RELEASES[-1]
+OLD = chosen_releases("commit")[-1]
 OLD_VERSION = CLUSTER_VERSION[OLD]
 PATIENCE = 300 * SLOWNESS
-LOWERS = f"lower the cluster version to {OLD_VERSION}, which rewrites up to <n> records and old versions, of which 0 lose data"
+IS_BEHIND = OLD_VERSION < THIS_VERSION
+LOWERS = f"lower the cluster version to {OLD_VERSION}, which rewrites up to <n> records and old versions, of which 0 lose data; then "
 
 
 class ReleasedToolTest(unittest.TestCase):
@@ -55,11 +56,11 @@ class ReleasedToolTest(unittest.TestCase):
     def move(self, command, first_step, to, version):
         self.hosts.wait_able(to)
         self.step((*command.split(), "--to", to, "--watch", "1s", "--wait"),
-                  f"{first_step}; then take all nodes from release {self.release} to {to}, in the order <n> <n> <n>",
+                  f"{first_step}take all nodes from release {self.release} to {to}, in the order <n> <n> <n>",
                   "soaking", to, version)
 
     def upgrade(self, to, version):
-        self.move("upgrade run", f"rehearse release {to} on node <n>", to, version)
+        self.move("upgrade run", f"rehearse release {to} on node <n>; then ", to, version)
 
     def finalize(self, version):
         self.step(("upgrade", "finalize"), "finalize the upgrade…", "ended", self.release, version)
@@ -93,18 +94,22 @@ class ReleasedToolTest(unittest.TestCase):
         self.upgrade(CURRENT, OLD_VERSION)
         self.restore_new_backup().check_returncode()
         self.finalize(THIS_VERSION)
-        refused = self.restore_new_backup()
-        self.assertNotEqual(0, refused.returncode, "the tool must not fall back to an older backup")
-        self.assertIn("(wrong_version)", refused.stderr)
+        restored = self.restore_new_backup()
+        if IS_BEHIND:
+            self.assertNotEqual(0, restored.returncode, "the tool must not fall back to an older backup")
+            self.assertIn("(wrong_version)", restored.stderr)
+        else:
+            restored.check_returncode()
 
         self.upgrade(NEW, THIS_VERSION)
         self.finalize(THIS_VERSION)
-        # As docs/upgrade.md says, the tool announces a step that the cluster does not take.
-        self.move("downgrade", LOWERS, CURRENT, THIS_VERSION)
+        # As docs/upgrade.md says, the tool of 0.7.0 announces a step that the cluster does not take.
+        self.move("downgrade", LOWERS if OLD == "0.7.0" else "", CURRENT, THIS_VERSION)
         self.finalize(THIS_VERSION)
 
-        self.refuse_new_setting()
-        self.move("downgrade", LOWERS, OLD, OLD_VERSION)
+        if OLD == "0.7.0":
+            self.refuse_new_setting()
+        self.move("downgrade", LOWERS if IS_BEHIND else "", OLD, OLD_VERSION)
         self.finalize(OLD_VERSION)
         self.restore_new_backup().check_returncode()
 
