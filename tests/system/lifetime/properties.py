@@ -113,7 +113,7 @@ def the_shop_is_read(world):
             yield key, f"the resync does not finish: {command}"
 
 
-@check(RECOVERS, "!old-release")
+@check(RECOVERS)
 def no_readable_past_is_given_up(world):
     for system in world.plant.parties:
         if types := noticed(world, system, "lost_period", "unsent_period"):

@@ -82,7 +82,7 @@ def pay(world, key):
     world.request("PUT", record_path("payments", key), {"order": key}, {"Idempotency-Key": f"pay-{key}"})
 
 
-@event("!actors", sets="actors extended", weight=8)
+@event("!actors", sets="actors", weight=8)
 def deploy_actors(world, dice):
     world.declare(shop_stock=STOCK, payments={}, refunds={}, blocked_items={})
     world.set_up(lambda: world.request("PUT", record_path("blocked_items", "RECALLED"), {}))
@@ -121,7 +121,7 @@ def worker_crashes(world, dice):
     return kind
 
 
-@event("actors !old-version")
+@event("actors")
 def fence_calls(world, dice):
     """A client has missed the responses to two calls. One has run, and the other is still on its way."""
     applied, delayed = reserve(world, dice, DAY), f"LATE-{next(world.numbers)}"
@@ -131,7 +131,7 @@ def fence_calls(world, dice):
         world.violation(TRUE, f"fence of {delayed}", "the call is fenced, but it runs")
 
 
-@event("actors !old-version")
+@event("actors")
 def restore_actor(world, dice):
     """An operator tries to undo an expiry. The state alone would promise stock that has returned to the store."""
     key = reserve(world, dice, 1)
@@ -152,12 +152,12 @@ def remove(world, dice, command, needs=""):
     return key
 
 
-@event(f"actors !old-version {CONNECTED}")
+@event(f"actors {CONNECTED}")
 def purge_actor(world, dice):
     return remove(world, dice, ["purge", "order", "--archive", world.directory / "purged", "--key"], CONNECTED)
 
 
-@event("actors !old-version")
+@event("actors")
 def delete_actor(world, dice):
     return remove(world, dice, ["actor", "delete", "order"])
 

@@ -7,11 +7,10 @@ from ..sequence import event
 
 @check(TRUE, audit_only=True)
 def answers_equal_the_plants_books(world):
-    """The previous release does not admit that a recall of opening stock is partial."""
     for site in world.sites:
         with world.plant.lock:
             found = list(plant_books.differences(world.plant.store, site.ask))
-        yield from (one for one in found if not (world.has("old-release") and one[0].startswith("recall of OPENING-")))
+        yield from found
 
 
 @check(TRUE)

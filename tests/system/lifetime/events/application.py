@@ -173,7 +173,7 @@ def fence_unused(world, operation):
     return state == "fenced"
 
 
-@event("!old-version", weight=2)
+@event(weight=2)
 def fence_delayed_write(world, _):
     operation = f"delayed-{next(world.numbers)}"
 
@@ -182,7 +182,7 @@ def fence_delayed_write(world, _):
     world.perform("fences", [operation], fence)
 
 
-@check(STAYS, "!old-version")
+@check(STAYS)
 def fenced_writes_stay_out(world):
     missing = world.model.journal.missing()
     for operation, is_fenced in world.model.fenced.items():

@@ -29,7 +29,7 @@ def add_arbiter(world, _):
     wait_for_arbiter(world)
 
 
-@event(f"{TOGETHER} arbiter !old-version", weight=4)
+@event(f"{TOGETHER} arbiter", weight=4)
 def shorten_take_over(world, _):
     world.command("region", "set", "--lease", "7s", "--silence", "14s")
 
@@ -48,7 +48,7 @@ def primary_is_isolated(world, _):
     recover(world)
 
 
-@event(f"two-regions !peer-down {CAN_MOVE} arbiter !old-version", sets=LOST, weight=2)
+@event(f"two-regions !peer-down {CAN_MOVE} arbiter", sets=LOST, weight=2)
 def take_over_without_arbiter(world, dice):
     """The operator keeps the lost region stopped for as long as doctor says that the arbiter has not heard of the take-over."""
     world.part()

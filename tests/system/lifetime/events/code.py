@@ -17,7 +17,7 @@ def change_price(world, _):
     world.deploy(definitions.prices(world.model.price))
 
 
-@event("actors !old-version !node-down")
+@event("actors !node-down")
 def deploy_broken_code(world, _):
     """The old code keeps running, also after a restart."""
     world.deploy({"prices.py": "BOLT = (\n"})
@@ -28,14 +28,14 @@ def deploy_broken_code(world, _):
     repair_code(world)
 
 
-@event(f"actors !old-version {TOGETHER}", weight=3)
+@event(f"actors {TOGETHER}", weight=3)
 def forget_module_in_standby(world, _):
     (world.standby.cluster.services / "actors/prices.py").unlink()
     expect_finding(world, "program-cannot-start", "order", "the standby lacks one of its modules")
     repair_code(world)
 
 
-@event(f"!old-version {TOGETHER}", weight=3)
+@event(TOGETHER, weight=3)
 def change_mapping_in_one_region(world, dice):
     files = definitions.shop(world.flags, world.shop.directory, 1 + next(world.numbers))
     world.define(files, [dice.choice(world.sites)])

@@ -12,7 +12,7 @@ from .application import daily
 from .rights import EXACT, bearer
 
 
-@event("!dispatch !old-version", sets="dispatch extended", weight=4)
+@event("!dispatch", sets="dispatch", weight=4)
 def deploy_dispatch(world, dice):
     world.carrier = world.enter_context(contextlib.closing(Depot(world.directory / "carrier")))
     world.declare(dock_claims={"conflict": "home_region", "indexes": [{"name": "dock", "pointer": "/dock"}]}, bookings={})

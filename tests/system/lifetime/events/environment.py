@@ -86,7 +86,7 @@ def gateway_fails(world, dice):
     world.wait(lambda: not world.depot.gateway_errors and not world.site.ask("/v1/adapters/depot")["out"]["pending"], "the order is sent")
 
 
-@event("!depot-files !depot-away !depot-paused !shop-paused !old-release")
+@event("!depot-files !depot-away !depot-paused !shop-paused")
 def depot_fails_in_part(world, dice):
     """The depot keeps failing for enough orders to open the circuit breaker. A later order must overtake them."""
     depot = world.depot
@@ -165,8 +165,7 @@ def weeks_pass(world, dice):
     for value in ("old", "new"):
         world.request("PUT", path, value)
     for seconds in steps:
-        if not world.has("old-release"):
-            wait_for_followers(world)
+        wait_for_followers(world)
         step_clock(world, seconds)
     world.wait(lambda: world.mark(world.site) and len(world.site.ask(f"{path}/history")["versions"]) == 1, "old versions expire")
     world.model.age(world.clock.now())

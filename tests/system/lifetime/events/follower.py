@@ -20,7 +20,7 @@ class Pick:
     counts: dict
 
 
-@event("!tally", sets="tally extended", weight=8)
+@event("!tally", sets="tally", weight=8)
 def deploy_tally(world, dice):
     """The first pick is older than the follower. Once it is counted, the follower sees every change."""
     world.declare(picks={}, picked=STOCK)
@@ -50,7 +50,7 @@ def pick(world, dice):
     return key
 
 
-@event("tally !tally-paused !old-version", sets="tally-paused")
+@event("tally !tally-paused", sets="tally-paused")
 def pause_tally(world, dice):
     world.set_up(lambda: world.command("service", "pause", "tally"))
     pick(world, dice)

@@ -9,7 +9,7 @@ from .application import daily
 from .operator import part_of_repair
 
 
-@event("!press", sets="press extended", weight=6)
+@event("!press", sets="press", weight=6)
 def connect_press(world, dice):
     from tests.system.integration.mosquitto import broker, plant  # Only the stage installs their modules.
     server = broker.Broker()
@@ -57,7 +57,7 @@ def produce(world, dice):
     return count_on(world, dice.randint(100, 400))
 
 
-@event("press !old-release")
+@event("press")
 def correct_count(world, dice):
     """The press counts too much, takes that back, and counts on. A fall to half of the count would be a reset."""
     press = world.press
@@ -82,7 +82,7 @@ def report_rework(world, dice):
     send_report(world, f"REWORK-{len(world.model.jobs) + 1}", dice.randint(1, 40))
 
 
-@event("press !old-version", sets="needs-repair")
+@event("press", sets="needs-repair")
 def reuse_report_id(world, dice):
     """The terminal reports further pieces under the ID of its oldest report, which the inbox may have forgotten."""
     jobs = world.model.jobs

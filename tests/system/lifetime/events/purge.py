@@ -62,7 +62,7 @@ def register_customers(world, _):
     world.set_up(lambda: [world.request("PUT", record_path("customers", phone[-2:]), {"phone": phone}) for phone in world.model.customers])
 
 
-@event("customers !old-version", weight=2)
+@event("customers", weight=2)
 def erase_customer(world, dice):
     """While the regions are apart, the purge may be refused. The peer then counts a visit of the customer, if it still has the record."""
     phone = next((phone for phone, is_erased in world.model.customers.items() if not is_erased), None)

@@ -8,8 +8,7 @@ from ..world import LEASE_SECONDS, Stuck
 from .operator import resume_work
 
 TOGETHER = "two-regions !link-cut !peer-down"
-# The previous release doubles the work of actors and of the SQL, EDI and MQTT adapters when it moves them. They set the flag `extended`.
-CAN_MOVE = "!definitions-differ !old-version|!extended"
+CAN_MOVE = "!definitions-differ"
 # After a take-over, timers wait this long for the lost messages.
 TIMER_WAIT_SECONDS = 300
 

@@ -9,7 +9,7 @@ from ..sequence import event
 from ..world import Stuck, release_of
 from .operator import switch
 
-RELEASED_CLUSTER_VERSION = 4
+RELEASED_CLUSTER_VERSION = 5
 # The upgrade checklist asks for a healthy cluster.
 HEALTHY = "!node-down !link-cut !peer-down !repository-away !depot-away !system-away !depot-paused !shop-paused !tally-paused"
 
@@ -62,12 +62,10 @@ def finalize(world, _):
     finalize_all(world, world.build)
 
 
-@event(f"finalized !portal !dispatch {HEALTHY}", sets="old-release old-version", clears="finalized", weight=3)
+@event(f"finalized {HEALTHY}", sets="old-release old-version", clears="finalized", weight=3)
 def downgrade(world, _):
-    """The previous release would reject the settings of the portal, its depots and the carrier."""
     if world.pair:  # The previous release cannot merge the changes of a newer cluster version.
         world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION})
-    world.model.fenced.clear()  # The previous release knows a fence only in its own region.
     move(world, world.released, "downgrade")
     finalize_all(world, world.released)
     remove_new_release(world)

@@ -3,13 +3,13 @@ import re
 import shutil
 
 from tests.system.lab.regions import MARKERS
+from tests.system.upgrade.release_numbers import THIS_VERSION
 
 from ..sequence import event
 from ..site import record_path
 from .application import CONNECTED
 from .lineage import retire
 from .operator import resume_work
-from .releases import RELEASED_CLUSTER_VERSION
 
 
 def abandon(world, site):
@@ -31,8 +31,8 @@ def restore(world, *moment):
     world.site.restore(world.site.backups, *moment)
     world.boot(world.site)
     if world.has("finalized"):  # The restore may have undone the upgrade's last step.
-        world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION + 1})
-        world.wait(lambda: world.site.ask("/v1/cluster")["cluster_version_stored"] > RELEASED_CLUSTER_VERSION, "the cluster version rises")
+        world.request("POST", "/v1/cluster/version", {"to": THIS_VERSION})
+        world.wait(lambda: world.site.ask("/v1/cluster")["cluster_version_stored"] == THIS_VERSION, "the newest cluster version")
     world.command("restore", "resume")
     world.flags -= {"node-down", "repository-away"}
     world.model.disaster(world.clock.now())

@@ -28,7 +28,7 @@ class Supplier:
         return sorted(control for control, order in self.interchanges if order == number)
 
 
-@event("!supplier", sets="supplier extended", weight=8)
+@event("!supplier", sets="supplier", weight=8)
 def connect_supplier(world, dice):
     world.supplier = Supplier(world.directory / "supplier")
     world.declare(supplies={})

@@ -11,7 +11,7 @@ from ..sequence import event
 from .business import send_wrong_unit, some_order
 
 
-@event("untidy !old-version !shop-paused", sets="needs-repair")
+@event("untidy !shop-paused", sets="needs-repair")
 def reuse_file_name(world, dice):
     """Another order arrives under the name of a rejected one, whose dead letter must stay open."""
     number = world.new_order_number()
@@ -21,7 +21,7 @@ def reuse_file_name(world, dice):
     return world.send_order(world.new_order_number(), some_order(dice), name)
 
 
-@event("untidy !portal !old-version", sets="portal", weight=4)
+@event("untidy !portal", sets="portal", weight=4)
 def connect_portal(world, dice):
     world.portal = world.enter_context(contextlib.closing(Portal()))
     for _ in range(4):

@@ -18,7 +18,6 @@ TABLES = """create table moves (id int primary key, quantity int, status char(1)
 class Yard:
     def __init__(self, connection):
         self.cursor, self.moves, self.fetched = connection.cursor(), {}, collections.Counter()
-        self.has_met_old_version = False
         self.cursor.execute(TABLES)
 
     def move(self, quantity):
@@ -32,7 +31,7 @@ class Yard:
         self.fetched.update(task for task, in self.cursor.fetchall())
 
 
-@event("!yard", sets="yard extended", weight=6)
+@event("!yard", sets="yard", weight=6)
 def connect_yard(world, dice):
     from tests.system.integration.odbc.servers import Postgres  # Only the stage installs its modules.
     server = Postgres()
@@ -63,20 +62,13 @@ def is_skipped(world, move, posted):
             and was_reported(world, move, posted, is_noticed(world, move, "skipped_row")))
 
 
-def is_recovered(world, move, posted):
-    """The previous cluster version does not store where a source began. The hub must then name the rows that it imports."""
-    return world.yard.has_met_old_version and was_reported(world, move, posted, is_noticed(world, move, "recovered_row"))
-
-
 @check(AGREE, "yard")
 def the_yard_agrees(world):
-    world.yard.has_met_old_version |= world.has("old-version")
     for site in world.current_sites():
         posted = site.postings("yard_stock")
         for move in posted.keys() | world.yard.moves.keys():
             if move not in world.yard.moves:
-                if not is_recovered(world, move, posted[move]):
-                    yield move, f"it is from before go-live, but {site.name} has posted {posted[move]}"
+                yield move, f"it is from before go-live, but {site.name} has posted {posted[move]}"
             elif posted[move] != world.yard.moves[move] and not is_skipped(world, move, posted[move]):
                 yield move, f"it should be posted as {world.yard.moves[move]}, but {site.name} has {posted[move]}"
     for task in world.model.tasks:

@@ -1,4 +1,4 @@
-"""The plant's durable actors. They use only what release 0.7.0 offers. Each posting names its document in the dimension `item`."""
+"""The plant's durable actors. They use only what release 0.8.0 offers. Each posting names its document in the dimension `item`."""
 import prices
 from mainstay_actor import Kind, serve
 
