@@ -269,9 +269,14 @@ released_daemon() {
   local source
   ensure_packages earlier || return 1
   source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
-  mkdir -p "$source/build" && git -C "$top" archive "$2" | tar -x -C "$source" --skip-old-files || return 1
+  released_source "$1" "$2" || return 1
   (top=$source && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
     build_in "$source/build/check" --target mainstayd mainstay
+}
+
+# released_source RELEASE COMMIT: unpacks the release's source into build/released/RELEASE.
+released_source() {
+  mkdir -p "$top/build/released/$1/build" && git -C "$top" archive "$2" | tar -x -C "$top/build/released/$1" --skip-old-files
 }
 
 # next_daemon: builds the mainstayd of the test release that knows a later version of the cluster, into build/next.

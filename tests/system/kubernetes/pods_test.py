@@ -27,7 +27,8 @@ from tests.system.lab.process import wait_until
 from tests.system.s3 import stand_in
 
 OPTIONS = argparse.Namespace(build="build")
-PREVIOUS = "0.7.0"
+PREVIOUS = "0.8.0"
+OLD_CHART = "0.7.0"  # The last release whose pods wait for each other when all of them stop.
 HOST, PORT = "mainstay.plant.svc", 7400
 SERVICE = f"https://{HOST}:{PORT}"
 DNS_SECONDS = 30  # Most clusters cache names for this long.
@@ -100,14 +101,14 @@ class PodsTest(unittest.TestCase):
                 self.check_last_pod_waits(before)
                 with self.without_dns():
                     self.check_last_pod_waits(before, LATE_SECONDS)
-                # The previous chart lacks the services that the running hook looks up.
-                helm.use(self.previous, self.release)
+                # The old chart lacks the services that the running hook looks up.
+                helm.use(self.previous.with_name(OLD_CHART), self.release)
                 shell(shown("Install with Helm", "helm upgrade").splitlines()[0])
                 self.check_last_pod_waits(before, LATE_SECONDS)
             shell(wait)
             self.wait_until_ready()
             self.assertFalse(set(before.values()) & set(daemons().values()))
-        with self.step("stop the pods of the previous chart"), self.load.running(outage=True):
+        with self.step("stop the pods of the old chart"), self.load.running(outage=True):
             with missing("mainstay-1"):
                 before = daemons()
                 shell(shown("Stop the cluster", "--replicas 0").splitlines()[0])
