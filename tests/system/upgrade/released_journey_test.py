@@ -67,6 +67,8 @@ class Load:
 
     def _repeat(self, name, pause):
         while not self._enough.wait(pause):
+            if name == "ship" and not self.client.collection("orders").find(f"shop/{self.done[name] + 1}"):
+                continue  # The shop gets only the shipments of its own orders.
             getattr(self, name)(self.done[name] + 1)
             self.done[name] += 1
 
@@ -85,9 +87,10 @@ class Load:
         write_whole(self.shop / f"in/orders_{number}.csv", ORDER.format(number))
 
     def ship(self, number):
+        order = self.client.collection("orders").get(f"shop/{number}").value
         self.client.collection("shipments").put(f"wms/S-{number}", {
-            "shipment": f"S-{number}", "order": f"SO-{number}", "status": "shipped",
-            "lines": [{"line": "1", "item": "PUMP-1", "unit": "C62", "shipped": str(number)}]})
+            "shipment": f"S-{number}", "order": order["order"], "status": "shipped",
+            "lines": [{"line": "1", "order_line": order["lines"][0]["line"], "item": "PUMP-1", "unit": "C62", "shipped": str(number)}]})
 
     def collect(self):
         for path in sorted(self.shop.glob("out/*.json")):
@@ -179,8 +182,9 @@ class ReleasedJourneyTest(unittest.TestCase):
         self.assertEqual({"total": len(numbers["call"])}, self.client.actor("my-kind", "A")["state"])
         self.assertEqual({f"shop/{number}": (str(number), 1) for number in numbers["order"]},
                          {one.key: (one.value["lines"][0]["quantity"], one.version) for one in self.client.collection("orders").list()})
-        self.assertCountEqual([{"number": f"SO-{number}", "shipment": f"S-{number}", "lines": [{"sku": "PUMP-1", "qty": str(number)}]}
-                               for number in numbers["ship"]], self.load.collected)
+        self.assertCountEqual([(str(number), f"S-{number}", [("PUMP-1", str(number))]) for number in numbers["ship"]],
+                              [(one["number"], one["shipment"], [(line["sku"], line["qty"]) for line in one["lines"]])
+                               for one in self.load.collected])
         self.assertEqual([], self.rows("flow", "dead-letters", "shop") + self.rows("service", "dead-letters", "my-kind"))
         print("in all:", self.load.progress(), flush=True)
 
