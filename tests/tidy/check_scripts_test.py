@@ -97,6 +97,16 @@ class ScriptTest(unittest.TestCase):
         self.assertIn("needs the git history", notice)
         self.assertEqual(files, ["new.cpp"])
 
+    def test_the_proof_of_equal_code_tells_comments_from_names_and_literals(self):
+        def verdicts(text):
+            self.commit(**{"a.cpp": text})
+            script = TOP / "tests/tidy/same_code.py"
+            return [self.run_here(sys.executable, script, *mode, "HEAD~..HEAD")[0] for mode in ([], ["--literals"])]
+        self.commit(**{"a.cpp": 'auto a = "// one";  // old'})
+        self.assertEqual([0, 0], verdicts('// new\nauto a = "// one";'))
+        self.assertEqual([1, 0], verdicts('auto b = "// one";'))
+        self.assertEqual([1, 1], verdicts('auto b = "// two";'))
+
     def test_every_test_is_in_exactly_one_group(self):
         # A ctest in the build directory itself would replace the log of the ctest that runs this test.
         self.write("CTestTestfile.cmake", f'subdirs("{pathlib.Path(OPTIONS.build).resolve()}")')
