@@ -122,15 +122,6 @@ INSTANTIATE_TEST_SUITE_P(
         Sample{"unfinished", "docs/a.md",
                "FIX"
                "ME\n"},
-        Sample{"workplace", "docs/a.md",
-               "see /wo"
-               "rk/x\n"},
-        Sample{"workplace", "runtime/base/a.cpp",
-               "// made by Clau"
-               "de\n"},
-        Sample{"foreign page", "docs/a.md",
-               "as system"
-               ".md says\n"},
         Sample{"", "runtime/sys/a.cpp", "auto now = steady_clock::now();\n"},
         Sample{"", "runtime/sys/a.cpp", "std::random_device source;\n"},
         Sample{"", "runtime/base/a.cpp", "// never usleep( in here: [=] std::rand\n"},

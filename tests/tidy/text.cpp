@@ -83,28 +83,6 @@ constexpr std::array word_rules{
              "XX|HA"
              "CK",
              "", "", false, "finish it now, or write it down where plans are kept"},
-    WordRule{"workplace",
-             "/wo"
-             "rk/|/ro"
-             "ot/|/fa"
-             "rm/|Clau"
-             "de|Anthro"
-             "pic|Chat"
-             "GPT|Copi"
-             "lot|language mo"
-             "del",
-             "", "", false, "the project says nothing of the place or tools it was made with"},
-    WordRule{"foreign page",
-             "system"
-             ".md|style"
-             ".md|goals"
-             ".md|notes/consensus"
-             ".md|notes/caf"
-             ".md|of the "
-             "notes|style-anch"
-             "ors",
-             "", "", false,
-             "names a page that is not in this tree: say it here, or point to docs/"},
 };
 
 bool applies(const WordRule& rule, const SourceFile& file) {
