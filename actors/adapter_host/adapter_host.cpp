@@ -36,21 +36,21 @@ class AdapterService final : public service_host::Service {
     return own;
   }
 
-  kit::SupervisorSpec supervise(const service_host::Tenure& tenure) const override {
+  kit::SupervisorSpec supervise(const service_host::ServiceEpoch& epoch) const override {
     JobParts parts;
     parts.definition = definition_;
     parts.kinds = kinds_;
-    parts.tenure = {name, tenure.epoch};
+    parts.epoch = {name, epoch.number};
     parts.cluster = parts_.cluster;
     parts.clock = parts_.clock;
     parts.random = parts_.random;
     parts.registry = parts_.registry;
-    parts.stopping = tenure.stopping;
+    parts.stopping = epoch.stopping;
     kit::SupervisorSpec spec;
     spec.name = "adapter " + name;
     spec.budget = {20, Millis{60'000}};
     for (NamedJob& job : jobs_of(parts))
-      spec.children.push_back(worker(std::move(job), tenure.suspect));
+      spec.children.push_back(worker(std::move(job), epoch.suspect));
     return spec;
   }
 

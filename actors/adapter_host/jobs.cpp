@@ -43,8 +43,8 @@ void give_numbers(Adapter& adapter, integration::Numbers& numbers) {
     numbered->take_numbers(numbers);
 }
 
-void give_notices(Adapter& adapter, cluster::Port& port, const integration::Tenure& tenure) {
-  connect_notices(dynamic_cast<integration::ReportsNotices&>(adapter), port, tenure);
+void give_notices(Adapter& adapter, cluster::Port& port, const integration::AdapterEpoch& epoch) {
+  connect_notices(dynamic_cast<integration::ReportsNotices&>(adapter), port, epoch);
 }
 
 // An adapter and the source that reads through it.
@@ -52,7 +52,7 @@ struct Reading {
   Reading(const JobParts& parts, std::unique_ptr<Adapter> made, cluster::Port& port)
       : adapter{std::move(made)},
         source{*parts.definition,
-               parts.tenure,
+               parts.epoch,
                *adapter,
                port,
                *parts.random,
@@ -71,13 +71,13 @@ class SourceJob final : public Job {
   SourceJob(const JobParts& parts, std::unique_ptr<Adapter> adapter)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        numbers_{parts.tenure, port_} {
+        numbers_{parts.epoch, port_} {
     start(std::move(adapter));
   }
   Result<Step> step() override {
     if (port_.monotonic() >= next_collection_check_) {
       next_collection_check_ = port_.monotonic() + check_collections_every;
-      TRY(report_bare_collections(port_, parts_.tenure, *parts_.definition->source));
+      TRY(report_bare_collections(port_, parts_.epoch, *parts_.definition->source));
     }
     TRY_ASSIGN(auto asked, asked_position());
     return asked ? reposition(*std::move(asked)) : reading_->source.step();
@@ -92,7 +92,7 @@ class SourceJob final : public Job {
 
   void start(std::unique_ptr<Adapter> adapter) {
     give_numbers(*adapter, numbers_);
-    give_notices(*adapter, port_, parts_.tenure);
+    give_notices(*adapter, port_, parts_.epoch);
     reading_ = std::make_unique<Reading>(parts_, std::move(adapter), port_);
   }
 
@@ -101,7 +101,7 @@ class SourceJob final : public Job {
     if (port_.monotonic() < next_look_) return std::optional<integration::CommandRow>{};
     next_look_ = port_.monotonic() + look_for_position;
     TRY_ASSIGN(const auto view, port_.view());
-    return integration::pending_position(*view, parts_.tenure.adapter);
+    return integration::pending_position(*view, parts_.epoch.adapter);
   }
 
   // Changes the read position. The Adapter object is replaced, because it may hold state for the
@@ -113,7 +113,7 @@ class SourceJob final : public Job {
     TRY_ASSIGN(auto trial, make_adapter(parts_));
     give_numbers(*trial, numbers_);
     TRY_ASSIGN(const Step step,
-               integration::change_position(port_, parts_.tenure, std::move(command), *trial));
+               integration::change_position(port_, parts_.epoch, std::move(command), *trial));
     trial.reset();
     if (step == Step::ended) return step;
     TRY_ASSIGN(auto adapter, make_adapter(parts_));
@@ -134,7 +134,7 @@ class ExportJob final : public Job {
   ExportJob(const JobParts& parts, bool is_idempotent)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        exporter_{*parts_.definition, parts.tenure, port_, is_idempotent,
+        exporter_{*parts_.definition, parts.epoch, port_, is_idempotent,
                   [this] { return may_shrink(); }},
         metrics_{*parts.registry, parts.definition->name} {}
   Result<Step> step() override { return exporter_.step(); }
@@ -160,11 +160,11 @@ class LaneJob final : public Job {
       : parts_{parts},
         adapter_{std::move(adapter)},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        numbers_{parts.tenure, port_},
-        lane_{*parts_.definition, parts.tenure, number, *adapter_, port_, *parts.random},
+        numbers_{parts.epoch, port_},
+        lane_{*parts_.definition, parts.epoch, number, *adapter_, port_, *parts.random},
         metrics_{*parts.registry, parts.definition->name, number} {
     give_numbers(*adapter_, numbers_);
-    give_notices(*adapter_, port_, parts.tenure);
+    give_notices(*adapter_, port_, parts.epoch);
   }
   Result<Step> step() override { return lane_.step(); }
   void show() override { metrics_.show(lane_); }
@@ -186,8 +186,8 @@ class ReconcileJob final : public Job {
       : parts_{parts},
         adapter_{std::move(adapter)},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        reconciler_{*parts_.definition, parts.tenure, *adapter_, port_} {
-    give_notices(*adapter_, port_, parts.tenure);
+        reconciler_{*parts_.definition, parts.epoch, *adapter_, port_} {
+    give_notices(*adapter_, port_, parts.epoch);
   }
   Result<Step> step() override { return reconciler_.step(); }
   void show() override {

@@ -21,7 +21,7 @@ namespace mainstay::adapter_host {
 struct JobParts {
   std::shared_ptr<const integration::AdapterDefinition> definition;
   std::shared_ptr<const integration::AdapterKinds> kinds;
-  integration::Tenure tenure;
+  integration::AdapterEpoch epoch;
   cluster::Cluster* cluster = nullptr;
   const sys::Clock* clock = nullptr;
   Random* random = nullptr;  // It must be thread-safe.

@@ -12,7 +12,7 @@
 
 #include "actors/adapter_host/adapter_host_api.hpp"
 #include "runtime/cluster/node_port.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_blame.hpp"
 

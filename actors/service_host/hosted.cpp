@@ -30,17 +30,17 @@ constexpr Millis gather{3};
 constexpr Millis again_after{1'000};
 constexpr Millis same_rejection_logged_every{60'000};
 
-std::shared_ptr<Instances> instances_of(const Tenure& tenure) {
-  if (tenure.instances) return tenure.instances;
+std::shared_ptr<Instances> instances_of(const ServiceEpoch& epoch) {
+  if (epoch.instances) return epoch.instances;
   return std::make_shared<Instances>(std::make_shared<std::atomic<std::size_t>>(0));
 }
 
-std::vector<record::RecordCheck> fence_of(const Definition& definition, const Tenure& tenure) {
+std::vector<record::RecordCheck> fence_of(const Definition& definition, const ServiceEpoch& epoch) {
   std::vector<record::RecordCheck> fence;
   if (!definition.everywhere && !MUTANT(fence_without_epoch))
-    fence.push_back(placement::check_of(placement::services, definition.name, tenure.epoch));
-  if (tenure.term != 0 && !MUTANT(fence_without_term))
-    fence.push_back(placement::check_of_term(tenure.term));
+    fence.push_back(placement::check_of(placement::services, definition.name, epoch.number));
+  if (epoch.term != 0 && !MUTANT(fence_without_term))
+    fence.push_back(placement::check_of_term(epoch.term));
   return fence;
 }
 
@@ -114,18 +114,18 @@ std::shared_ptr<Follower> make_follower(const Definition& definition, const Host
 }
 
 Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition,
-               Tenure tenure, HostedParts parts, std::shared_ptr<Health> health,
+               ServiceEpoch epoch, HostedParts parts, std::shared_ptr<Health> health,
                std::shared_ptr<Follower> follower)
     : service::Self{config},
       definition_{std::move(definition)},
-      tenure_{std::move(tenure)},
+      epoch_{std::move(epoch)},
       parts_{std::move(parts)},
       health_{health ? std::move(health) : std::make_shared<Health>()},
       follower_{follower ? std::move(follower) : make_follower(*definition_, parts_, health_)},
-      port_{*parts_.cluster, *parts_.clock, tenure_.stopping},
-      instances_{instances_of(tenure_)},
+      port_{*parts_.cluster, *parts_.clock, epoch_.stopping},
+      instances_{instances_of(epoch_)},
       instance_{std::make_shared<Instance>(
-          Instance::Parts{parts_.cluster, fence_of(*definition_, tenure_), instances_,
+          Instance::Parts{parts_.cluster, fence_of(*definition_, epoch_), instances_,
                           !definition_->library.empty(), author_of_service(*definition_)},
           address())} {
   instances_->begin(instance_);
@@ -165,7 +165,7 @@ void Hosted::catch_temporary_errors() {
 // Marks the thread as running this service, so that a crash is attributed to it. All of the
 // service's code runs inside resume(), including its constructor and its destructor.
 caf::resumable::resume_result Hosted::resume(caf::execution_unit* unit, std::size_t messages_max) {
-  const sys::RunningAs running{tenure_.suspect};
+  const sys::RunningAs running{epoch_.suspect};
   return service::Self::resume(unit, messages_max);
 }
 
@@ -256,7 +256,7 @@ Result<record::Outcome> Hosted::run(const record::Command& command) {
   TRY(instance_->check_open());
   const auto is_fenced = [this, &command](const Result<record::Outcome>& answer) {
     return answer && (placement::is_over(placement::services, *answer, command) ||
-                      (tenure_.term != 0 && placement::is_term_over(*answer, command)));
+                      (epoch_.term != 0 && placement::is_term_over(*answer, command)));
   };
   ++instances_->commits;
   ++instances_->commits_in_flight;

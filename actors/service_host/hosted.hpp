@@ -18,7 +18,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/registry.hpp"
-#include "runtime/placement/tenure.hpp"
+#include "runtime/placement/epoch.hpp"
 
 namespace mainstay::service_host {
 
@@ -67,8 +67,8 @@ class Hosted final : public service::Self, public Supervision {
  public:
   // `health` and `follower` are shared across restarts. If they are null, the actor creates its
   // own.
-  Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition, Tenure tenure,
-         HostedParts parts, std::shared_ptr<Health> health = nullptr,
+  Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition,
+         ServiceEpoch epoch, HostedParts parts, std::shared_ptr<Health> health = nullptr,
          std::shared_ptr<Follower> follower = nullptr);
 
   caf::behavior make_behavior() override;
@@ -138,7 +138,7 @@ class Hosted final : public service::Self, public Supervision {
   std::string metric(const std::string& name) const;
 
   const std::shared_ptr<const Definition> definition_;
-  const Tenure tenure_;
+  const ServiceEpoch epoch_;
   const HostedParts parts_;
   const std::shared_ptr<Health> health_;
   const std::shared_ptr<Follower> follower_;

@@ -21,16 +21,16 @@ class HostedService final : public Service {
         definition_{std::move(definition)},
         parts_{std::move(parts)} {}
 
-  kit::SupervisorSpec supervise(const Tenure& tenure) const override {
+  kit::SupervisorSpec supervise(const ServiceEpoch& epoch) const override {
     kit::ChildSpec child;
     child.name = name;
     child.restart = kit::RestartKind::transient;
     child.answers_within = definition_->answers_within;
     child.start = [definition = definition_, parts = parts_, health = health_,
                    follower = make_follower(*definition_, parts_, health_),
-                   tenure](kit::StartContext& context) -> Result<caf::actor> {
-      if (!parts.threads) return context.spawn<Hosted>(definition, tenure, parts, health, follower);
-      return context.spawn<Hosted, caf::detached>(definition, tenure, parts, health, follower);
+                   epoch](kit::StartContext& context) -> Result<caf::actor> {
+      if (!parts.threads) return context.spawn<Hosted>(definition, epoch, parts, health, follower);
+      return context.spawn<Hosted, caf::detached>(definition, epoch, parts, health, follower);
     };
     kit::SupervisorSpec spec;
     spec.name = "service " + name;

@@ -15,11 +15,11 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/placement/epoch.hpp"
 #include "runtime/placement/plan.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/placement/shared_pause.hpp"
-#include "runtime/placement/tenure.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -495,13 +495,13 @@ void ServiceHost::start(const Start& what) {
   const ServicePtr& service = what.service;
   const std::uint64_t epoch = what.epoch;
   log_info(parts_.name, "starting {} '{}' (epoch {})", parts_.tables.one, service->name, epoch);
-  Tenure tenure{epoch, stopping_};
-  tenure.term = term_of(*service);
+  ServiceEpoch service_epoch{epoch, stopping_};
+  service_epoch.term = term_of(*service);
   if (parts_.crashes != nullptr)
-    tenure.suspect = parts_.crashes->running(service->name, what.releases);
+    service_epoch.suspect = parts_.crashes->running(service->name, what.releases);
   Running running;
-  running.instances = tenure.instances = std::make_shared<Instances>(live_children_);
-  kit::SupervisorSpec spec = service->supervise(tenure);
+  running.instances = service_epoch.instances = std::make_shared<Instances>(live_children_);
+  kit::SupervisorSpec spec = service->supervise(service_epoch);
   if (!spec.children.empty()) running.answers_within = spec.children.front().answers_within;
   if (!service->has_answer_limit()) running.answers_within = assumed_answers_within;
   running.active_at = parts_.clock->monotonic();
@@ -509,7 +509,7 @@ void ServiceHost::start(const Start& what) {
   running.supervisor = spawn_with(system(), std::move(spec));
   running.service = service;
   running.epoch = epoch;
-  running.term = tenure.term;
+  running.term = service_epoch.term;
   running.status.name = service->name;
   running.status.state = kit::ChildState::starting;
   // A service that has failed keeps that status until the restarted instance is running.

@@ -22,8 +22,8 @@ namespace mainstay::service_host {
 class Instances;
 
 // Describes one assignment of a service to this node.
-struct Tenure {
-  std::uint64_t epoch = 0;  // 0 for a service that runs on every node.
+struct ServiceEpoch {
+  std::uint64_t number = 0;  // 0 for a service that runs on every node.
   // Set when the node stops, so that waits end early.
   std::shared_ptr<const std::atomic<bool>> stopping;
   sys::SuspectPtr suspect = nullptr;  // Attributes a crash on the service's threads to the service.
@@ -53,7 +53,7 @@ class Service {
   const std::string zone;  // The zone in which it prefers to run, or "".
 
   // Returns the specification of the supervisor that runs the service's actors.
-  virtual kit::SupervisorSpec supervise(const Tenure& tenure) const = 0;
+  virtual kit::SupervisorSpec supervise(const ServiceEpoch& epoch) const = 0;
 
   // These two functions return writes that the host commits under the service's epoch. prepare() is
   // called before the service starts, and tend() repeatedly while it runs on this node. `rarely` is
@@ -137,3 +137,8 @@ MAINSTAY_MESSAGE(services, mainstay::service_host::HostTick)
 MAINSTAY_MESSAGE(services, mainstay::service_host::StopDeadline)
 MAINSTAY_END_MESSAGES(services)
 MAINSTAY_OWN_MESSAGE(mainstay::service_host::LookSoon)
+
+// Released names that remain for compatibility.
+namespace mainstay::service_host {
+using Tenure = ServiceEpoch;
+}  // namespace mainstay::service_host

@@ -45,8 +45,8 @@ void hub_intake(benchmark::State& state) {
   LabCounterpart counterpart;
   LabAdapter adapter{counterpart, executioner};
   const AdapterDefinition definition = lab_definition();
-  const Tenure tenure = cluster.begin("erp");
-  Intake intake{definition, tenure, adapter, cluster};
+  const AdapterEpoch epoch = cluster.begin("erp");
+  Intake intake{definition, epoch, adapter, cluster};
   std::uint64_t number = 0;
   for (auto _ : state) {
     state.PauseTiming();

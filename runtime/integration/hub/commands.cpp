@@ -21,11 +21,11 @@ std::string command_key(const CommandRow& command) {
   return command.adapter + "/" + command.id;
 }
 
-std::optional<CommandRow> find_command(const record::StateReader& view, const Tenure& tenure,
+std::optional<CommandRow> find_command(const record::StateReader& view, const AdapterEpoch& epoch,
                                        std::initializer_list<std::string_view> names) {
   std::optional<CommandRow> found;
   scan_open(
-      view, hub::commands, tenure.adapter,
+      view, hub::commands, epoch.adapter,
       [&](std::string_view, const Value& value, const record::Record&) {
         auto command = command_row(value);
         if (!command || std::find(names.begin(), names.end(), command->command) == names.end())

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 
 namespace mainstay::integration {
 
@@ -21,7 +21,7 @@ inline constexpr std::size_t commands_finished_max = 1'000;
 inline constexpr std::size_t commands_open_max = 100;  // The limit on unfinished operator commands.
 
 // Returns the adapter's next unfinished command that has one of these names.
-std::optional<CommandRow> find_command(const record::StateReader& view, const Tenure& tenure,
+std::optional<CommandRow> find_command(const record::StateReader& view, const AdapterEpoch& epoch,
                                        std::initializer_list<std::string_view> names);
 
 // Returns the writes that mark as failed all commands that no worker of this adapter can run.

@@ -7,12 +7,13 @@ namespace mainstay::integration {
 
 using record::Action;
 
-Result<Step> commit_actions(cluster::Port& port, const Tenure& tenure, std::vector<Action> actions,
-                            std::vector<record::RecordCheck> checks, Bytes author) {
+Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
+                            std::vector<Action> actions, std::vector<record::RecordCheck> checks,
+                            Bytes author) {
   record::Command command;
   command.author = std::move(author);
   command.checks = std::move(checks);
-  command.checks.push_back(check_of(tenure));
+  command.checks.push_back(check_of(epoch));
   command.actions = std::move(actions);
   TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
   if (!outcome.refused) return Step::worked;
@@ -46,9 +47,9 @@ ActionGroups packed(ActionGroups groups) {
   return commits;
 }
 
-Result<Step> commit_groups(cluster::Port& port, const Tenure& tenure, ActionGroups groups) {
+Result<Step> commit_groups(cluster::Port& port, const AdapterEpoch& epoch, ActionGroups groups) {
   for (std::vector<Action>& actions : packed(std::move(groups))) {
-    TRY_ASSIGN(const Step step, commit_actions(port, tenure, std::move(actions)));
+    TRY_ASSIGN(const Step step, commit_actions(port, epoch, std::move(actions)));
     if (step == Step::ended) return step;
   }
   return Step::worked;

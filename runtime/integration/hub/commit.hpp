@@ -7,7 +7,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 
 namespace mainstay::integration {
 
@@ -20,7 +20,7 @@ std::size_t bytes_of(const record::Action& action);
 // Commits the actions, or returns Step::ended if the adapter's epoch has ended. If `author` is
 // empty, the port records the adapter as the author. Errors: those of the port, and internal if the
 // store rejects the write.
-Result<Step> commit_actions(cluster::Port& port, const Tenure& tenure,
+Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
                             std::vector<record::Action> actions,
                             std::vector<record::RecordCheck> checks = {}, Bytes author = {});
 
@@ -30,6 +30,6 @@ using ActionGroups = std::vector<std::vector<record::Action>>;
 ActionGroups packed(ActionGroups groups);
 // Commits all groups, and stops with Step::ended if the adapter's epoch ends. The errors are those
 // of commit_actions().
-Result<Step> commit_groups(cluster::Port& port, const Tenure& tenure, ActionGroups groups);
+Result<Step> commit_groups(cluster::Port& port, const AdapterEpoch& epoch, ActionGroups groups);
 
 }  // namespace mainstay::integration

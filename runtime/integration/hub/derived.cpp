@@ -165,10 +165,10 @@ bool is_left_alone(const record::Record& record, FillCause cause) {
          text_of(value, "status") == "closed";
 }
 
-Result<Followers::Records> with_open_letters(cluster::Port& port, const Tenure& tenure) {
+Result<Followers::Records> with_open_letters(cluster::Port& port, const AdapterEpoch& epoch) {
   Followers::Records records;
   TRY_ASSIGN(const auto view, port.view());
-  scan_open(*view, hub::letters, tenure.adapter,
+  scan_open(*view, hub::letters, epoch.adapter,
             [&records](std::string_view, const Value& row, const record::Record&) {
               if (const auto letter = letter_row(row); letter && letter->is_about_facts())
                 records.emplace(std::pair{letter->type, letter->subject}, Value{});
@@ -268,11 +268,11 @@ constexpr std::size_t uncounted_bytes_max = 4 * limits::kib;
 // Returns the write that creates, updates or resolves the dead letter about a record's uncountable
 // facts. This dead letter blocks nothing. If an operator discards it, it reappears only when the
 // reason changes.
-std::optional<Action> letter_about(const record::StateReader& view, const Tenure& tenure,
+std::optional<Action> letter_about(const record::StateReader& view, const AdapterEpoch& epoch,
                                    const std::string& collection, const std::string& key,
                                    const Uncounted& uncounted, const std::string& now) {
   const std::string id = collection + "/" + key;
-  const std::string name = letter_key(tenure.adapter, "export", id + "/facts");
+  const std::string name = letter_key(epoch.adapter, "export", id + "/facts");
   const auto known = find_letter(view, name);
   if (uncounted.empty()) {
     if (!known || !is_open(known->state)) return std::nullopt;
@@ -285,7 +285,7 @@ std::optional<Action> letter_about(const record::StateReader& view, const Tenure
   const bool is_told =
       known && (known->state == LetterState::parked || known->state == LetterState::discarded);
   if (is_told && known->reason == letter.reason) return std::nullopt;
-  letter.adapter = tenure.adapter;
+  letter.adapter = epoch.adapter;
   letter.direction = "export";
   letter.id = id;
   letter.type = collection;
@@ -299,7 +299,7 @@ std::optional<Action> letter_about(const record::StateReader& view, const Tenure
 
 // Returns the write that brings a record up to date. Returns nothing if the record is already up to
 // date or cannot be updated.
-std::optional<Action> correction(const record::StateReader& view, const Tenure& tenure,
+std::optional<Action> correction(const record::StateReader& view, const AdapterEpoch& epoch,
                                  const Followers::Records::value_type& follower,
                                  const record::Record* record, Uncounted& uncounted) {
   const auto& [name, fresh] = follower;
@@ -319,7 +319,7 @@ std::optional<Action> correction(const record::StateReader& view, const Tenure& 
   if (action.value.size() <= limits::record_value_bytes_max) return action;
   log_warn("adapter",
            "{}: cannot update the derived fields of {}/{} because the record would be too large",
-           tenure.adapter, collection, key);
+           epoch.adapter, collection, key);
   return std::nullopt;
 }
 
@@ -334,13 +334,13 @@ record::RecordCheck as_it_is(const record::StateReader& view, const Action& acti
 }
 
 // Builds one commit that updates the outdated records from `next` on, and advances `next`.
-Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
+Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epoch,
                                     const Followers::Records& followers, FillCause cause,
                                     Followers::Records::const_iterator& next) {
   record::Command command;
   // Any exporter may write these updates, so the author is a service instead of an adapter.
   command.author = record::encode_author({record::AuthorKind::service, derivation_author});
-  command.checks.push_back(check_of(tenure));
+  command.checks.push_back(check_of(epoch));
   std::size_t bytes = 0;
   TRY_ASSIGN(const auto view, port.view());
   const std::string now = time_text(port.wall());
@@ -351,10 +351,10 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
     if (live && is_left_alone(*record, cause)) continue;
     Uncounted uncounted;
     std::vector<Action> writes;
-    if (auto action = correction(*view, tenure, *next, live ? &*record : nullptr, uncounted))
+    if (auto action = correction(*view, epoch, *next, live ? &*record : nullptr, uncounted))
       writes.push_back(*std::move(action));
     if (collection != hub::references && cause == FillCause::news)
-      if (auto letter = letter_about(*view, tenure, collection, key, uncounted, now))
+      if (auto letter = letter_about(*view, epoch, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
     for (const Action& action : writes) bytes += bytes_of(action);
     if (!command.actions.empty() && bytes > commit_bytes_max) break;
@@ -368,7 +368,8 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
 
 // Commits the command, dropping each action that its collection rejects. Returns Step::idle when
 // done, or Step::worked if a concurrent write made a check fail.
-Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::Command command) {
+Result<Step> write_what_fits(cluster::Port& port, const AdapterEpoch& epoch,
+                             record::Command command) {
   while (!command.actions.empty()) {
     TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
     if (!outcome.refused) break;
@@ -377,7 +378,7 @@ Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::
     if (outcome.part != record::Part::action) return Step::worked;
     // A customized schema may reject the derived fields. That must not block the other updates.
     const auto at = static_cast<std::ptrdiff_t>(outcome.position);
-    log_warn("adapter", "{}: cannot update the derived fields of {}/{}: {}", tenure.adapter,
+    log_warn("adapter", "{}: cannot update the derived fields of {}/{}: {}", epoch.adapter,
              command.actions[outcome.position].collection, command.actions[outcome.position].key,
              outcome.detail);
     command.actions.erase(command.actions.begin() + at);
@@ -516,11 +517,11 @@ void add_followers(const record::StateReader& view, std::string_view collection,
   }
 }
 
-Result<Step> write_followers(cluster::Port& port, const Tenure& tenure,
+Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,
                              const Followers& followers) {
   Followers::Records retried;
   if (followers.retries_letters) {
-    TRY_ASSIGN(retried, with_open_letters(port, tenure));
+    TRY_ASSIGN(retried, with_open_letters(port, epoch));
   }
   // The references are written first, because the facts of the other records are found through
   // them.
@@ -531,8 +532,8 @@ Result<Step> write_followers(cluster::Port& port, const Tenure& tenure,
                             : records == &followers.remapped ? FillCause::new_mapping
                                                              : FillCause::news;
     for (auto next = records->begin(); next != records->end();) {
-      TRY_ASSIGN(record::Command command, next_writes(port, tenure, *records, cause, next));
-      TRY_ASSIGN(const Step step, write_what_fits(port, tenure, std::move(command)));
+      TRY_ASSIGN(record::Command command, next_writes(port, epoch, *records, cause, next));
+      TRY_ASSIGN(const Step step, write_what_fits(port, epoch, std::move(command)));
       if (step != Step::idle) return step;
     }
   }

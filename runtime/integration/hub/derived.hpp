@@ -20,7 +20,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/canonical/from_facts.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
@@ -83,6 +83,7 @@ void add_followers(const record::StateReader& view, std::string_view collection,
 // Updates the records whose derived fields disagree with their facts. A record with uncountable
 // facts has a dead letter until they can be counted. Returns Step::idle when all records are up to
 // date, or Step::worked if a concurrent write interfered and the caller must call again.
-Result<Step> write_followers(cluster::Port& port, const Tenure& tenure, const Followers& followers);
+Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,
+                             const Followers& followers);
 
 }  // namespace mainstay::integration

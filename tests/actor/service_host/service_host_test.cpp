@@ -351,7 +351,7 @@ TEST_F(CrashedServiceTest, ACrashFromBeforeTheLastReleaseIsForgotten) {
 // here.
 struct Standby final : Service {
   explicit Standby(std::uint64_t from) : Service{"vault", "vault", "1"}, from{from} {}
-  kit::SupervisorSpec supervise(const Tenure&) const override { return {}; }
+  kit::SupervisorSpec supervise(const ServiceEpoch&) const override { return {}; }
   std::uint64_t needs_log_from(const record::StateReader&) const override { return from; }
   const std::uint64_t from;
 };

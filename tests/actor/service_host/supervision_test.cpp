@@ -154,8 +154,8 @@ struct Hanging final : Service {
   };
 
   Hanging() : Service{"tally", "tally", "1"} {}
-  kit::SupervisorSpec supervise(const Tenure& tenure) const override {
-    instances = tenure.instances;
+  kit::SupervisorSpec supervise(const ServiceEpoch& epoch) const override {
+    instances = epoch.instances;
     kit::SupervisorSpec spec;
     kit::ChildSpec& child = spec.children.emplace_back();
     child.answers_within = answers_within;

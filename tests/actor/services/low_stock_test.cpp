@@ -35,7 +35,7 @@ class LowStockTest : public testing::ActorTest {
         false};
     actor = spawn<service_host::Hosted>(
         std::shared_ptr<const service_host::Definition>{definition},
-        service_host::Tenure{1, std::make_shared<std::atomic<bool>>(false)}, parts);
+        service_host::ServiceEpoch{1, std::make_shared<std::atomic<bool>>(false)}, parts);
   }
 
   void run(record::Action action) {

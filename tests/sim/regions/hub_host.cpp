@@ -51,12 +51,12 @@ HubHost::HubHost(Stage& stage, Site& site, Counterpart& counterpart)
       site_{site},
       counterpart_{counterpart},
       definition_{definition_for(counterpart)},
-      tenure_{adapter_name, 1} {
+      epoch_{adapter_name, 1} {
   placement::Placement row;
   row.name = adapter_name;
   row.node = 1;
   row.boot = site.name();
-  row.epoch = tenure_.epoch;
+  row.epoch = epoch_.number;
   site.must_run(record::single(
       record::put_action(hub::adapters, adapter_name, to_value(placement::adapters, row))));
 }
@@ -73,7 +73,7 @@ void HubHost::declare(Site& site) {
 
 bool HubHost::commit(std::vector<record::Action> actions) {
   if (actions.empty()) return true;
-  const auto step = integration::commit_actions(site_, tenure_, std::move(actions));
+  const auto step = integration::commit_actions(site_, epoch_, std::move(actions));
   return step && *step != integration::Step::ended;
 }
 
@@ -82,8 +82,8 @@ bool HubHost::start() {
   const placement::RegionRole role = placement::region_role(site_.state());
   term_ = role.term;
   has_take_over_ = role.take_over.has_value();
-  exporter_.emplace(definition_, tenure_, site_);
-  lane_.emplace(definition_, tenure_, 0, counterpart_, site_, stage_.random);
+  exporter_.emplace(definition_, epoch_, site_);
+  lane_.emplace(definition_, epoch_, 0, counterpart_, site_, stage_.random);
   return true;
 }
 

@@ -44,7 +44,7 @@ class HubHost {
   Site& site_;
   Counterpart& counterpart_;
   const integration::AdapterDefinition& definition_;
-  integration::Tenure tenure_;
+  integration::AdapterEpoch epoch_;
   record::Version term_ = 0;
   bool has_take_over_ = false;
   bool is_idle_ = false;

@@ -126,7 +126,7 @@ TEST(PlanTest, LabelsAreStoredOnlyWhenTheyAreSet) {
       R"({"node":1,"boot":"b","draining":false,"services":{"a":{"kind":"file","hash":"h"}}})");
 }
 
-TEST(PlanTest, ARestartedProcessIsAnotherTenure) {
+TEST(PlanTest, ARestartedProcessGetsAnotherEpoch) {
   PlanInput input;
   input.nodes = {node(1, {"a"}, "first")};
   input.alive = {1};

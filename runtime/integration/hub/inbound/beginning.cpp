@@ -108,8 +108,7 @@ std::deque<Range> Beginning::begin(const record::StateReader& view) {
   std::deque<Range> ranges;
   if (parts_.port.monotonic() < next_attempt_) return ranges;
   for (const auto& [type, mapping] : parts_.definition.source->types) {
-    if (!lacks_old_rows(view, parts_.definition, type) ||
-        is_recovering(view, parts_.tenure.adapter))
+    if (!lacks_old_rows(view, parts_.definition, type) || is_recovering(view, parts_.epoch.adapter))
       continue;
     types_.push_back(type);
     ranges.push_back({type, "", ""});
@@ -118,7 +117,7 @@ std::deque<Range> Beginning::begin(const record::StateReader& view) {
 }
 
 bool Beginning::holds(const record::StateReader& view, const RawMessage& message) {
-  return !precedes_beginning(view, parts_.tenure.adapter, message) &&
+  return !precedes_beginning(view, parts_.epoch.adapter, message) &&
          was_never_read(view, parts_.definition, message);
 }
 
@@ -128,20 +127,20 @@ Result<Step> Beginning::settle(std::vector<RawMessage> held) {
     TRY_ASSIGN(const auto view, parts_.port.view());
     std::set<std::string> keys;
     for (const RawMessage& message : held)
-      if (holds(*view, message)) keys.insert(old_row_key(parts_.tenure.adapter, message));
+      if (holds(*view, message)) keys.insert(old_row_key(parts_.epoch.adapter, message));
     for (const std::string& key : keys)
       rows.push_back({put_action(hub::states, key, Value::object())});
   }
-  return commit_groups(parts_.port, parts_.tenure, std::move(rows));
+  return commit_groups(parts_.port, parts_.epoch, std::move(rows));
 }
 
 Result<Step> Beginning::finish(const std::map<std::string, Error>& failures) {
   if (!failures.empty()) next_attempt_ = parts_.port.monotonic() + list_again_after;
   ActionGroups rows;
   for (const std::string& type : std::exchange(types_, {}))
-    if (!failures.contains(type)) rows.push_back({put_old_rows(parts_.tenure.adapter, type, true)});
+    if (!failures.contains(type)) rows.push_back({put_old_rows(parts_.epoch.adapter, type, true)});
   if (rows.empty()) return Step::idle;
-  return commit_groups(parts_.port, parts_.tenure, std::move(rows));
+  return commit_groups(parts_.port, parts_.epoch, std::move(rows));
 }
 
 }  // namespace mainstay::integration

@@ -81,18 +81,18 @@ bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
 
 }  // namespace
 
-Intake::Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapter& adapter,
+Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, Adapter& adapter,
                cluster::Port& port)
     : definition_{definition},
-      tenure_{tenure},
+      epoch_{epoch},
       adapter_{adapter},
       port_{port},
-      letters_{tenure.adapter, [this](const LetterRow& letter) { return records_of(letter); }} {}
+      letters_{epoch.adapter, [this](const LetterRow& letter) { return records_of(letter); }} {}
 
 void Intake::follow(const record::StateReader& view) {
   if (shapes_.empty())
     for (const auto& [type, mapping] : definition_.source->types)
-      if (const auto row = find_value(view, hub::fingerprints, shape_key(tenure_.adapter, type)))
+      if (const auto row = find_value(view, hub::fingerprints, shape_key(epoch_.adapter, type)))
         if (auto shape = Fingerprint::parse(*row))
           shapes_.insert_or_assign(type, std::make_shared<const Fingerprint>(*std::move(shape)));
   letters_.follow(view);
@@ -177,7 +177,7 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   const std::string now = time_text(port_.wall());
   LetterRow letter;
   if (incoming.letter) letter = *incoming.letter;
-  letter.adapter = tenure_.adapter;
+  letter.adapter = epoch_.adapter;
   letter.direction = "in";
   letter.id = message.id;
   letter.version = message.version;
@@ -234,7 +234,7 @@ void Intake::add_notices(const record::StateReader& view, Plan& plan) const {
   for (Notice& notice : plan.notices)
     if (notice.document.empty())
       notice.document = plan.inbox.trace.empty() ? plan.inbox.id : plan.inbox.trace;
-  for (Action& action : notice_changes(view, tenure_.adapter, plan.notices))
+  for (Action& action : notice_changes(view, epoch_.adapter, plan.notices))
     plan.add(std::move(action));
 }
 
@@ -276,7 +276,7 @@ bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const 
   if (compared.drift != Drift::unchanged && !is_preview_) {
     plan.grown = true;
     log_warn("adapter", "{}: the structure of messages of type '{}' has changed: {}",
-             tenure_.adapter, type, changes());
+             epoch_.adapter, type, changes());
   }
   plan.learned = std::make_shared<const Fingerprint>(std::move(compared.next));
   return true;
@@ -292,10 +292,10 @@ void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
                           known->second->documents() < limits::fingerprint_documents);
     if (!learned) continue;
     Value row = shape->to_json();
-    row.set("adapter", Value::string(tenure_.adapter));
+    row.set("adapter", Value::string(epoch_.adapter));
     row.set("type", Value::string(type));
     row.set("at", Value::string(time_text(port_.wall())));
-    with.push_back(put_action(hub::fingerprints, shape_key(tenure_.adapter, type), row));
+    with.push_back(put_action(hub::fingerprints, shape_key(epoch_.adapter, type), row));
   }
 }
 
@@ -310,7 +310,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   auto documents = adapter_.decode(message);
   if (!documents) {
     std::string reason = to_string(documents.error());
-    if (const auto rejected = rejected_operation(view, tenure_.adapter, message)) {
+    if (const auto rejected = rejected_operation(view, epoch_.adapter, message)) {
       plan.inbox.trace = rejected->trace;
       reason += ". The interchange contained the operation '" + rejected->key + "'";
     }
@@ -320,7 +320,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     return park(incoming, LetterClass::unparsable,
                 "the adapter has no mapping for message type '" + message.type + "'", plan);
   const Mapping& mapping = *type->second;
-  const MapContext context = context_of(tenure_.adapter, message, plan.inbox.at);
+  const MapContext context = context_of(epoch_.adapter, message, plan.inbox.at);
   const auto refuse = [&](const auto& why) { park(incoming, LetterClass::refused, why, plan); };
   RecordNames names;
   std::string receipt, system;
@@ -365,7 +365,7 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
                           const Shapes& shapes) {
   const RawMessage& message = incoming.message;
   Plan plan;
-  plan.inbox = identity_of(tenure_.adapter, message);
+  plan.inbox = identity_of(epoch_.adapter, message);
   plan.inbox.subject = subject_of(message);
   plan.inbox.at = time_text(port_.wall());
   plan.inbox.hash = hex_of(xxh3_128(message.body));
@@ -450,7 +450,7 @@ void Intake::count(const Group& group) {
   const auto first = std::find_if(group.plans.begin(), group.plans.end(), warns);
   if (first == group.plans.end()) return;
   const auto more = std::count_if(std::next(first), group.plans.end(), warns);
-  log_warn("adapter", "{}: message '{}': {}{}. See `mainstay flow trace '{}'`", tenure_.adapter,
+  log_warn("adapter", "{}: message '{}': {}{}. See `mainstay flow trace '{}'`", epoch_.adapter,
            first->inbox.id, first->inbox.remark,
            more == 0 ? "" : fmt::format(" (similar messages in this commit: {})", more),
            first->inbox.trace.empty() ? first->inbox.subject : first->inbox.trace);
@@ -483,7 +483,7 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
 // Plans messages from `at` on, as many as fit into one commit.
 Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group) {
   TRY_ASSIGN(const auto view, port_.view());
-  group.command.checks.push_back(check_of(tenure_));
+  group.command.checks.push_back(check_of(epoch_));
   group.check_owner.push_back(SIZE_MAX);
   group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
@@ -493,7 +493,7 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
     Bytes author;
     if (const auto& letter = messages[at].letter; letter && letter->state == LetterState::replay)
       author = author_of_replay(view->find_record(hub::letters, messages[at].letter_key),
-                                tenure_.adapter);
+                                epoch_.adapter);
     // A commit has one author.
     if (!group.plans.empty() && author != group.command.author) break;
     group.command.author = std::move(author);
@@ -538,7 +538,7 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
       group.action_owner.push_back(SIZE_MAX);
       group.command.actions.push_back(std::move(action));
     }
-    TRY_ASSIGN(const Step made_way, commit_groups(port_, tenure_, std::move(group.before)));
+    TRY_ASSIGN(const Step made_way, commit_groups(port_, epoch_, std::move(group.before)));
     if (made_way == Step::ended) return made_way;
     TRY_ASSIGN(const record::Outcome outcome, commit(group));
     if (outcome.refused) {
@@ -549,7 +549,7 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
       if (step == Step::ended) return step;
       continue;
     }
-    TRY_ASSIGN(const Step followed, commit_groups(port_, tenure_, std::move(after)));
+    TRY_ASSIGN(const Step followed, commit_groups(port_, epoch_, std::move(after)));
     if (followed == Step::ended) return followed;
     count(group);
     next = at;

@@ -15,12 +15,12 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/inbound/fingerprint.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/letters/open_letters.hpp"
 #include "runtime/integration/hub/move_check.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 #include "runtime/record/declaration.hpp"
 
 namespace mainstay::integration {
@@ -62,7 +62,7 @@ struct LateUpdate;
 
 class Intake {
  public:
-  Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapter& adapter,
+  Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, Adapter& adapter,
          cluster::Port& port);
 
   // Updates the cached dead letters, which determine the blocked ordering keys and the due retries.
@@ -155,12 +155,12 @@ class Intake {
   void count(const Group& group);
 
   const AdapterDefinition& definition_;
-  const Tenure& tenure_;
+  const AdapterEpoch& epoch_;
   Adapter& adapter_;
   cluster::Port& port_;
   SourceCounts counts_;
   OpenLetters letters_;
-  MoveCheck moves_{tenure_.adapter};
+  MoveCheck moves_{epoch_.adapter};
   // The errors of messages that the state machine has rejected, keyed by identity hash. An entry is
   // kept until the dead letter is committed.
   std::map<std::string, Error> refused_;

@@ -47,7 +47,7 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
   Mapped all;
   bool is_readable = true;
   for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
-    MapContext context = context_of(tenure_.adapter, message, at);
+    MapContext context = context_of(epoch_.adapter, message, at);
     Mapped one = names_in(*type->second, document, context);
     // A key that depends on the row number does not identify a document, and is dropped.
     if (const std::string file = file_in(message.id); file != message.id) {

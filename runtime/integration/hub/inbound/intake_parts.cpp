@@ -90,7 +90,7 @@ Result<record::Outcome> Intake::commit(Group& group) {
   };
   for (record::Command& part : group.parts) {
     part.author = group.command.author;
-    part.checks.push_back(check_of(tenure_));
+    part.checks.push_back(check_of(epoch_));
     TRY_ASSIGN(record::Outcome outcome, run(part));
     if (!outcome.refused) continue;
     group.action_owner.assign(part.actions.size(), 0);

@@ -269,7 +269,7 @@ Result<std::vector<MappedRecord>> Intake::records_in(const RawMessage& message,
   TRY_ASSIGN(const auto documents, adapter_.decode(message));
   for (const Value& document : documents) {
     TRY_ASSIGN(Mapped mapped,
-               type->second->apply(document, context_of(tenure_.adapter, message, at)));
+               type->second->apply(document, context_of(epoch_.adapter, message, at)));
     std::ranges::move(mapped.records, std::back_inserter(records));
   }
   return records;
@@ -395,7 +395,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   if (const auto notice = is_late && is_news ? notice_of_skipped_count(update) : std::nullopt)
     plan.notice(*notice);
   if (is_late && !admits_late(view,
-                              {tenure_.adapter, incoming, mapped, stored, stored_at, port_.wall(),
+                              {epoch_.adapter, incoming, mapped, stored, stored_at, port_.wall(),
                                stored && is_current_state(definition_, incoming, mapping, *stored)},
                               plan))
     return plan.end != Plan::End::parked;
@@ -406,7 +406,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   if (mapped.operation == Operation::remove) {
     if (live && !admits_reread(view, incoming, mapped, {}, plan))
       return plan.end != Plan::End::parked;
-    if (auto note = note_removal(tenure_.adapter, mapped, stored, plan.inbox.at)) {
+    if (auto note = note_removal(epoch_.adapter, mapped, stored, plan.inbox.at)) {
       if (plan.has_room_for(bytes_of(*note)))
         plan.add(*std::move(note));
       else
@@ -453,7 +453,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   for (Notice& notice : review.notices) plan.notice(std::move(notice));
   if (review.kept && review.kept == stored) return true;
   if (review.kept) value = *std::move(review.kept);
-  set_origin(value, {tenure_.adapter, incoming.message.id, source_version(incoming.message.version),
+  set_origin(value, {epoch_.adapter, incoming.message.id, source_version(incoming.message.version),
                      mapped.sequence, mapping.label()});
   if (!declaration.ledger && !fits_schema(incoming, declaration, value, plan)) return false;
   action.kind = ActionKind::put;

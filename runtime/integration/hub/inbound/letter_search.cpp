@@ -78,7 +78,7 @@ Result<Step> LetterSearch::finish(const std::map<std::string, Error>& failures) 
   patch.set("reason", json::Value::string(letter.reason.substr(0, letter.reason.find(lead)) + lead +
                                           (failure == failures.end() ? "the source no longer has it"
                                                                      : failure->second.message)));
-  return commit_actions(parts_.port, parts_.tenure,
+  return commit_actions(parts_.port, parts_.epoch,
                         {patch_action(hub::letters, missing.key(), patch)});
 }
 

@@ -156,18 +156,18 @@ std::deque<Range> LookBack::ranges() const {
 }
 
 record::Action LookBack::put_time() const {
-  return put_action(hub::states, look_back_key(parts_.tenure.adapter),
+  return put_action(hub::states, look_back_key(parts_.epoch.adapter),
                     Value::object({{"ended", Value::string(time_text(parts_.port.wall()))}}));
 }
 
 std::vector<record::Action> LookBack::schedule(const record::StateReader& view) const {
-  if (ranges().empty() || find_value(view, hub::states, look_back_key(parts_.tenure.adapter)))
+  if (ranges().empty() || find_value(view, hub::states, look_back_key(parts_.epoch.adapter)))
     return {};
   return {put_time()};
 }
 
 std::deque<Range> LookBack::begin(const record::StateReader& view) {
-  const std::string& adapter = parts_.tenure.adapter;
+  const std::string& adapter = parts_.epoch.adapter;
   const auto row = find_value(view, hub::states, look_back_key(adapter));
   const auto ended = row ? time_of(text_of(*row, "ended")) : std::nullopt;
   // The absolute value keeps a wrong timestamp in the future from postponing the look-back forever.
@@ -211,7 +211,7 @@ std::optional<LookBack::Difference> LookBack::compare(const record::StateReader&
                                                       const RawMessage& message) {
   const auto records = map(message);
   if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
-  const InboxRow identity = identity_of(parts_.tenure.adapter, message);
+  const InboxRow identity = identity_of(parts_.epoch.adapter, message);
   const Remembered known = remembered_ever(view, parts_.definition, message);
   if (known.state_revision > run_.began ||
       (!known.is_same && precedes_beginning(view, identity.adapter, message)))
@@ -255,12 +255,12 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   std::vector<Notice> imported;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
-    const bool has_gaps = memory_of(*view, parts_.tenure.adapter).has_gaps;
+    const bool has_gaps = memory_of(*view, parts_.epoch.adapter).has_gaps;
     for (RawMessage& message : held) {
       auto difference = compare(*view, message);
       if (!difference) continue;
       const bool applies = difference->is_newer && parts_.definition.source->look_back;
-      if (applies && began_in_earlier_release(*view, parts_.tenure.adapter) &&
+      if (applies && began_in_earlier_release(*view, parts_.epoch.adapter) &&
           was_never_read(*view, parts_.definition, message))
         imported.push_back({"recovered_row", difference->notice.document, imported_text});
       if (applies)
@@ -270,7 +270,7 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
         note(std::move(difference->notice));
     }
   }
-  TRY(report_notices(parts_.port, parts_.tenure, imported));
+  TRY(report_notices(parts_.port, parts_.epoch, imported));
   return parts_.intake.take(std::move(newer), {});
 }
 
@@ -355,13 +355,13 @@ Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
       // Earlier notices are withdrawn only after a complete look-back.
       const bool is_whole = run_.failures.empty() || kind == "look_back_failed";
       for (record::Action& action :
-           notice_changes(*view, parts_.tenure.adapter, run_.notices[kind], is_whole ? kind : ""))
+           notice_changes(*view, parts_.epoch.adapter, run_.notices[kind], is_whole ? kind : ""))
         rows.push_back({std::move(action)});
     }
   }
   run_ = {};
   rows.push_back({put_time()});
-  TRY_ASSIGN(const Step saved, commit_groups(parts_.port, parts_.tenure, std::move(rows)));
+  TRY_ASSIGN(const Step saved, commit_groups(parts_.port, parts_.epoch, std::move(rows)));
   return saved == Step::ended ? saved : Step::idle;
 }
 

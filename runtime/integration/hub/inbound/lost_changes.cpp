@@ -84,7 +84,7 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
   return groups;
 }
 
-Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
+Result<Step> restore_record(cluster::Port& port, const AdapterEpoch& epoch,
                             const placement::TakeOver& take_over,
                             const std::vector<record::Conflict>& conflicts) {
   record::RecordCheck unchanged{conflicts.front().collection, conflicts.front().key, {}};
@@ -105,7 +105,7 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
   }
   for (std::vector<record::Action>& actions : groups) {
     record::Command command;
-    command.checks.push_back(check_of(tenure));
+    command.checks.push_back(check_of(epoch));
     const bool writes = actions.front().collection == unchanged.collection;
     if (writes) {
       command.checks.push_back(unchanged);
@@ -117,7 +117,7 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
     if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
     if (writes)
       log_info("adapter", "{}: restored the other region's later change to the record '{}' in '{}'",
-               tenure.adapter, unchanged.key, unchanged.collection);
+               epoch.adapter, unchanged.key, unchanged.collection);
   }
   return Step::idle;
 }
@@ -134,7 +134,7 @@ bool awaits_lost_change(const record::StateReader& view, const RecordVersion& cu
   return !groups.empty() && groups.front().front().collection == current.collection;
 }
 
-Result<Step> restore_lost_changes(cluster::Port& port, const Tenure& tenure) {
+Result<Step> restore_lost_changes(cluster::Port& port, const AdapterEpoch& epoch) {
   std::optional<placement::TakeOver> take_over;
   ConflictsByRecord all;
   {
@@ -144,7 +144,7 @@ Result<Step> restore_lost_changes(cluster::Port& port, const Tenure& tenure) {
     all = conflicts_since(*view, take_over->stamp);
   }
   for (const auto& [name, conflicts] : all) {
-    TRY_ASSIGN(const Step step, restore_record(port, tenure, *take_over, conflicts));
+    TRY_ASSIGN(const Step step, restore_record(port, epoch, *take_over, conflicts));
     if (step == Step::ended) return step;
   }
   return Step::idle;

@@ -9,7 +9,7 @@
 
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/hub/authors.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 
 namespace mainstay::integration {
 
@@ -23,6 +23,6 @@ bool awaits_lost_change(const record::StateReader& view, const RecordVersion& cu
 
 // Restores the overwritten changes, and returns Step::idle or Step::ended. It does nothing until
 // the peer has acknowledged the last take-over. Errors: those of the port.
-Result<Step> restore_lost_changes(cluster::Port& port, const Tenure& tenure);
+Result<Step> restore_lost_changes(cluster::Port& port, const AdapterEpoch& epoch);
 
 }  // namespace mainstay::integration

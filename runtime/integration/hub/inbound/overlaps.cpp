@@ -161,7 +161,7 @@ ActionGroups compare_heard(const record::StateReader& view, const std::string& a
 
 }  // namespace
 
-Result<void> note_first_readings(cluster::Port& port, const Tenure& tenure,
+Result<void> note_first_readings(cluster::Port& port, const AdapterEpoch& epoch,
                                  const AdapterDefinition& definition,
                                  const std::vector<RawMessage>& messages) {
   if (messages.empty() || !has_counter_sessions(definition)) return {};
@@ -178,7 +178,7 @@ Result<void> note_first_readings(cluster::Port& port, const Tenure& tenure,
   }
   view.reset();
   if (groups.empty()) return {};
-  TRY(commit_groups(port, tenure, std::move(groups)));
+  TRY(commit_groups(port, epoch, std::move(groups)));
   return {};
 }
 

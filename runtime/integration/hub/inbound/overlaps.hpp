@@ -25,7 +25,7 @@ ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefini
 
 // Records the sessions in which silent machines have resumed sending. It must be called before the
 // messages are stored. It writes nothing if the adapter's epoch has ended.
-Result<void> note_first_readings(cluster::Port& port, const Tenure& tenure,
+Result<void> note_first_readings(cluster::Port& port, const AdapterEpoch& epoch,
                                  const AdapterDefinition& definition,
                                  const std::vector<RawMessage>& messages);
 

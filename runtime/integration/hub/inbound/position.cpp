@@ -56,13 +56,13 @@ std::optional<CommandRow> pending_position(const record::StateReader& view,
   return find_command(view, {adapter, 0}, {position_command});
 }
 
-Result<Step> change_position(cluster::Port& port, const Tenure& tenure, CommandRow command,
+Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command,
                              Adapter& trial) {
   const std::string position = split_position(text_of(command.arguments, "position")).position;
   std::string saved;
   {
     TRY_ASSIGN(const auto view, port.view());
-    saved = saved_position(*view, tenure.adapter).position;
+    saved = saved_position(*view, epoch.adapter).position;
   }
   const std::string previous = split_position(saved).position;
   const auto* keeper = dynamic_cast<const KeepsTotals*>(&trial);
@@ -73,17 +73,17 @@ Result<Step> change_position(cluster::Port& port, const Tenure& tenure, CommandR
     command.state = "done";
     command.progress = json::Value::object({{"previous", json::Value::string(previous)}});
     actions.push_back(
-        put_position(tenure.adapter, {next, time_text(port.wall()), command.asked_by}));
+        put_position(epoch.adapter, {next, time_text(port.wall()), command.asked_by}));
   } else {
     command.state = "failed";
-    command.detail = "the read position of adapter '" + tenure.adapter +
+    command.detail = "the read position of adapter '" + epoch.adapter +
                      "' was not changed, because the adapter cannot read from the new position: " +
                      accepted.error().message;
   }
   actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
-  TRY_ASSIGN(const Step step, commit_actions(port, tenure, std::move(actions)));
+  TRY_ASSIGN(const Step step, commit_actions(port, epoch, std::move(actions)));
   if (accepted && step != Step::ended)
-    log_info("adapter", "{}: an operator has {} the read position (command {})", tenure.adapter,
+    log_info("adapter", "{}: an operator has {} the read position (command {})", epoch.adapter,
              position.empty() ? "reset" : "set", command.id);
   return step;
 }

@@ -7,8 +7,8 @@
 
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 
 namespace mainstay::integration {
 
@@ -34,7 +34,7 @@ std::optional<CommandRow> pending_position(const record::StateReader& view,
 // tested with a fetch on the adapter instance `trial`, and the command fails if that rejects it.
 // Discard `trial` afterwards, because its fetched messages are not committed. No Source may exist
 // for this epoch during the call. Errors: those of the port.
-Result<Step> change_position(cluster::Port& port, const Tenure& tenure, CommandRow command,
+Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command,
                              Adapter& trial);
 
 }  // namespace mainstay::integration

@@ -17,7 +17,7 @@ namespace mainstay::integration {
 // The objects that a review uses. All of them must outlive it.
 struct ReviewParts {
   const AdapterDefinition& definition;
-  const Tenure& tenure;
+  const AdapterEpoch& epoch;
   Adapter& adapter;
   cluster::Port& port;
   Intake& intake;

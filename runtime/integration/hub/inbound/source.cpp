@@ -46,20 +46,20 @@ struct Source::Reviews {
   LookBack look_back{parts};
 };
 
-Source::Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter,
+Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
                cluster::Port& port, Random& random, std::function<bool()> has_version_five)
     : definition_{definition},
-      tenure_{std::move(tenure)},
+      epoch_{std::move(epoch)},
       adapter_{adapter},
       port_{port},
       files_{exchange_files_of(adapter)},
-      intake_{definition_, tenure_, adapter_, port_},
-      trims_{{{hub::inbox, tenure_.adapter + "/", ""},
-              {hub::states, tenure_.adapter + "/", ""},
+      intake_{definition_, epoch_, adapter_, port_},
+      trims_{{{hub::inbox, epoch_.adapter + "/", ""},
+              {hub::states, epoch_.adapter + "/", ""},
               {hub::removals, "", ""}}},
       backoff_{failure_pause_min, failure_pause_max, random},
       has_version_five_{std::move(has_version_five)},
-      reviews_{new Reviews{{definition_, tenure_, adapter_, port_, intake_}}} {
+      reviews_{new Reviews{{definition_, epoch_, adapter_, port_, intake_}}} {
   if (auto* reader = dynamic_cast<ReadsMappings*>(&adapter_);
       reader != nullptr && definition_.source)
     reader->take_mappings(definition_.source->types);
@@ -69,19 +69,19 @@ Source::~Source() = default;
 
 Result<Step> Source::load() {
   TRY_ASSIGN(auto view, port_.view());
-  const SavedPosition saved = saved_position(*view, tenure_.adapter);
+  const SavedPosition saved = saved_position(*view, epoch_.adapter);
   if (!MUTANT(takeover_from_the_beginning)) position_ = saved.position;
   path_ = path_of(*view, definition_, source_path, port_.wall());
   intake_.follow(*view);
   // The previous worker may have stopped between the commit and the acknowledgement.
   acknowledged_ = position_.empty() || (saved.set_by && !MUTANT(set_position_acknowledged));
-  memory_ = memory_of(*view, tenure_.adapter);
+  memory_ = memory_of(*view, epoch_.adapter);
   // Files are archived once they are read, so resetting the position does not return them again.
   memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
   std::vector<Action> actions = reviews_->look_back.schedule(*view);
   const bool is_first_start =
-      saved.position.empty() && path_.sent.empty() && !is_recovering(*view, tenure_.adapter);
+      saved.position.empty() && path_.sent.empty() && !is_recovering(*view, epoch_.adapter);
   view.reset();
   const auto has_unread_past = [&] {
     if (files_ == nullptr) return saved.set_by && !saved.position.empty();
@@ -92,7 +92,7 @@ Result<Step> Source::load() {
   if (has_version_five_ && has_version_five_() && has_unread_past())
     std::ranges::move(Beginning{reviews_->parts}.moved(), std::back_inserter(actions));
   if (actions.empty()) return Step::idle;
-  return commit_actions(port_, tenure_, std::move(actions));
+  return commit_actions(port_, epoch_, std::move(actions));
 }
 
 Result<Step> Source::remember(const Memory& memory) {
@@ -100,10 +100,10 @@ Result<Step> Source::remember(const Memory& memory) {
   std::vector<Action> actions;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    actions = save_memory(*view, tenure_.adapter, memory);
+    actions = save_memory(*view, epoch_.adapter, memory);
   }
   if (actions.empty()) return Step::worked;
-  return commit_actions(port_, tenure_, std::move(actions));
+  return commit_actions(port_, epoch_, std::move(actions));
 }
 
 // Records the archived files as read, because an earlier release has kept no digests of them. After
@@ -112,7 +112,7 @@ Result<Step> Source::learn_archive() {
   std::optional<Millis> age;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    if (is_recovering(*view, tenure_.adapter))
+    if (is_recovering(*view, epoch_.adapter))
       age = age_of_read_files(*view, definition_, port_.wall());
   }
   const auto names = files_->archived(age);
@@ -121,8 +121,8 @@ Result<Step> Source::learn_archive() {
     return Step::idle;
   }
   ActionGroups rows;
-  for (const std::string& name : *names) rows.push_back({put_read_file(tenure_.adapter, name)});
-  TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(rows)));
+  for (const std::string& name : *names) rows.push_back({put_read_file(epoch_.adapter, name)});
+  TRY_ASSIGN(const Step step, commit_groups(port_, epoch_, std::move(rows)));
   if (step == Step::ended) return step;
   return remember({.has_gaps = age.has_value(), .knows_archive = true});
 }
@@ -142,7 +142,7 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
   } else {
     common.follows_reset = memory_.is_reset;
     common.is_new = files_ != nullptr &&
-                    (doubt_of(*view, tenure_.adapter) || is_recovering(*view, tenure_.adapter));
+                    (doubt_of(*view, epoch_.adapter) || is_recovering(*view, epoch_.adapter));
   }
   std::vector<Incoming> incoming(messages.size(), common);
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -151,14 +151,14 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
     // files_of_page().
     if (files_ != nullptr && memory_.knows_archive && i < files_->files_of_page().size())
       incoming[i].is_of_read_file =
-          is_read_file(*view, tenure_.adapter, files_->files_of_page().at(i));
+          is_read_file(*view, epoch_.adapter, files_->files_of_page().at(i));
   }
   return incoming;
 }
 
 void Source::counterpart_failed(const Error& error) {
   if (trouble_.empty())
-    log_warn("adapter", "{}: cannot read from the external system: {}", tenure_.adapter,
+    log_warn("adapter", "{}: cannot read from the external system: {}", epoch_.adapter,
              to_string(error));
   trouble_ = to_string(error);
   pause_ = backoff_.next();
@@ -251,7 +251,7 @@ Step Source::wait_for_news() {
 // starts or stops failing, since the error text may vary.
 Result<Step> Source::tell_trouble() {
   path_.trouble = trouble_;
-  return commit_actions(port_, tenure_, {put_path(path_)});
+  return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
 Result<void> Source::tell_truncated() {
@@ -274,7 +274,7 @@ void Source::acknowledge() {
     log_warn("adapter",
              "{}: the messages are stored, but the adapter cannot acknowledge them to the external "
              "system: {}",
-             tenure_.adapter, trouble);
+             epoch_.adapter, trouble);
   unacknowledged_ = std::move(trouble);
 }
 
@@ -290,7 +290,7 @@ Result<Step> Source::fetch() {
   const auto* skipping = dynamic_cast<const SkipsUnreadable*>(&adapter_);
   const std::string unreadable = skipping != nullptr ? skipping->unreadable() : "";
   if (!trouble_.empty() && unreadable.empty())
-    log_info("adapter", "{}: reading from the external system works again", tenure_.adapter);
+    log_info("adapter", "{}: reading from the external system works again", epoch_.adapter);
   trouble_ = unreadable;
   backoff_.reset();
   const bool more = page->more;
@@ -298,7 +298,7 @@ Result<Step> Source::fetch() {
   const bool empty = page->messages.empty();
   std::vector<Action> with;
   if (moved)
-    with.push_back(put_position(tenure_.adapter, {page->position, time_text(port_.wall()), {}}));
+    with.push_back(put_position(epoch_.adapter, {page->position, time_text(port_.wall()), {}}));
   // The heartbeat arrives only with the last page, which completes the data that the external
   // system had when the fetch began.
   const bool beats = unreadable.empty() && (!more || MUTANT(heartbeat_before_messages)) &&
@@ -315,12 +315,12 @@ Result<Step> Source::fetch() {
   if (more && !empty) path.waiting = files_ != nullptr ? files_->waiting() : 0;
   if (more && moved && unreadable.empty()) note_progress(path, port_.wall());
   if (beats || path != path_) with.push_back(put_path(path));
-  TRY(note_first_readings(port_, tenure_, definition_, page->messages));
+  TRY(note_first_readings(port_, epoch_, definition_, page->messages));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
     memory_.is_reset = memory_.is_reset && (more || !unreadable.empty());
     TRY_ASSIGN(const auto view, port_.view());
-    for (Action& action : save_memory(*view, tenure_.adapter, memory_))
+    for (Action& action : save_memory(*view, epoch_.adapter, memory_))
       with.push_back(std::move(action));
   }
   const std::uint64_t if_all_known = intake_.counts().duplicates + incoming.size();
@@ -355,17 +355,17 @@ Result<Step> Source::look_for_requests() {
     has_returned = return_watch_.is_due(*view, port_.monotonic());
     // The adapter host records the peer's return only once a minute. The home role may move back to
     // that region sooner, so the return is recorded here too.
-    if (has_returned && incomplete_recovery(*view, tenure_.adapter))
+    if (has_returned && incomplete_recovery(*view, epoch_.adapter))
       if (auto actions = tend_doubt(*view, definition_, port_.wall()); !actions.empty())
         after_take_over.push_back(std::move(actions));
-    asked = backfill_ ? find_command(*view, tenure_, {"replay"})
-                      : find_command(*view, tenure_, {"replay", "backfill", "sweep"});
+    asked = backfill_ ? find_command(*view, epoch_, {"replay"})
+                      : find_command(*view, epoch_, {"replay", "backfill", "sweep"});
   }
   if (has_returned) {
-    TRY_ASSIGN(const Step step, restore_lost_changes(port_, tenure_));
+    TRY_ASSIGN(const Step step, restore_lost_changes(port_, epoch_));
     if (step == Step::ended) return step;
   }
-  if (!after_take_over.empty()) return commit_groups(port_, tenure_, std::move(after_take_over));
+  if (!after_take_over.empty()) return commit_groups(port_, epoch_, std::move(after_take_over));
   for (const Incoming& one : letters) {
     // The reason starts with this error code only if decode() has failed.
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||
@@ -378,7 +378,7 @@ Result<Step> Source::look_for_requests() {
   }
   if (!letters.empty()) return intake_.take(std::move(letters), {});
   if (!asked) return Step::idle;
-  if (asked->command == "replay") return replay_letters(port_, tenure_, *std::move(asked));
+  if (asked->command == "replay") return replay_letters(port_, epoch_, *std::move(asked));
   backfill_ = *std::move(asked);
   return Step::worked;
 }
@@ -406,7 +406,7 @@ Result<Step> Source::trim() {
             const auto value =
                 record.tombstone ? Result<Value>{Value{}} : json::parse(record.value.view());
             const std::string at = value ? text_of(*value, "at") : "";
-            if (!at.empty() && at < before && text_of(*value, "adapter") == tenure_.adapter)
+            if (!at.empty() && at < before && text_of(*value, "adapter") == epoch_.adapter)
               for (Action& action : expire_row(trim.collection, key, *value))
                 actions.push_back(std::move(action));
             return ++looked_at < trim_looked_at && actions.size() < most;
@@ -417,10 +417,10 @@ Result<Step> Source::trim() {
     if (actions.empty()) return Step::idle;
     // The Memory row is saved in the same commit, so that the missing inbox rows are not taken for
     // ones that an earlier release expired without digests.
-    for (Action& action : save_memory(*view, tenure_.adapter, memory_))
+    for (Action& action : save_memory(*view, epoch_.adapter, memory_))
       actions.push_back(std::move(action));
   }
-  return commit_actions(port_, tenure_, std::move(actions));
+  return commit_actions(port_, epoch_, std::move(actions));
 }
 
 }  // namespace mainstay::integration

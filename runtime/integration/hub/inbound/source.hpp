@@ -19,6 +19,7 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/inbound/intake.hpp"
@@ -26,7 +27,6 @@
 #include "runtime/integration/hub/pacing.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 
 namespace mainstay::integration {
 
@@ -37,8 +37,8 @@ class Source {
   // All references must outlive the Source, and the definition must have a source.
   // `has_version_five` returns whether the cluster currently allows the rows of cluster version 5
   // (way_down.hpp).
-  Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter, cluster::Port& port,
-         Random& random, std::function<bool()> has_version_five = {});
+  Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
+         cluster::Port& port, Random& random, std::function<bool()> has_version_five = {});
   ~Source();
 
   // Does one piece of work. An error means that the cluster was unreachable or that a commit's
@@ -77,7 +77,7 @@ class Source {
   Result<Step> tell_trouble();
 
   const AdapterDefinition& definition_;
-  const Tenure tenure_;
+  const AdapterEpoch epoch_;
   Adapter& adapter_;
   cluster::Port& port_;
   ExchangeFiles* const files_;  // The adapter's file interface, or null.

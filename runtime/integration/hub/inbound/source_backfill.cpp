@@ -94,7 +94,7 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
         "messages that the hub had already processed were skipped ({}), so their records do not "
         "get a corrected mapping",
         known);
-  log_info("adapter", "{}: {} {} {}{}", tenure_.adapter, command.command, command.id, command.state,
+  log_info("adapter", "{}: {} {} {}{}", epoch_.adapter, command.command, command.id, command.state,
            command.detail.empty() ? "" : ": " + command.detail);
   std::vector<record::Action> actions;
   if (is_recovery(command)) {
@@ -104,11 +104,11 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
     TRY_ASSIGN(const auto view, port_.view());
     actions = name_lost_period(*view, command, port_.wall());
     for (record::Action& action :
-         notice_changes(*view, tenure_.adapter, notices_of_cleared_rows(definition_, command)))
+         notice_changes(*view, epoch_.adapter, notices_of_cleared_rows(definition_, command)))
       actions.push_back(std::move(action));
   }
   actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
-  return commit_actions(port_, tenure_, std::move(actions));
+  return commit_actions(port_, epoch_, std::move(actions));
 }
 
 // Advances a full resync to the next message type, or finishes it. The current type is either
@@ -137,7 +137,7 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   command.state = "running";
   command.progress.set("type", Value::string(next->first));
   command.progress.set("position", Value::string(""));
-  return commit_actions(port_, tenure_,
+  return commit_actions(port_, epoch_,
                         {put_action(hub::commands, command_key(command), to_value(command))});
 }
 
@@ -162,12 +162,12 @@ Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessag
   TRY_ASSIGN(auto view, port_.view());
   if (is_recovery(sweep) && definition_.kind == "odbc") note_kept_rows(*view, messages, sweep);
   const std::vector<Notice> notices =
-      Beginning{{definition_, tenure_, adapter_, port_, intake_}}.leave_out(*view, sweep, messages);
+      Beginning{{definition_, epoch_, adapter_, port_, intake_}}.leave_out(*view, sweep, messages);
   view.reset();
   if (messages.size() != read)
     sweep.progress.set("skipped", Value::number(json::number_at(sweep.progress, "skipped") + read -
                                                 messages.size()));
-  return report_notices(port_, tenure_, notices);
+  return report_notices(port_, epoch_, notices);
 }
 
 Result<Step> Source::backfill() {

@@ -46,7 +46,7 @@ Bytes author_of_replay(const std::optional<record::Record>& request, std::string
   return record::encode_author(*author);
 }
 
-Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRow command) {
+Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command) {
   std::vector<Action> actions;
   std::size_t bytes = 0;
   bool more = false;
@@ -56,9 +56,9 @@ Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRo
   {
     TRY_ASSIGN(const auto view, port.view());
     author =
-        author_of_replay(view->find_record(hub::commands, command_key(command)), tenure.adapter);
+        author_of_replay(view->find_record(hub::commands, command_key(command)), epoch.adapter);
     scan_open(
-        *view, hub::letters, tenure.adapter,
+        *view, hub::letters, epoch.adapter,
         [&](std::string_view key, const Value& value, const record::Record& record) {
           const auto letter = letter_row(value);
           if (!letter || !is_due(command, key, *letter)) return true;
@@ -82,7 +82,7 @@ Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRo
   command.state = more && !MUTANT(bulk_replay_stops_early) ? "running" : "done";
   if (command.state == "running") command.progress.set("reached", Value::string(reached));
   actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
-  return commit_actions(port, tenure, std::move(actions), {}, std::move(author));
+  return commit_actions(port, epoch, std::move(actions), {}, std::move(author));
 }
 
 }  // namespace mainstay::integration

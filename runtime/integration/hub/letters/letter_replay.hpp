@@ -18,7 +18,7 @@ namespace mainstay::integration {
 bool is_meant(const json::Value& arguments, std::string_view key, const LetterRow& letter);
 
 // Commits one batch of the replay. Errors: those of the port.
-Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRow command);
+Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command);
 
 // Returns the author to record for a replay, which is the API caller who wrote the dead letter or
 // command row `request`. The result is empty if the hub wrote that row.

@@ -125,8 +125,8 @@ class Previewer {
                         letter.subject, letter.content_type, letter.body};
     incoming.letter = letter;
     incoming.letter_key = name.key();
-    const Tenure tenure{definition.name};
-    return Intake{definition, tenure, *adapter, port_}.preview(view_, std::move(incoming));
+    const AdapterEpoch epoch{definition.name};
+    return Intake{definition, epoch, *adapter, port_}.preview(view_, std::move(incoming));
   }
 
   Result<void> take_in(const AdapterDefinition& definition, const LetterName& name,

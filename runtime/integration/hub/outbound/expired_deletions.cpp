@@ -54,7 +54,7 @@ bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
 
 bool Exporter::find_orphans(const record::StateReader& view) {
   std::size_t looked_at = 0;
-  view.scan_records(hub::effects, tenure_.adapter + "/", std::string{catch_up_key_},
+  view.scan_records(hub::effects, epoch_.adapter + "/", std::string{catch_up_key_},
                     [&](std::string_view key, const record::Record& row) {
                       catch_up_key_ = key;
                       const auto effect =
@@ -80,7 +80,7 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
         return one.takes_instruction && one.collection == newest.source_collection;
       }))
     for (record::Action& action : notice_changes(
-             view, tenure_.adapter,
+             view, epoch_.adapter,
              {{"expired_deletion", name,
                name +
                    " was sent and has been deleted, possibly while the export was stopped. Check "

@@ -18,7 +18,7 @@ constexpr Millis review_pause{100};
 void Exporter::retry_waiting(const record::StateReader& view,
                              std::vector<record::Action>& actions) {
   if (waiting_.empty() ||
-      placement::find_placement(view, placement::adapters, tenure_.adapter).paused)
+      placement::find_placement(view, placement::adapters, epoch_.adapter).paused)
     return;
   if (retried_key_.empty() && !std::exchange(has_new_context_, false)) return;
   auto at = waiting_.upper_bound(retried_key_);
@@ -45,7 +45,7 @@ Result<Step> Exporter::compare_partners() {
     TRY_ASSIGN(const auto view, port_.view());
     for (const auto& [exported, key] : std::exchange(just_sent_, {}))
       if (const auto version = version_at(*view, exported->collection, key)) {
-        const ExportPlan plan{*view, actions, tenure_.adapter, *exported->mapping, *version, {}};
+        const ExportPlan plan{*view, actions, epoch_.adapter, *exported->mapping, *version, {}};
         note_other_partners(
             {plan, definition_, *exported, version, ExportCause::review, false, {}});
       }

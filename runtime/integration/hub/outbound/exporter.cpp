@@ -98,15 +98,15 @@ Action as_reviewed(const Action& position) {
 
 }  // namespace
 
-Exporter::Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
                    bool is_idempotent, std::function<bool()> may_shrink)
     : definition_{definition},
-      tenure_{std::move(tenure)},
+      epoch_{std::move(epoch)},
       port_{port},
       is_blind_{is_idempotent && !compares_content(definition)},
       may_shrink_{std::move(may_shrink)},
       read_{collections_read(definition)},
-      letters_{tenure_.adapter, {hub::letters}} {}
+      letters_{epoch_.adapter, {hub::letters}} {}
 
 bool Exporter::exports(std::string_view collection) const {
   return std::any_of(definition_.exports.begin(), definition_.exports.end(),
@@ -115,13 +115,13 @@ bool Exporter::exports(std::string_view collection) const {
 
 Result<void> Exporter::load() {
   TRY_ASSIGN(const auto view, port_.view());
-  cursor_ = committed_ = export_position(*view, tenure_.adapter);
+  cursor_ = committed_ = export_position(*view, epoch_.adapter);
   path_ = path_of(*view, definition_, export_path, port_.wall());
   added_ = added_exports(*view, definition_);
   catching_up_ = !added_.empty();
   catch_up_at_ = 0;
   catch_up_key_.clear();
-  const auto position = find_value(*view, hub::positions, tenure_.adapter + "/feed");
+  const auto position = find_value(*view, hub::positions, epoch_.adapter + "/feed");
   review_at_ = position && position->find(reviewed_field) == nullptr ? 0 : read_.size();
   review_key_.clear();
   letters_.forget();
@@ -135,7 +135,7 @@ void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known)
   const LetterRow letter = plan.letter(LetterClass::refused, to_string(why));
   const std::string version = version_name(placement::region_role(plan.view), plan.version.record);
   const std::string key =
-      letter_key(tenure_.adapter, "export", letter.id + "@" + version + "/" + plan.mapping.name());
+      letter_key(epoch_.adapter, "export", letter.id + "@" + version + "/" + plan.mapping.name());
   if (find_action(plan.actions, hub::letters, key) != nullptr) return;
   if (may_be_known && find_value(plan.view, hub::letters, key)) return;
   plan.add(put_action(hub::letters, key, to_value(letter)));
@@ -188,9 +188,9 @@ Result<Step> Exporter::try_again() {
           waiting_.clear();
         },
         [this](std::string_view key, const Value& value) { see_letter(key, value); });
-    if (!definition_.source) command = find_command(*view, tenure_, {"replay"});
+    if (!definition_.source) command = find_command(*view, epoch_, {"replay"});
     if (!command && return_watch_.is_due(*view, port_.monotonic()))
-      actions = report_keys_of_both_regions(*view, tenure_.adapter, port_.wall());
+      actions = report_keys_of_both_regions(*view, epoch_.adapter, port_.wall());
     for (auto at = asked_.begin(); !command && at != asked_.end();) {
       if (actions.size() >= commit_actions_max / 2) break;
       const std::string key = *at;
@@ -207,10 +207,10 @@ Result<Step> Exporter::try_again() {
     if (!command && !catching_up_ && actions.empty())
       actions = compare_undone(*view, definition_, cursor_.revision, port_.wall());
   }
-  if (command) return replay_letters(port_, tenure_, *std::move(command));
+  if (command) return replay_letters(port_, epoch_, *std::move(command));
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
   if (written == Step::ended || followers.records.empty()) return written;
-  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  TRY_ASSIGN(const Step filled, write_followers(port_, epoch_, followers));
   // Reloads the dead letters, since some still need a retry.
   if (filled != Step::idle) letters_.forget();
   return filled == Step::ended ? filled : Step::worked;
@@ -222,12 +222,12 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
     EffectRow row;
     if (!settle_undone(plan, effect)) continue;
     if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
-    const std::string key = effect_key(tenure_.adapter, effect.key);
+    const std::string key = effect_key(epoch_.adapter, effect.key);
     // The key identifies the operation, so it is created only once, however often the change is
     // exported.
     const auto known = plan.view.find_record(hub::effects, key);
     if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
-    row.adapter = tenure_.adapter;
+    row.adapter = epoch_.adapter;
     row.key = effect.key;
     row.type = effect.type;
     row.subject = effect.subject.empty() ? effect.key : effect.subject;
@@ -271,7 +271,7 @@ void Exporter::plan(const record::StateReader& view, const Change& change,
         WallTime{Millis{version.record.stamp.millis}} < exported.since ||
         (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
       continue;
-    const ExportPlan plan{view, actions, tenure_.adapter, *exported.mapping, version, port_.wall()};
+    const ExportPlan plan{view, actions, epoch_.adapter, *exported.mapping, version, port_.wall()};
     plan_export(plan, exported, change, before);
   }
 }
@@ -330,7 +330,7 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   if (seen.change->collection != hub::effects) return;
   const Value row = json::parse(seen.record.value.view()).value_or(Value{});
   const auto effect = effect_row(row);
-  if (!effect || is_shrunk(row) || effect->adapter != tenure_.adapter || effect->content.empty())
+  if (!effect || is_shrunk(row) || effect->adapter != epoch_.adapter || effect->content.empty())
     return;
   const auto source = view.find_record(effect->source_collection, effect->source_key);
   // A later version of the record is still ahead in the feed, and will be exported then.
@@ -348,7 +348,7 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
 Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
   if (with_position)
     actions.push_back(
-        put_export_position(tenure_.adapter, cursor_, port_.wall(), definition_.exports));
+        put_export_position(epoch_.adapter, cursor_, port_.wall(), definition_.exports));
   if (with_position && review_at_ == read_.size()) actions.back() = as_reviewed(actions.back());
   if (actions.empty()) return Step::idle;
   // One source commit can cause more operations than fit into one commit. The position goes into
@@ -357,7 +357,7 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
   for (Action& action : actions) groups.push_back({std::move(action)});
   for (std::vector<Action>& some : packed(std::move(groups))) {
     record::Command command;
-    command.checks.push_back(check_of(tenure_));
+    command.checks.push_back(check_of(epoch_));
     for (const Action& action : some) {
       if (action.collection != hub::effects || action.kind != record::ActionKind::put ||
           MUTANT(intent_made_again))
@@ -409,11 +409,11 @@ Result<Step> Exporter::shrink() {
   record::Command command;
   if (!may_shrink_ || may_shrink_()) {
     TRY_ASSIGN(const auto view, port_.view());
-    command = shrink_some(*view, tenure_.adapter, port_.wall(), shrink_cursor_);
+    command = shrink_some(*view, epoch_.adapter, port_.wall(), shrink_cursor_);
   }
   next_shrink_ = port_.monotonic() + shrink_every;
   if (command.actions.empty()) return Step::idle;
-  command.checks.insert(command.checks.begin(), check_of(tenure_));
+  command.checks.insert(command.checks.begin(), check_of(epoch_));
   // The commit fails if a repair has reopened one of the operations. The others are then shrunk in
   // the next round.
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
@@ -427,21 +427,21 @@ Result<Step> Exporter::shrink() {
 Result<Step> Exporter::send_heartbeat() {
   next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   path_.next = time_text(port_.wall());
-  return commit_actions(port_, tenure_, {put_path(path_)});
+  return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
 Result<Step> Exporter::follow() {
   std::vector<Action> actions;
   Followers followers;
   bool beats = false;
-  const std::string own_path = path_key(tenure_.adapter, export_path);
+  const std::string own_path = path_key(epoch_.adapter, export_path);
   ExportPosition reached = cursor_;
   std::size_t looked_at = 0;
   {
     TRY_ASSIGN(const auto view, port_.view());
     // The adapter host stops a paused adapter only at its next tick, so the exporter checks for
     // itself.
-    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused)
+    if (placement::find_placement(*view, placement::adapters, epoch_.adapter).paused)
       return Step::idle;
     const placement::RegionRole role = placement::region_role(*view);
     const auto wants = [&](const std::string& collection) {
@@ -472,7 +472,7 @@ Result<Step> Exporter::follow() {
       log_warn("adapter",
                "{}: the change history no longer goes back to revision {}, where the export "
                "stopped. The export now reads all records to catch up",
-               tenure_.adapter, cursor_.revision);
+               epoch_.adapter, cursor_.revision);
       catching_up_ = true;
       catch_up_at_ = 0;
       catch_up_key_.clear();
@@ -484,7 +484,7 @@ Result<Step> Exporter::follow() {
     reached = position_at(*view, reached.revision);
   }
   // The derived fields must be written before the position moves past their facts.
-  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  TRY_ASSIGN(const Step filled, write_followers(port_, epoch_, followers));
   if (filled != Step::idle) return filled;
   cursor_ = reached;
   note_progress(path_, port_.wall());  // The next heartbeat stores it.
@@ -515,7 +515,7 @@ Result<Step> Exporter::catch_up() {
   bool whole = true;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused)
+    if (placement::find_placement(*view, placement::adapters, epoch_.adapter).paused)
       return Step::idle;
     const bool has_moved = placement::region_role(*view).moved_at != 0;
     view->scan_records(
@@ -542,7 +542,7 @@ Result<Step> Exporter::catch_up() {
           return true;
         });
   }
-  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  TRY_ASSIGN(const Step filled, write_followers(port_, epoch_, followers));
   if (filled != Step::idle) {
     catch_up_key_ = from;
     return filled;

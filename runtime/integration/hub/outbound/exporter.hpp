@@ -15,12 +15,12 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::integration {
@@ -37,7 +37,7 @@ class Exporter {
   // All references must outlive the Exporter, and the definition must have exports. `is_idempotent`
   // is the adapter's trait. `may_shrink` returns whether the cluster version allows old operations
   // to be shrunk (purge/shrink.hpp).
-  Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+  Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
            bool is_idempotent = false, std::function<bool()> may_shrink = {});
 
   // Does one piece of work. The errors are those of Source::step().
@@ -106,7 +106,7 @@ class Exporter {
                                           const LetterRow& letter) const;
 
   const AdapterDefinition& definition_;
-  const Tenure tenure_;
+  const AdapterEpoch epoch_;
   cluster::Port& port_;
   // Whether the adapter is idempotent but cannot compare content (see revisions.hpp).
   const bool is_blind_;

@@ -77,21 +77,21 @@ bool is_parkable(const Value& document, std::size_t bytes) {
   return bytes + text.size() <= effect_bytes_max;
 }
 
-Lane::Lane(const AdapterDefinition& definition, Tenure tenure, std::size_t number, Adapter& adapter,
-           cluster::Port& port, Random& random)
+Lane::Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
+           Adapter& adapter, cluster::Port& port, Random& random)
     : definition_{definition},
-      tenure_{std::move(tenure)},
+      epoch_{std::move(epoch)},
       number_{number},
       adapter_{adapter},
       port_{port},
-      feed_{tenure_.adapter, {hub::effects, hub::letters, hub::paths}},
+      feed_{epoch_.adapter, {hub::effects, hub::letters, hub::paths}},
       backoff_{definition.effects.backoff_min, definition.effects.backoff_max, random},
       breaker_{definition.effects.breaker_failures, definition.effects.breaker_pause},
       rate_{static_cast<double>(definition.effects.rate_per_second) /
             static_cast<double>(definition.effects.lanes)} {
   if (auto* tester = dynamic_cast<TestsLookups*>(&adapter_))
     tester->take_applied(
-        [&port, name = tenure_.adapter](const Effect& effect) -> Result<std::optional<Effect>> {
+        [&port, name = epoch_.adapter](const Effect& effect) -> Result<std::optional<Effect>> {
           TRY_ASSIGN(const auto view, port.view());
           return applied_near(*view, name, effect);
         });
@@ -102,7 +102,7 @@ bool Lane::is_ours(const std::string& subject) const {
 }
 
 std::string Lane::key_of(const Waiting& waiting) const {
-  return effect_key(tenure_.adapter, waiting.row.key);
+  return effect_key(epoch_.adapter, waiting.row.key);
 }
 
 Millis Lane::oldest_age() const {
@@ -134,12 +134,12 @@ bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& 
   if (row.source_revision < restored_) return !MUTANT(effects_not_looked_up_in_doubt);
   if (!role_.take_over || MUTANT(region_old_intent_not_looked_up)) return false;
   return precedes(row.source_order(), *role_.take_over) ||
-         doubt_of(view, tenure_.adapter).has_value();
+         doubt_of(view, epoch_.adapter).has_value();
 }
 
 void Lane::take_in(const record::StateReader& view, const std::string& key, const Value& value) {
   auto row = effect_row(value);
-  if (!row || row->adapter != tenure_.adapter || !is_ours(row->subject)) return;
+  if (!row || row->adapter != epoch_.adapter || !is_ours(row->subject)) return;
   const Place place{row->source_order(), row->position, key};
   const auto known = places_.find(key);
   if (!is_open(row->state)) {
@@ -173,7 +173,7 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
 // Tracks an outbound dead letter. It blocks its ordering key until it is released, which queues its
 // operation again. The dead letter stays open until the operation has a receipt.
 void Lane::take_letter(const std::string& key, const LetterRow& letter) {
-  if (letter.adapter != tenure_.adapter || letter.direction != "out" || !is_ours(letter.subject))
+  if (letter.adapter != epoch_.adapter || letter.direction != "out" || !is_ours(letter.subject))
     return;
   if (letter.state == LetterState::released)
     released_.insert(key);
@@ -199,7 +199,7 @@ Result<void> Lane::load() {
   has_short_wait_ = false;
   if (role_.take_over && role_.take_over->at) {
     const Millis lasts = call_lasts_at_most() - call_begins_within;
-    const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, tenure_.adapter));
+    const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, epoch_.adapter));
     const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
     // The short wait has no margin for an error in this node's wall clock, so it is counted from
     // the current time.
@@ -208,12 +208,12 @@ Result<void> Lane::load() {
     quiet_at_ = port_.monotonic() + (has_short_wait_ ? *wait : std::clamp(left, Millis{0}, most));
   }
   path_ = path_of(*view, definition_, lane_path(number_), port_.wall());
-  scan_open(*view, hub::effects, tenure_.adapter,
+  scan_open(*view, hub::effects, epoch_.adapter,
             [&](std::string_view key, const Value& value, const record::Record&) {
               take_in(*view, std::string{key}, value);
               return true;
             });
-  scan_open(*view, hub::letters, tenure_.adapter,
+  scan_open(*view, hub::letters, epoch_.adapter,
             [this](std::string_view key, const Value& value, const record::Record&) {
               if (const auto letter = letter_row(value)) take_letter(std::string{key}, *letter);
               return true;
@@ -234,8 +234,7 @@ Result<void> Lane::follow() {
                             if (collection == hub::effects) take_in(*view, key, value);
                             if (collection == hub::letters)
                               if (const auto letter = letter_row(value)) take_letter(key, *letter);
-                            if (key == path_key(tenure_.adapter, export_path))
-                              take_heartbeat(*view);
+                            if (key == path_key(epoch_.adapter, export_path)) take_heartbeat(*view);
                           });
     if (followed) return {};
   }
@@ -246,7 +245,7 @@ Result<void> Lane::follow() {
 
 // Picks up the next heartbeat from the exporter's heartbeat row.
 void Lane::take_heartbeat(const record::StateReader& view) {
-  const auto record = view.find_record(hub::paths, path_key(tenure_.adapter, export_path));
+  const auto record = view.find_record(hub::paths, path_key(epoch_.adapter, export_path));
   const auto value = record && !record->tombstone ? json::parse(record->value.view())
                                                   : Result<Value>{fail(Errc::not_found, "")};
   const auto row = value ? path_row(*value) : Result<PathRow>{Failure{value.error()}};
@@ -300,7 +299,7 @@ Result<Step> Lane::pass_heartbeat() {
   path_.breaker = "closed";
   path_.trouble.clear();
   heartbeat_.reset();
-  TRY_ASSIGN(const Step step, commit_actions(port_, tenure_, {put_path(path_)}));
+  TRY_ASSIGN(const Step step, commit_actions(port_, epoch_, {put_path(path_)}));
   if (step == Step::ended) return step;
   TRY_ASSIGN(const auto view, port_.view());
   take_heartbeat(*view);
@@ -311,12 +310,12 @@ Result<Step> Lane::pass_heartbeat() {
 Result<Step> Lane::tell_breaker(bool open) {
   path_.breaker = open ? "open" : "closed";
   path_.trouble = open ? trouble_ : "";
-  log_at(open ? LogLevel::warn : LogLevel::info, "adapter", "{}/{}: {}{}", tenure_.adapter,
+  log_at(open ? LogLevel::warn : LogLevel::info, "adapter", "{}/{}: {}{}", epoch_.adapter,
          path_.path,
          open ? "the circuit breaker is open, so calls to the external system are paused: "
               : "the circuit breaker is closed, so calls to the external system resume",
          path_.trouble);
-  return commit_actions(port_, tenure_, {put_path(path_)});
+  return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
 // Returns the first operation of each ordering key that is unblocked and due.
@@ -359,7 +358,7 @@ void Lane::map_posting_again(const record::StateReader& view, EffectRow& refused
   map_again(view, definition_, steps);
   refused = steps.front();
   for (auto step = steps.begin() + 1; step != steps.end(); ++step) {
-    const std::string key = effect_key(tenure_.adapter, step->key);
+    const std::string key = effect_key(epoch_.adapter, step->key);
     groups.push_back({put_action(hub::effects, key, to_value(*step))});
     if (const auto place = places_.find(key); place != places_.end())
       effects_.at(place->second).row = *step;
@@ -377,7 +376,7 @@ Result<ActionGroups> Lane::release_asked() {
     at = asked_.erase(at);
     const auto letter = find_letter(*view, key);
     if (!letter || letter->state != LetterState::replay) continue;
-    const std::string effect = effect_key(tenure_.adapter, letter->id);
+    const std::string effect = effect_key(epoch_.adapter, letter->id);
     const auto stored = find_value(*view, hub::effects, effect);
     auto row = stored ? effect_row(*stored) : Result<EffectRow>{fail(Errc::not_found, "")};
     if (!row) continue;
@@ -419,16 +418,15 @@ Result<Step> Lane::step() {
     // The adapter host stops a paused adapter only at its next tick. The lane checks after
     // follow(), so that it sends no change that was written after the pause.
     TRY_ASSIGN(const auto view, port_.view());
-    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused) {
+    if (placement::find_placement(*view, placement::adapters, epoch_.adapter).paused) {
       pause_ = idle_pause;
       return Step::idle;
     }
-    announcement =
-        announce_calls(*view, tenure_.adapter, call_lasts_at_most() - call_begins_within);
+    announcement = announce_calls(*view, epoch_.adapter, call_lasts_at_most() - call_begins_within);
   }
   if (!announcement.empty()) return note_calls(std::move(announcement));
   TRY_ASSIGN(ActionGroups released, release_asked());
-  if (!released.empty()) return commit_groups(port_, tenure_, std::move(released));
+  if (!released.empty()) return commit_groups(port_, epoch_, std::move(released));
   const MonotonicTime now = port_.monotonic();
   const bool open = breaker_.state(now) != Breaker::State::closed;
   if (open != (path_.breaker == "open")) return tell_breaker(open);
@@ -456,7 +454,7 @@ Result<Step> Lane::step() {
 Result<Step> Lane::note_calls(std::vector<Action> actions) {
   std::vector<record::RecordCheck> checks;
   if (role_.term != 0) checks.push_back(placement::check_of_term(role_.term));
-  return commit_actions(port_, tenure_, std::move(actions), std::move(checks));
+  return commit_actions(port_, epoch_, std::move(actions), std::move(checks));
 }
 
 // Returns the deadline for starting calls. The commit may have taken so long that another node has
@@ -530,7 +528,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   if (awaits_renewal) pause_ = renewal_pause;
   const Step next = paced || awaits_renewal ? Step::idle : Step::worked;
   if (after.empty()) return next;
-  TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(after)));
+  TRY_ASSIGN(const Step step, commit_groups(port_, epoch_, std::move(after)));
   if (step == Step::ended) return step;
   TRY(follow());
   return next;

@@ -29,12 +29,12 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/pacing.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 #include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
@@ -62,8 +62,8 @@ inline constexpr Millis call_begins_within{2'000};
 class Lane {
  public:
   // Creates lane `number` out of `definition.effects.lanes`. All references must outlive the Lane.
-  Lane(const AdapterDefinition& definition, Tenure tenure, std::size_t number, Adapter& adapter,
-       cluster::Port& port, Random& random);
+  Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
+       Adapter& adapter, cluster::Port& port, Random& random);
 
   // Does one piece of work. The errors are those of Source::step().
   Result<Step> step();
@@ -140,7 +140,7 @@ class Lane {
   std::string key_of(const Waiting& waiting) const;
 
   const AdapterDefinition& definition_;
-  const Tenure tenure_;
+  const AdapterEpoch epoch_;
   const std::size_t number_;
   Adapter& adapter_;
   cluster::Port& port_;

@@ -200,7 +200,7 @@ void Lane::note_result(Waiting& waiting) const {
 // take-over.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
   if ((restored_ == 0 && !role_.take_over) ||
-      released_.contains(letter_key(tenure_.adapter, "out", effect.key)))
+      released_.contains(letter_key(epoch_.adapter, "out", effect.key)))
     return false;
   if (const auto view = port_.view();
       view && was_discarded(**view, waiting.row) && !is_news(**view, waiting.row)) {
@@ -242,7 +242,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
   // Repeating this lookup cannot help, so an operator must decide about an operation that may have
   // been sent.
   if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
-    const bool is_replayed = released_.contains(letter_key(tenure_.adapter, "out", effect.key));
+    const bool is_replayed = released_.contains(letter_key(epoch_.adapter, "out", effect.key));
     call_succeeded();
     if (may_be_earlier) waiting.row.attempt = 0;  // A replay must call instead of looking up again.
     if (was_called || (!is_replayed && is_repetition(waiting)))
@@ -255,7 +255,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
       return park(waiting, LetterClass::refused, found.error().message, after);
     // If the adapter has no lookup, the operation waits until an operator ends the verification.
     const auto view = port_.view();
-    if (why == Errc::unsupported && view && !doubt_of(**view, tenure_.adapter))
+    if (why == Errc::unsupported && view && !doubt_of(**view, epoch_.adapter))
       found = std::optional<Value>{};
   }
   if (!found) {
@@ -313,8 +313,8 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
         "the file was written after a failure, a restore or a take-over. If the external system "
         "had collected it before, it now has the document twice. Set 'done_directory'"};
     if (const auto view = port_.view();
-        view && (is_repeated || is_verifying_loss(**view, tenure_.adapter)))
-      for (Action& action : notice_changes(**view, tenure_.adapter, {notice}))
+        view && (is_repeated || is_verifying_loss(**view, epoch_.adapter)))
+      for (Action& action : notice_changes(**view, epoch_.adapter, {notice}))
         after.push_back(std::move(action));
   }
   settle(waiting, result, after);
@@ -323,10 +323,10 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
 void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& after) {
   ++counts_.acknowledged;
   if (const std::string warning = text_of(receipt, receipt_warning); !warning.empty())
-    after.push_back(put_action(
-        hub::letters, letter_key(tenure_.adapter, "export", waiting.row.key + "@warning"),
-        to_value(
-            letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max), port_.wall()))));
+    after.push_back(
+        put_action(hub::letters, letter_key(epoch_.adapter, "export", waiting.row.key + "@warning"),
+                   to_value(letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max),
+                                             port_.wall()))));
   const bool is_unconfirmed = json::flag_at(receipt, unconfirmed_operation);
   if (receipt.find(unconfirmed_operation) != nullptr) {
     receipt.erase(unconfirmed_operation);
@@ -348,7 +348,7 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   note_result(waiting);
   if (definition_.kind == "http") drop_long_response(waiting.row.receipt, is_unconfirmed);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
-  const std::string letter = letter_key(tenure_.adapter, "out", waiting.row.key);
+  const std::string letter = letter_key(epoch_.adapter, "out", waiting.row.key);
   if (!released_.contains(letter)) return;
   after.push_back(patch_action(hub::letters, letter,
                                letter_patch(LetterState::resolved, waiting.row.finished)));
@@ -378,7 +378,7 @@ void Lane::number_on(Waiting& waiting, Value receipt, std::vector<Action>& after
   row.set_source_order({});  // The operation no longer covers any version of the record.
   acknowledge(waiting, std::move(receipt), after);
   after.push_back(
-      put_action(hub::letters, letter_key(tenure_.adapter, "export", row.key), to_value(letter)));
+      put_action(hub::letters, letter_key(epoch_.adapter, "export", row.key), to_value(letter)));
 }
 
 void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
@@ -388,7 +388,7 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
   waiting.row.detail = reason;
   note_result(waiting);
   const LetterRow letter = letter_of_step(waiting.row, kind, time_text(port_.wall()));
-  const std::string key = letter_key(tenure_.adapter, "out", letter.id);
+  const std::string key = letter_key(epoch_.adapter, "out", letter.id);
   blocked_[letter.subject].insert(key);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
   if (!released_.contains(key)) {
@@ -484,7 +484,7 @@ bool Lane::is_repetition(const Waiting& waiting) const {
   if (!view) return false;
   // An old record can get its first operation long after the restore, for example from an added
   // export.
-  if (waiting.row.source_revision < restored_ && !doubt_of(**view, tenure_.adapter)) return false;
+  if (waiting.row.source_revision < restored_ && !doubt_of(**view, epoch_.adapter)) return false;
   return novelty_of(**view, waiting.row) == Novelty::repeated;
 }
 

@@ -80,11 +80,11 @@ bool is_older(const record::StateReader& view, const std::string& adapter, const
 }  // namespace
 
 Result<bool> HubNumbers::commit(record::Command command) {
-  command.checks.push_back(check_of(tenure_));
+  command.checks.push_back(check_of(epoch_));
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
   if (!outcome.refused) return true;
   if (is_over(outcome, command))
-    return fail(Errc::unavailable, "another node now runs the adapter " + tenure_.adapter);
+    return fail(Errc::unavailable, "another node now runs the adapter " + epoch_.adapter);
   if (outcome.part == record::Part::check) return false;
   return fail(
       Errc::internal,
@@ -96,7 +96,7 @@ Result<void> HubNumbers::begin(const std::string& series) {
   record::Command command;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    const Series known = series_of(*view, tenure_.adapter, key_part(series), port_.wall());
+    const Series known = series_of(*view, epoch_.adapter, key_part(series), port_.wall());
     if (known.version != 0 || !view->find_collection(hub::numbers)) return {};
     add(known, command);
   }
@@ -112,7 +112,7 @@ Result<bool> HubNumbers::has_begun(const std::string& series) {
 
 Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& series,
                                                            const std::string& name) {
-  const std::string key = key_part(series) + "/" + tenure_.adapter + "/" + key_part(name);
+  const std::string key = key_part(series) + "/" + epoch_.adapter + "/" + key_part(name);
   for (std::size_t tried = 0; tried < tries_max; ++tried) {
     record::Command command;
     std::uint64_t number = 0;
@@ -120,9 +120,9 @@ Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& se
       TRY_ASSIGN(const auto view, port_.view());
       if (const auto known = find_value(*view, hub::numbers, key))
         return std::optional<std::uint64_t>{std::stoull(known->find("number")->text())};
-      Series counted = series_of(*view, tenure_.adapter, key_part(series), port_.wall());
+      Series counted = series_of(*view, epoch_.adapter, key_part(series), port_.wall());
       // The collection is missing while the cluster's leader runs a release without counters.
-      if (!view->find_collection(hub::numbers) || is_older(*view, tenure_.adapter, name, counted))
+      if (!view->find_collection(hub::numbers) || is_older(*view, epoch_.adapter, name, counted))
         return std::optional<std::uint64_t>{};
       number = ++counted.last;
       add(counted, command);

@@ -9,7 +9,7 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 
 namespace mainstay::integration {
 
@@ -45,7 +45,7 @@ class Numbered {
 class HubNumbers final : public Numbers {
  public:
   // `port` must outlive this object.
-  HubNumbers(Tenure tenure, cluster::Port& port) : tenure_{std::move(tenure)}, port_{port} {}
+  HubNumbers(AdapterEpoch epoch, cluster::Port& port) : epoch_{std::move(epoch)}, port_{port} {}
 
   Result<void> begin(const std::string& series) override;
   Result<std::optional<std::uint64_t>> number_of(const std::string& series,
@@ -55,7 +55,7 @@ class HubNumbers final : public Numbers {
  private:
   Result<bool> commit(record::Command command);  // Returns false if a concurrent writer came first.
 
-  const Tenure tenure_;
+  const AdapterEpoch epoch_;
   cluster::Port& port_;
 };
 

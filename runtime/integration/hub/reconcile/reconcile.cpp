@@ -100,14 +100,14 @@ ReconciliationRow judged(const ReconcileDefinition& what, const Looked& looked,
   return row;
 }
 
-Reconciler::Reconciler(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter,
+Reconciler::Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
                        cluster::Port& port)
-    : definition_{definition}, tenure_{std::move(tenure)}, adapter_{adapter}, port_{port} {}
+    : definition_{definition}, epoch_{std::move(epoch)}, adapter_{adapter}, port_{port} {}
 
 Result<void> Reconciler::write(std::vector<Action> actions,
                                std::vector<record::RecordCheck> checks) {
   record::Command command;
-  command.checks.push_back(check_of(tenure_));
+  command.checks.push_back(check_of(epoch_));
   for (record::RecordCheck& check : checks) command.checks.push_back(std::move(check));
   command.actions = std::move(actions);
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
@@ -134,7 +134,7 @@ Result<Step> Reconciler::step() {
   const ReconcileDefinition* due = nullptr;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    scan_open(*view, hub::commands, tenure_.adapter,
+    scan_open(*view, hub::commands, epoch_.adapter,
               [&](std::string_view, const Value& value, const record::Record&) {
                 auto command = command_row(value);
                 if (!command || (command->command != "reconcile" && command->command != "repair"))
@@ -167,7 +167,7 @@ Result<Step> Reconciler::run_due(const ReconcileDefinition& what) {
   // A node shutdown has only interrupted the run, which stays due.
   if (row.error().code == Errc::not_ready) return Failure{row.error()};
   failed_[what.name] = port_.monotonic();
-  log_warn("adapter", "{}: cannot run reconciliation {}: {}", tenure_.adapter, what.name,
+  log_warn("adapter", "{}: cannot run reconciliation {}: {}", epoch_.adapter, what.name,
            row.error().message);
   return finish(tell_failure(what, row.error()));
 }
@@ -188,7 +188,7 @@ Result<Value> Reconciler::carry_out(const CommandRow& command) {
     }
   }
   if (!found)
-    return fail(Errc::not_found, "adapter '" + tenure_.adapter + "' has no reconciliation" +
+    return fail(Errc::not_found, "adapter '" + epoch_.adapter + "' has no reconciliation" +
                                      (name.empty() ? "" : " '" + name + "'"));
   return progress;
 }
@@ -234,7 +234,7 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
   {
     TRY_ASSIGN(const auto view, port_.view());
     actions = notice_changes(
-        *view, tenure_.adapter,
+        *view, epoch_.adapter,
         {{"empty_reconciliation", what.name, looked.lacks_origin ? unknown_origin : ""}});
   }
   for (Action& action : row_changes(what, looked, std::move(before), row))
@@ -265,7 +265,7 @@ Result<void> Reconciler::wait_settled(const ReconcileDefinition& what) {
 Reconciler::Known Reconciler::known(const record::StateReader& view,
                                     const ReconcileDefinition& what) const {
   Known known;
-  scan_rows(view, hub::discrepancies, reconciliation_key(tenure_.adapter, what.name) + "/",
+  scan_rows(view, hub::discrepancies, reconciliation_key(epoch_.adapter, what.name) + "/",
             [&](std::string_view, const Value& value) {
               auto row = discrepancy_row(value);
               if (row && row->state != "resolved") {
@@ -280,11 +280,11 @@ Reconciler::Known Reconciler::known(const record::StateReader& view,
 ReconciliationRow Reconciler::row_before(const record::StateReader& view,
                                          const ReconcileDefinition& what) const {
   const auto value =
-      find_value(view, hub::reconciliations, reconciliation_key(tenure_.adapter, what.name));
+      find_value(view, hub::reconciliations, reconciliation_key(epoch_.adapter, what.name));
   auto row =
       value ? reconciliation_row(*value) : Result<ReconciliationRow>{fail(Errc::not_found, "")};
   ReconciliationRow before = row ? *std::move(row) : ReconciliationRow{};
-  before.adapter = tenure_.adapter;
+  before.adapter = epoch_.adapter;
   before.name = what.name;
   before.every = std::to_string(what.every.count());
   return before;
@@ -296,7 +296,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
   std::vector<Action> actions;
   const auto put = [&](const DiscrepancyRow& discrepancy) {
     actions.push_back(put_action(
-        hub::discrepancies, discrepancy_key(tenure_.adapter, what.name, discrepancy.difference.key),
+        hub::discrepancies, discrepancy_key(epoch_.adapter, what.name, discrepancy.difference.key),
         to_value(discrepancy)));
   };
   std::uint64_t explained = 0;
@@ -315,7 +315,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
     }
     explained += discrepancy.state == "explained" ? 1 : 0;
     if (same && !is_older(discrepancy.last, now, row_kept_fresh)) continue;
-    discrepancy.adapter = tenure_.adapter;
+    discrepancy.adapter = epoch_.adapter;
     discrepancy.name = what.name;
     discrepancy.difference = difference;
     if (discrepancy.first.empty()) discrepancy.first = time_text(now);
@@ -330,7 +330,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
   row = judged(what, looked, explained, std::move(row));
   row.last_run = time_text(now);
   // The summary row is written last, so that an interrupted run does not count.
-  actions.push_back(put_action(hub::reconciliations, reconciliation_key(tenure_.adapter, what.name),
+  actions.push_back(put_action(hub::reconciliations, reconciliation_key(epoch_.adapter, what.name),
                                to_value(row)));
   return actions;
 }
@@ -341,7 +341,7 @@ Result<void> Reconciler::tell_failure(const ReconcileDefinition& what, const Err
   view.reset();
   if (row.detail == error.message) return {};
   row.detail = error.message;
-  return write({put_action(hub::reconciliations, reconciliation_key(tenure_.adapter, what.name),
+  return write({put_action(hub::reconciliations, reconciliation_key(epoch_.adapter, what.name),
                            to_value(row))});
 }
 
@@ -352,7 +352,7 @@ Result<void> Reconciler::tell_failure(const ReconcileDefinition& what, const Err
 Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row) {
   if (row.difference.id.empty() || !adapter_.traits().has_source) return false;
   CommandRow command;
-  command.adapter = tenure_.adapter;
+  command.adapter = epoch_.adapter;
   command.id = key_part("repair-" + what.name + "-" + row.difference.key);
   command.command = "backfill";
   command.arguments = Value::object({{"type", text(what.kind)},
@@ -383,14 +383,14 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
   if (effect.state == EffectState::parked) return false;
   const bool may_be_overtaken = [&] {
     const auto view = port_.view();
-    if (!view || !has_lost_operations(**view, tenure_.adapter)) return false;
+    if (!view || !has_lost_operations(**view, epoch_.adapter)) return false;
     if (precedes_loss(**view, record)) return true;
     // If the previous revision was already skipped, no further one is created. Otherwise an
     // automatic repair would create revisions forever.
     const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
                                std::to_string(revision_number(effect) - 1);
-    const auto earlier = find_value(**view, hub::effects, effect_key(tenure_.adapter, before));
-    return doubt_of(**view, tenure_.adapter) &&
+    const auto earlier = find_value(**view, hub::effects, effect_key(epoch_.adapter, before));
+    return doubt_of(**view, epoch_.adapter) &&
            (!earlier || text_of(*earlier, "content") != other_content);
   }();
   // A further revision is needed, because the external system would drop the known key and keep a
@@ -403,7 +403,7 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
     effect.content = other_content;
     effect.set_source_order({});
     TRY(write({put_action(hub::effects, key, to_value(effect)),
-               put_action(hub::letters, letter_key(tenure_.adapter, "export", effect.key),
+               put_action(hub::letters, letter_key(epoch_.adapter, "export", effect.key),
                           to_value(letter))},
               {unchanged(hub::effects, key, record.version)}));
     return true;
@@ -430,7 +430,7 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
     std::map<std::string, std::pair<SourceOrder, std::uint64_t>> newest;
     if (!open.empty() && !what.balances)
       view->scan_records(
-          hub::effects, tenure_.adapter + "/", "",
+          hub::effects, epoch_.adapter + "/", "",
           [&](std::string_view at, const record::Record& record) {
             const auto value =
                 record.tombstone ? Result<Value>{Value{}} : json::parse(record.value.view());

@@ -20,10 +20,10 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/reconcile/look.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 
 namespace mainstay::integration {
 
@@ -38,7 +38,7 @@ struct RepairCounts {
 class Reconciler {
  public:
   // All references must outlive the Reconciler.
-  Reconciler(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter,
+  Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
              cluster::Port& port);
 
   // Runs one `reconcile` or `repair` command, or one reconciliation that is due. Errors: those of
@@ -79,7 +79,7 @@ class Reconciler {
                              const record::Record& record, EffectRow effect);
 
   const AdapterDefinition& definition_;
-  const Tenure tenure_;
+  const AdapterEpoch epoch_;
   Adapter& adapter_;
   cluster::Port& port_;
   Millis pause_{};

@@ -72,15 +72,15 @@ std::vector<record::Action> notice_changes(const record::StateReader& view,
   return actions;
 }
 
-Result<Step> report_notices(cluster::Port& port, const Tenure& tenure,
+Result<Step> report_notices(cluster::Port& port, const AdapterEpoch& epoch,
                             const std::vector<Notice>& notices, std::string_view whole_kind) {
   ActionGroups groups;
   {
     TRY_ASSIGN(const auto view, port.view());
-    for (record::Action& action : notice_changes(*view, tenure.adapter, notices, whole_kind))
+    for (record::Action& action : notice_changes(*view, epoch.adapter, notices, whole_kind))
       groups.push_back({std::move(action)});
   }
-  return commit_groups(port, tenure, std::move(groups));
+  return commit_groups(port, epoch, std::move(groups));
 }
 
 void scan_notices(const record::StateReader& view, std::string_view adapter, std::string_view after,
@@ -111,19 +111,19 @@ record::Action dismiss_notice(std::string_view adapter, std::string_view id, con
                     dismissed_row(notice.detail));
 }
 
-void connect_notices(ReportsNotices& adapter, cluster::Port& port, const Tenure& tenure) {
-  adapter.take_notice_sink([&port, tenure](const std::vector<Notice>& notices,
-                                           std::string_view whole_kind) -> Result<void> {
+void connect_notices(ReportsNotices& adapter, cluster::Port& port, const AdapterEpoch& epoch) {
+  adapter.take_notice_sink([&port, epoch](const std::vector<Notice>& notices,
+                                          std::string_view whole_kind) -> Result<void> {
     // An ended epoch is ignored here, because the worker's own commit then fails too.
-    const auto step = report_notices(port, tenure, notices, whole_kind);
+    const auto step = report_notices(port, epoch, notices, whole_kind);
     if (!step) return fail(Errc::unavailable, step.error().message);
     return {};
   });
   adapter.take_notice_reader(
-      [&port, tenure](std::string_view kind) -> Result<std::vector<std::string>> {
+      [&port, epoch](std::string_view kind) -> Result<std::vector<std::string>> {
         TRY_ASSIGN(const auto view, port.view());
         std::vector<std::string> documents;
-        scan_notices(*view, tenure.adapter, key_part(kind) + "/",
+        scan_notices(*view, epoch.adapter, key_part(kind) + "/",
                      [&](std::string_view, const Notice& notice) {
                        if (notice.kind == kind) documents.push_back(notice.document);
                        return notice.kind == kind;

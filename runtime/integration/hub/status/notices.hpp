@@ -16,7 +16,7 @@
 
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 
 namespace mainstay::integration {
 
@@ -39,7 +39,7 @@ std::vector<record::Action> notice_changes(const record::StateReader& view,
                                            std::string_view whole_kind = {});
 // Commits the writes of notice_changes(). The caller must not hold a view. The errors are those of
 // commit_actions().
-Result<Step> report_notices(cluster::Port& port, const Tenure& tenure,
+Result<Step> report_notices(cluster::Port& port, const AdapterEpoch& epoch,
                             const std::vector<Notice>& notices, std::string_view whole_kind = {});
 
 // Visits the notices that are not dismissed, in the order of their IDs, until `visit` returns
@@ -80,6 +80,6 @@ class ReportsNotices {
 
 // Connects the adapter to the cluster's notices. `port` must stay valid while the adapter uses
 // them.
-void connect_notices(ReportsNotices& adapter, cluster::Port& port, const Tenure& tenure);
+void connect_notices(ReportsNotices& adapter, cluster::Port& port, const AdapterEpoch& epoch);
 
 }  // namespace mainstay::integration

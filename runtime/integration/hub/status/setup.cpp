@@ -40,7 +40,7 @@ void SetupWatch::watch_destinations(MonotonicTime now) {
     next_destination_check_ = now;
 }
 
-Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,
+Result<Step> report_bare_collections(cluster::Port& port, const AdapterEpoch& epoch,
                                      const SourceDefinition& source) {
   constexpr const char* kind = "nonstandard_collection";
   std::set<std::string> written;
@@ -60,7 +60,7 @@ Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,
                                standard.name + " --standard`"});
     }
   }
-  return report_notices(port, tenure, notices, kind);
+  return report_notices(port, epoch, notices, kind);
 }
 
 }  // namespace mainstay::integration

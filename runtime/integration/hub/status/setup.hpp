@@ -46,7 +46,7 @@ class SetupWatch {
 };
 
 // Reports the canonical collections that the source writes to, but that have no schema.
-Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,
+Result<Step> report_bare_collections(cluster::Port& port, const AdapterEpoch& epoch,
                                      const SourceDefinition& source);
 
 }  // namespace mainstay::integration

@@ -32,7 +32,7 @@ class RejectionsTest : public FolderTest {
   }
   // Runs the hub's source worker until it is idle, and returns the open dead letters.
   std::map<std::string, integration::LetterRow> run() {
-    integration::Source source{hub_.definition, hub_.tenure, *adapter_, hub_.cluster, hub_.random};
+    integration::Source source{hub_.definition, hub_.epoch, *adapter_, hub_.cluster, hub_.random};
     while (source.step().value() == integration::Step::worked) continue;
     std::map<std::string, integration::LetterRow> letters;
     record::scan_rows(hub_.cluster.state, integration::hub::letters, "",

@@ -167,7 +167,7 @@ TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsReported) {
     FileAdapterOptions options;
     options.out.push_back({hub.effect("ship/A/1", "/type"), "{key}", {"out", done}, {}});
     FileAdapter adapter{std::make_unique<LocalFolder>(root_), clock_, std::move(options)};
-    integration::Lane lane{hub.definition, hub.tenure, 0, adapter, hub.cluster, hub.random};
+    integration::Lane lane{hub.definition, hub.epoch, 0, adapter, hub.cluster, hub.random};
     for (int i = 0; i < 10; ++i) ASSERT_TRUE(lane.step());
     EXPECT_EQ(names("out").size(), 2u);
     std::string reported;

@@ -157,7 +157,7 @@ TEST_F(HttpAdapterTest, WhereJobsAreRemovedOnlyADeclinedCallIsRepeated) {
       hub.export_all();
       const auto adapter = make(wms, R"("out":[{"path":"/a","lookup":"/a/{key}","type":")" +
                                          hub.effect("ship/A/1", "/type") + "\"}]");
-      integration::Lane lane{hub.definition, hub.tenure, 0, *adapter, hub.cluster, hub.random};
+      integration::Lane lane{hub.definition, hub.epoch, 0, *adapter, hub.cluster, hub.random};
       for (int i = 0; i < 20; ++i, hub.cluster.advance(Millis{1'000})) ASSERT_TRUE(lane.step());
     }
     EXPECT_EQ(posts, failure.is_repeated ? 3 : 2);

@@ -78,7 +78,7 @@ class ServiceTest : public testing::ActorTest {
     parts.sign = [](std::string_view text) { return "signed: " + std::string{text}; };
     return spawn<service_host::Hosted>(
         std::shared_ptr<const service_host::Definition>{definition},
-        service_host::Tenure{1, std::make_shared<std::atomic<bool>>(false)}, parts);
+        service_host::ServiceEpoch{1, std::make_shared<std::atomic<bool>>(false)}, parts);
   }
   Outside outside(bool is_copy) {
     Outside outside;

@@ -30,13 +30,13 @@ class Plant {
 
   std::string run() {
     for (kills_ = 0; kills_ < 40;) {
-      tenure_ = cluster_.begin("erp");
+      epoch_ = cluster_.begin("erp");
       executioner_.kill_after(random_.between(0, 60));
       if (life()) break;
       ++kills_;
     }
     executioner_.kill_after(Executioner::spared);
-    tenure_ = cluster_.begin("erp");
+    epoch_ = cluster_.begin("erp");
     // This runs long enough for every call of a killed worker to time out.
     for (int i = 0; i < 40; ++i) {
       if (!life()) return "a worker that nobody kills ends";
@@ -54,9 +54,9 @@ class Plant {
       LabAdapter in{counterpart_, executioner_};
       LabAdapter out{counterpart_, executioner_};
       definition_.effects.lanes = 1;
-      Source source{definition_, tenure_, in, cluster_, random_};
-      Exporter exporter{definition_, tenure_, cluster_};
-      Lane lane{definition_, tenure_, 0, out, cluster_, random_};
+      Source source{definition_, epoch_, in, cluster_, random_};
+      Exporter exporter{definition_, epoch_, cluster_};
+      Lane lane{definition_, epoch_, 0, out, cluster_, random_};
       for (int idle = 0; idle < 4;) {
         const auto a = source.step();
         const auto b = exporter.step();
@@ -109,7 +109,7 @@ class Plant {
   LabHub cluster_{executioner_};
   LabCounterpart counterpart_;
   AdapterDefinition definition_ = lab_definition();
-  Tenure tenure_;
+  AdapterEpoch epoch_;
   std::uint64_t kills_ = 0;
 };
 

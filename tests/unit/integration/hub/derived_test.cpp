@@ -401,7 +401,7 @@ TEST_F(DerivedTest, WhoReadsAnOldShipmentLateTakesNothingAway) {
   export_all();
   EXPECT_EQ(line(0), "partial 3 2");
   definition.name = "late";
-  tenure = cluster.begin("late");
+  epoch = cluster.begin("late");
   int removed = 0;
   cluster.on_commit = [&removed](const record::Command& command) {
     for (const record::Action& action : command.actions)

@@ -288,7 +288,7 @@ TEST_F(LostPeriodTest, ARecoveryWaitsForOneUnreadableTable) {
   restore();
   write(prepare_adapter(cluster.state, definition, cluster.wall()));
   PartlyReadableAdapter tables;
-  Source source{definition, tenure, tables, cluster, random};
+  Source source{definition, epoch, tables, cluster, random};
   for (int i = 0; i < 30; ++i) ASSERT_TRUE(source.step());
   EXPECT_TRUE(is_recovering(cluster.state, "erp"));
   EXPECT_GT(source.pause(), Millis{0});

@@ -22,7 +22,7 @@ struct DoubtTest : LaneTest {
     counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
     cluster.state.set_counters(counters);
     write(begin_doubt(cluster.state, {"erp"}));
-    tenure = cluster.begin("erp");
+    epoch = cluster.begin("erp");
   }
   // Advances the verification, as the node that runs the adapter does once a minute.
   void tend() {
@@ -102,7 +102,7 @@ TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   restore();
   receive("A");
   export_all();
-  tenure = cluster.begin("erp");
+  epoch = cluster.begin("erp");
   counterpart.effects = {"ship/A/1"};
   run();
   order("B");
@@ -229,7 +229,7 @@ TEST_F(DoubtTest, WhereNobodyCanAskPeopleDecide) {
   order("A");
   export_all();
   const auto work = [this](Adapter& adapter) {
-    Lane lane{definition, tenure, 0, adapter, cluster, random};
+    Lane lane{definition, epoch, 0, adapter, cluster, random};
     for (int i = 0; i < 20; ++i) {
       EXPECT_TRUE(lane.step());
       cluster.advance(std::max(Millis{1}, lane.pause()));

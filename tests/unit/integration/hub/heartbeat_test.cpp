@@ -26,9 +26,9 @@ struct HeartbeatTest : HubLabTest {
   }
 
   void start() {
-    source.emplace(definition, tenure, in, cluster, random);
-    exporter.emplace(definition, tenure, cluster);
-    lane.emplace(definition, tenure, 0, out, cluster, random);
+    source.emplace(definition, epoch, in, cluster, random);
+    exporter.emplace(definition, epoch, cluster);
+    lane.emplace(definition, epoch, 0, out, cluster, random);
   }
   void pass(Millis time) {
     for (const MonotonicTime until = cluster.monotonic() + time; cluster.monotonic() < until;) {
@@ -188,7 +188,7 @@ TEST_F(HeartbeatTest, AnotherInstanceGoesOnWithThem) {
   pass(Millis{20'000});
   order("A");
   for (int i = 0; i < 20; ++i) {
-    tenure = cluster.begin("erp");
+    epoch = cluster.begin("erp");
     start();
     pass(Millis{2'300});
   }

@@ -21,9 +21,9 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/tenure.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "tests/unit/integration/hub/counting_view.hpp"
@@ -75,7 +75,7 @@ class LabHub final : public cluster::Port {
   }
 
   // Starts a new epoch for the adapter, which fences the workers of earlier epochs.
-  Tenure begin(const std::string& adapter) {
+  AdapterEpoch begin(const std::string& adapter) {
     placement::Placement row;
     row.name = adapter;
     row.node = 1;
@@ -319,7 +319,7 @@ struct HubLabTest : testing::Test {
   // Runs an exporter until nothing is left to export. Each call creates a fresh exporter, as after
   // a restart.
   void export_all() {
-    Exporter exporter{definition, tenure, cluster};
+    Exporter exporter{definition, epoch, cluster};
     for (int i = 0; i < 1'000; ++i) {
       const auto step = exporter.step();
       ASSERT_TRUE(step) << to_string(step.error());
@@ -332,7 +332,7 @@ struct HubLabTest : testing::Test {
   LabHub cluster{executioner};
   LabCounterpart counterpart;
   AdapterDefinition definition = lab_definition();
-  Tenure tenure = cluster.begin("erp");
+  AdapterEpoch epoch = cluster.begin("erp");
   SeededRandom random{1};
 };
 

@@ -20,8 +20,8 @@ struct LaneTest : HubLabTest {
     export_all();
     LabAdapter first{counterpart, executioner};
     LabAdapter second{counterpart, executioner};
-    Lane lanes[] = {{definition, tenure, 0, first, cluster, random},
-                    {definition, tenure, 1, second, cluster, random}};
+    Lane lanes[] = {{definition, epoch, 0, first, cluster, random},
+                    {definition, epoch, 1, second, cluster, random}};
     const MonotonicTime until = cluster.monotonic() + time;
     for (int i = 0; i < 10'000; ++i) {
       bool worked = false;

@@ -80,7 +80,7 @@ TEST_F(SourceTest, AnAdapterKeepsOnlyMessagesThatBecameTruncatedLetters) {
   for (const char* life : {"first", "after a restart"}) {
     KeepingAdapter adapter;
     adapter.messages = messages;
-    Source source{definition, tenure, adapter, cluster, random};
+    Source source{definition, epoch, adapter, cluster, random};
     for (int i = 0; i < 5; ++i) ASSERT_TRUE(source.step());
     EXPECT_THAT(adapter.kept, testing::ElementsAre("B@1")) << life;
   }

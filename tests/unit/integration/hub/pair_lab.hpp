@@ -89,10 +89,10 @@ struct PairTest : testing::Test {
   }
 
   // Begins an epoch for the adapter and prepares its rows, as a node does before it starts workers.
-  Tenure start(LabHub& region) {
-    Tenure tenure = region.begin("erp");
+  AdapterEpoch start(LabHub& region) {
+    AdapterEpoch epoch = region.begin("erp");
     write(region, prepare_adapter(region.state, definition, region.wall()));
-    return tenure;
+    return epoch;
   }
   // Runs the worker until it has no more work.
   template <class Worker>
@@ -111,9 +111,9 @@ struct PairTest : testing::Test {
   // Creates an exporter and a delivery worker (Lane), and runs them for `seconds` of simulated
   // time.
   void work(LabHub& region, int seconds = 0) {
-    const Tenure tenure = start(region);
-    Exporter exporter{definition, tenure, region};
-    Lane lane{definition, tenure, 0, adapter, region, random};
+    const AdapterEpoch epoch = start(region);
+    Exporter exporter{definition, epoch, region};
+    Lane lane{definition, epoch, 0, adapter, region, random};
     for (int second = 0; second <= seconds; ++second) {
       if (second != 0) pass(Millis{1'000});
       drain(exporter);

@@ -66,7 +66,7 @@ struct Quantities : PlantLab {
     EXPECT_TRUE(save_some_factors(cluster.state, cursor).empty());
     const auto revision = cluster.state.counters().revision;
     cluster.advance(std::chrono::hours{50});
-    while (cluster.state.counters().floor < revision) tenure = cluster.begin("erp");
+    while (cluster.state.counters().floor < revision) epoch = cluster.begin("erp");
   }
   std::size_t purged_orders(const std::string& key = "") {
     const auto work = OpenWork::read(cluster.state, {}, {}).value();

@@ -174,7 +174,7 @@ struct ReconcileWorld {
   }
 
   ReconcileDefinition& what() { return definition.reconciles.front(); }
-  Reconciler worker() { return Reconciler{definition, Tenure{"wms", epoch}, there, port}; }
+  Reconciler worker() { return Reconciler{definition, AdapterEpoch{"wms", epoch}, there, port}; }
   Result<ReconciliationRow> run() { return worker().run(what()); }
   std::optional<json::Value> row(const std::string& collection, const std::string& key) {
     return find_value(*port.state, collection, key);

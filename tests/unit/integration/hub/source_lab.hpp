@@ -19,7 +19,7 @@ struct SourceTest : HubLabTest {
   // restart.
   Step run(std::uint64_t steps_max = 1'000) {
     LabAdapter adapter{counterpart, executioner};
-    Source source{definition, tenure, adapter, cluster, random};
+    Source source{definition, epoch, adapter, cluster, random};
     for (std::uint64_t i = 0; i < steps_max; ++i) {
       const auto step = source.step();
       EXPECT_TRUE(step) << to_string(step.error());

@@ -31,7 +31,7 @@ struct NewsTest : SourceTest {
   }
 
   LabAdapter adapter{counterpart, executioner};
-  Source source{definition, tenure, adapter, cluster, random};
+  Source source{definition, epoch, adapter, cluster, random};
   int waits = 0;
   bool told = false;
   bool is_unheard = false;
@@ -146,7 +146,7 @@ TEST_F(SweepTest, GoesOnWhereAnotherWorkerEnded) {
   run();
   ask();
   for (int life = 0; life < 100 && told("/state") != "done"; ++life) {
-    tenure = cluster.begin("erp");
+    epoch = cluster.begin("erp");
     run(3);
   }
   EXPECT_EQ(told("/state"), "done");

@@ -118,7 +118,7 @@ struct ArchiveAdapter final : Adapter, ExchangesFiles, ExchangeFiles {
     return all;
   }
   void run() {
-    Source source{test.definition, test.tenure, *this, test.cluster, test.random};
+    Source source{test.definition, test.epoch, *this, test.cluster, test.random};
     while (source.step().value() == Step::worked) continue;
   }
 

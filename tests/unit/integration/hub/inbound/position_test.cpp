@@ -28,7 +28,7 @@ struct PositionTest : SourceTest {
     CommandRow command;
     command.adapter = "erp", command.id = "p", command.command = position_command;
     command.arguments = json::Value::object({{"position", json::Value::string(position)}});
-    return change_position(cluster, tenure, command, trial).value();
+    return change_position(cluster, epoch, command, trial).value();
   }
   Step set(const std::string& position) {
     LabAdapter trial{counterpart, executioner};

@@ -34,7 +34,7 @@ TEST_F(RereadTest, APollingAdapterWithGapsRecoversFromItsPosition) {
   restore();
   give(order_message("lost", "1"));
   LabAdapter adapter{counterpart, executioner};
-  Source source{definition, tenure, adapter, cluster, random};
+  Source source{definition, epoch, adapter, cluster, random};
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(source.step());
   expect_nothing_undone();
   EXPECT_EQ(state_of("lost"), "confirmed");

@@ -43,7 +43,7 @@ struct ReviewTest : RereadTest, Adapter {
     give(table[id]);
   }
   void work(int seconds = 20) {
-    Source source{definition, tenure, *this, cluster, random, [this] { return has_five; }};
+    Source source{definition, epoch, *this, cluster, random, [this] { return has_five; }};
     for (int i = 0; i < 2 * seconds; ++i, cluster.advance(Millis{500}))
       for (int steps = 0; source.step().value() == Step::worked; ++steps) ASSERT_LT(steps, 100);
   }

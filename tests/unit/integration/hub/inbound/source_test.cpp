@@ -31,7 +31,7 @@ TEST_F(SourceTest, AnotherInstanceGoesOnAtTheCommittedPosition) {
   const std::string committed = cluster.text(hub::positions, "erp/source", "/position");
   ASSERT_NE(committed, "");
   ASSERT_NE(committed, "25");
-  tenure = cluster.begin("erp");
+  epoch = cluster.begin("erp");
   run(1);
   EXPECT_EQ(counterpart.asked_from, committed);
   run();
@@ -295,7 +295,7 @@ TEST_F(SourceTest, WaitingLettersAreNotReadAgainAndAReplayReadsEachAFewTimes) {
   }
   run();
   LabAdapter adapter{counterpart, executioner};
-  Source source{definition, tenure, adapter, cluster, random};
+  Source source{definition, epoch, adapter, cluster, random};
   const auto rest = [&] {
     while (source.step().value() == Step::worked) continue;
     cluster.advance(Millis{1'000});
@@ -483,12 +483,12 @@ TEST_F(SourceTest, AnAcknowledgementThatFailsStopsNothing) {
   EXPECT_EQ(counterpart.acknowledged, "12") << "and it is made up for";
 }
 
-TEST_F(SourceTest, AnotherTenureEndsTheWorkerBeforeItWrites) {
+TEST_F(SourceTest, AnotherEpochEndsTheWorkerBeforeItWrites) {
   give(order_message("A", "1"));
-  const Tenure next = cluster.begin("erp");
+  const AdapterEpoch next = cluster.begin("erp");
   EXPECT_EQ(run(), Step::ended);
   EXPECT_EQ(cluster.count("orders"), 0u);
-  tenure = next;
+  epoch = next;
   EXPECT_EQ(run(), Step::idle);
   EXPECT_EQ(cluster.count("orders"), 1u);
 }

@@ -24,8 +24,8 @@ TEST_F(LaneTest, ManyReplayedLettersAreLostNowhere) {
   cluster.put(hub::commands, "erp/all", json::to_text(to_value(command)));
   cluster.advance(Millis{1'000});
   for (Step step = Step::worked; step == Step::worked;) {
-    const auto next = find_command(cluster.state, tenure, {"replay"});
-    step = next ? replay_letters(cluster, tenure, *next).value() : Step::idle;
+    const auto next = find_command(cluster.state, epoch, {"replay"});
+    step = next ? replay_letters(cluster, epoch, *next).value() : Step::idle;
   }
   EXPECT_EQ(cluster.text(hub::commands, "erp/all", "/progress/released"), "250");
   refuse = false;

@@ -41,8 +41,8 @@ struct ExportLab : HubLabTest {
     auto parsed = parse_definition(name, config::read_table(name, toml).value(), read);
     if (!parsed) throw std::runtime_error{parsed.error().message};
     definition = *std::move(parsed);
-    tenure = cluster.begin(name);
-    exporter.emplace(definition, tenure, cluster);
+    epoch = cluster.begin(name);
+    exporter.emplace(definition, epoch, cluster);
     settle();
   }
   void start_example(const std::string& name, const std::string& path) {

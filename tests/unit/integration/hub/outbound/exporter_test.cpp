@@ -21,7 +21,7 @@ TEST_F(LaneTest, AnAddedExportSendsTheExistingRecordsOnce) {
   run();
   definition.exports.insert(definition.exports.begin(), export_as("orders", "report"));
   definition.exports.push_back(export_as("parts", "part"));
-  Exporter interrupted{definition, tenure, cluster};
+  Exporter interrupted{definition, epoch, cluster};
   ASSERT_TRUE(interrupted.step());
   run();
   definition.exports.back() = export_as("parts", "replacement");

@@ -452,7 +452,7 @@ TEST_F(JobExportTest, AnOperatorDecidesWhetherAJobLeavesALineThatIsDown) {
     return EffectResult::done();
   };
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   const auto deliver = [&] {
     for (int i = 0; i < 300; ++i, cluster.advance(Millis{1'000})) ASSERT_TRUE(lane.step());
   };

@@ -33,7 +33,7 @@ TEST_F(LaneTest, AChangeAfterAPauseWaitsEvenIfTheWorkersStillRun) {
   };
   definition.effects.lanes = 1;
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   EXPECT_TRUE(lane.step());
   order("A");
   export_all();
@@ -239,7 +239,7 @@ TEST_F(LaneTest, ACallThatWasWrittenDownLongAgoDoesNotBegin) {
   order("A");
   export_all();
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   // Simulate a node that is cut off or frozen. Each commit returns so late that another node may
   // have taken over the adapter.
   cluster.on_commit = [this](const record::Command&) {
@@ -276,7 +276,7 @@ TEST_F(LaneTest, ACallThatWasNotLookedAtYetIsNotForgotten) {
   for (const char* key : {"ship/A/1", "ship/B/1"}) leave_sent(key);
   cluster.advance(Millis{60'000});
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   // The first lookup fails and opens the circuit breaker, so the second lookup is not made.
   counterpart.down = true;
   while (lane.step().value() == Step::worked && lane.counts().lookups == 0) continue;
@@ -450,7 +450,7 @@ TEST_F(LaneTest, ACounterpartThatAsksToWaitIsLeftAloneForSoLong) {
   order("B");
   export_all();
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   while (calls.size() < 3) {
     ASSERT_TRUE(lane.step());
     cluster.advance(std::max(Millis{1}, lane.pause()));
@@ -485,7 +485,7 @@ TEST_F(LaneTest, ABrokenCounterpartIsLeftAloneForAWhile) {
   for (int i = 0; i < 50; ++i) order("A-" + std::to_string(i));
   export_all();
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   const MonotonicTime begin = cluster.monotonic();
   while (cluster.monotonic() - begin < Millis{60'000}) {
     const auto step = lane.step();
@@ -503,7 +503,7 @@ TEST_F(LaneTest, CallsKeepToTheRate) {
   for (int i = 0; i < 40; ++i) order("A-" + std::to_string(i));
   export_all();
   LabAdapter adapter{counterpart, executioner};
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   const MonotonicTime begin = cluster.monotonic();
   while (cluster.monotonic() - begin < Millis{2'000}) {
     const auto step = lane.step();
@@ -514,12 +514,12 @@ TEST_F(LaneTest, CallsKeepToTheRate) {
   EXPECT_LE(counterpart.effects.size(), 22u);
 }
 
-TEST_F(LaneTest, AnotherTenureEndsTheWorkerBeforeItCalls) {
+TEST_F(LaneTest, AnotherEpochEndsTheWorkerBeforeItCalls) {
   order("A");
   export_all();
   LabAdapter adapter{counterpart, executioner};
   definition.effects.lanes = 1;
-  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  Lane lane{definition, epoch, 0, adapter, cluster, random};
   cluster.begin("erp");
   EXPECT_EQ(lane.step().value(), Step::ended);
   EXPECT_TRUE(counterpart.effects.empty());

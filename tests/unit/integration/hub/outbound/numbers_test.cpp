@@ -11,7 +11,7 @@ namespace {
 
 struct NumbersTest : HubLabTest {
   std::uint64_t number(const std::string& name, const std::string& series = "x12 A B") {
-    return HubNumbers{tenure, cluster}.number_of(series, name).value().value_or(0);
+    return HubNumbers{epoch, cluster}.number_of(series, name).value().value_or(0);
   }
 };
 
@@ -20,13 +20,13 @@ TEST_F(NumbersTest, EachNameGetsTheNextOneAndKeepsIt) {
   EXPECT_EQ(number("shipment/S-2"), 2u);
   EXPECT_EQ(number("shipment/S-1"), 1u);
   EXPECT_EQ(number("shipment/S-1", "x12 A C"), 1u);
-  tenure = cluster.begin("erp");  // Simulates a move of the adapter to another node.
+  epoch = cluster.begin("erp");  // Simulates a move of the adapter to another node.
   EXPECT_EQ(number("shipment/S-3"), 3u);
 }
 
 TEST_F(NumbersTest, AdaptersOfOnePartnerCountTogether) {
   EXPECT_EQ(number("n"), 1u);
-  tenure = cluster.begin("other");
+  epoch = cluster.begin("other");
   EXPECT_EQ(number("n"), 2u);
 }
 
@@ -41,9 +41,9 @@ TEST_F(NumbersTest, NumbersOfTheTimeThatARestoreLostAreNotUsedAgain) {
 }
 
 TEST_F(NumbersTest, WhoeverWasReplacedCountsNoMore) {
-  HubNumbers replaced{tenure, cluster};
+  HubNumbers replaced{epoch, cluster};
   EXPECT_EQ(replaced.number_of("s", "a").value(), 1u);
-  tenure = cluster.begin("erp");
+  epoch = cluster.begin("erp");
   EXPECT_EQ(replaced.number_of("s", "b").error().code, Errc::unavailable);
   EXPECT_EQ(number("c", "s"), 2u);
 }
@@ -78,7 +78,7 @@ TEST_F(NumbersTest, WhatAnEarlierReleaseMayHaveSentKeepsItsNumber) {
   row.key = "waiting", row.attempt = 1;  // This operation is on its first attempt.
   cluster.put(hub::effects, effect_key("erp", "waiting"), json::to_text(to_value(row)));
   cluster.advance(Millis{1'000});
-  HubNumbers numbers{tenure, cluster};
+  HubNumbers numbers{epoch, cluster};
   ASSERT_TRUE(numbers.begin("s"));
   EXPECT_EQ(numbers.number_of("s", "old").value(), std::nullopt);
   EXPECT_EQ(numbers.number_of("s", "waiting").value(), 1u);

@@ -35,9 +35,9 @@ struct BlindAdapter final : Adapter, FindsKeys {
 struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
   RevisionsTest() { north.version = south.version = GetParam(); }
   void deliver(LabHub& region, int seconds = 1) {
-    const Tenure tenure = start(region);
-    Exporter exporter{definition, tenure, region, true};
-    Lane lane{definition, tenure, 0, blind, region, random};
+    const AdapterEpoch epoch = start(region);
+    Exporter exporter{definition, epoch, region, true};
+    Lane lane{definition, epoch, 0, blind, region, random};
     for (int second = 0; second < seconds; ++second) {
       pass(Millis{1'000});
       drain(exporter);

@@ -42,7 +42,7 @@ struct UndoneTest : DeliveryLab {
     for (record::Action& action : begin_doubt(cluster.state, {"erp"}))
       cluster.run(record::single(std::move(action)));
     for (const auto& [key, action] : undone) cluster.run(record::single(action));
-    tenure = cluster.begin("erp");
+    epoch = cluster.begin("erp");
     received.clear();
   }
   void deliver(const std::string& id, const std::string& state) {

@@ -68,7 +68,7 @@ TEST_F(ShrinkTest, AShrunkOperationTestsALookupIfThereIsNoOther) {
     void take_applied(const FindApplied& given) override { find = given; }
     FindApplied find;
   } adapter;
-  const Lane lane{definition, tenure, 0, adapter, cluster, random};
+  const Lane lane{definition, epoch, 0, adapter, cluster, random};
   order("A");
   run();
   shrink();

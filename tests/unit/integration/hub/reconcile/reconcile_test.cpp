@@ -406,7 +406,7 @@ TEST_F(Reconcile, CommandsAreObeyedAndAnswered) {
   EXPECT_THAT(text(hub::commands, "wms/c1", "detail"), HasSubstr("nonsense"));
 }
 
-TEST_F(Reconcile, AnotherTenureEndsTheWorkBeforeAnythingIsWritten) {
+TEST_F(Reconcile, AnotherEpochEndsTheWorkBeforeAnythingIsWritten) {
   put("orders", "a", R"({"n":1})");
   epoch = 6;
   EXPECT_EQ(worker().step().value(), Step::ended);
@@ -561,7 +561,7 @@ class ReconcileRandom : public testing::Test {
     return planted;
   }
   static std::map<std::string, std::string> reported(ReconcileWorld& world, Adapter& arm) {
-    Reconciler reconciler{world.definition, Tenure{"wms", world.epoch}, arm, world.port};
+    Reconciler reconciler{world.definition, AdapterEpoch{"wms", world.epoch}, arm, world.port};
     const auto result = reconciler.run(world.what());
     EXPECT_TRUE(result) << result.error().message;
     EXPECT_EQ(result->passed, world.found().empty());

@@ -15,7 +15,7 @@ using testing::ElementsAre;
 struct HubStatusTest : HubLabTest, ChecksSetup {
   HubStatusTest() {
     cluster.declare("orders");
-    connect_notices(reporter, cluster, tenure);
+    connect_notices(reporter, cluster, epoch);
   }
   Result<std::vector<SetupCheck>> check_source() override { return checks; }
   Result<std::vector<SetupCheck>> check_destinations() override { return checks; }
@@ -46,7 +46,7 @@ TEST_F(HubStatusTest, ANoticeIsStoredOnceAndWithdrawnAloneOrWithItsKind) {
 TEST_F(HubStatusTest, ADismissedNoticeReturnsOnlyWithAnotherText) {
   const Notice notice{"old", "a", "late"};
   ASSERT_TRUE(reporter.report({notice}));
-  ASSERT_TRUE(commit_actions(cluster, tenure, {dismiss_notice("erp", "old/a", notice)}));
+  ASSERT_TRUE(commit_actions(cluster, epoch, {dismiss_notice("erp", "old/a", notice)}));
   ASSERT_TRUE(reporter.report({notice}, "old"));
   EXPECT_THAT(notices(), ElementsAre());
   ASSERT_TRUE(reporter.report({{"old", "a", "later"}}));
@@ -76,10 +76,10 @@ TEST_F(HubStatusTest, AMissingTableShowsUntilItExists) {
 }
 
 TEST_F(HubStatusTest, ACanonicalCollectionIsReportedUntilItHasASchema) {
-  ASSERT_TRUE(report_bare_collections(cluster, tenure, *definition.source));
+  ASSERT_TRUE(report_bare_collections(cluster, epoch, *definition.source));
   EXPECT_THAT(reporter.reported("nonstandard_collection").value(), ElementsAre("orders"));
   cluster.declare("orders", R"({"schema":{"type":"object"}})");
-  ASSERT_TRUE(report_bare_collections(cluster, tenure, *definition.source));
+  ASSERT_TRUE(report_bare_collections(cluster, epoch, *definition.source));
   EXPECT_THAT(notices(), ElementsAre());
 }
 

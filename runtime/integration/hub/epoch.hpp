@@ -12,13 +12,13 @@
 
 namespace mainstay::integration {
 
-struct Tenure {
+struct AdapterEpoch {
   std::string adapter;
-  std::uint64_t epoch = 0;
+  std::uint64_t number = 0;
 };
 
 // Returns a check that succeeds only while the adapter still has this epoch.
-record::RecordCheck check_of(const Tenure& tenure);
+record::RecordCheck check_of(const AdapterEpoch& epoch);
 // Returns whether the commit was rejected because a later epoch has begun.
 bool is_over(const record::Outcome& outcome, const record::Command& command);
 

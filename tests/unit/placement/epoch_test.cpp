@@ -1,11 +1,11 @@
-#include "runtime/placement/tenure.hpp"
+#include "runtime/placement/epoch.hpp"
 
 #include <gtest/gtest.h>
 
 namespace mainstay::placement {
 namespace {
 
-TEST(TenureTest, ItIsOverWhenItsOwnCheckFailsAndNoOther) {
+TEST(EpochTest, ItIsOverWhenItsOwnCheckFailsAndNoOther) {
   record::Command command;
   command.checks.push_back({"orders", "A", {}});
   command.checks.push_back(check_of(services, "low-stock", 7));

@@ -1,11 +1,11 @@
-#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/integration/hub/epoch.hpp"
 
-#include "runtime/placement/tenure.hpp"
+#include "runtime/placement/epoch.hpp"
 
 namespace mainstay::integration {
 
-record::RecordCheck check_of(const Tenure& tenure) {
-  return placement::check_of(placement::adapters, tenure.adapter, tenure.epoch);
+record::RecordCheck check_of(const AdapterEpoch& epoch) {
+  return placement::check_of(placement::adapters, epoch.adapter, epoch.number);
 }
 
 bool is_over(const record::Outcome& outcome, const record::Command& command) {

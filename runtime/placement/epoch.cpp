@@ -1,4 +1,4 @@
-#include "runtime/placement/tenure.hpp"
+#include "runtime/placement/epoch.hpp"
 
 #include "runtime/base/mutant.hpp"
 
