@@ -1,10 +1,11 @@
 // The routes that return the trace of a business object, such as an order, through the integration
 // hub. The object can be identified by any of its business numbers.
+#include "runtime/integration/hub/trace/trace.hpp"
+
 #include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/trace/story.hpp"
 #include "runtime/integration/hub/trace/trace_summary.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -30,12 +31,12 @@ void trace(const CallPtr& call) {
   if (!need) return call->refuse(need.error());
   read(call, *need, [call](const record::StateReader& view) -> Result<Response> {
     const std::string& key = call->request.captures.at(0);
-    const json::Value story = integration::story_of(
+    const json::Value document = integration::trace_of(
         view, [&](std::string_view collection) { return call->principal.may_see(collection); },
         key);
-    if (story.find("events")->items().empty())
+    if (document.find("events")->items().empty())
       return fail(Errc::not_found, "no trace was found for '" + key + "'");
-    return http::json_response(200, json::to_text(story));
+    return http::json_response(200, json::to_text(document));
   });
 }
 

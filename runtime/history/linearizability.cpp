@@ -75,7 +75,7 @@ class Search {
       return {Judgement::Verdict::undecided,
               "the linearizability check reached its step limit before it could decide whether the "
               "history is valid"};
-    return {Judgement::Verdict::violated, story()};
+    return {Judgement::Verdict::violated, explanation()};
   }
 
  private:
@@ -128,7 +128,7 @@ class Search {
     return visited_.insert(xxh3_128({taken_.data(), taken_.size()}, seed)).second;
   }
 
-  std::string story() const {
+  std::string explanation() const {
     std::string text =
         "the history is not linearizable: no order of the operations explains these responses. The "
         "longest valid order is:\n";

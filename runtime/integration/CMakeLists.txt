@@ -21,7 +21,7 @@ mainstay_library(integration
     hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp hub/outbound/lane.cpp
     hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp hub/outbound/numbers.cpp
     hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp hub/letters/letter_replay.cpp
-    hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/story.cpp hub/inbound/position.cpp hub/inbound/late_messages.cpp
+    hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/trace.cpp hub/inbound/position.cpp hub/inbound/late_messages.cpp
     hub/epoch.cpp hub/status/traffic.cpp hub/status/adapter_health.cpp hub/status/flow_picture.cpp hub/letters/letter_groups.cpp
     hub/reconcile/repair_plan.cpp hub/letters/replay_preview.cpp hub/trace/trace_summary.cpp hub/trace/trace_verdict.cpp hub/authors.cpp
     hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp hub/lost_time.cpp hub/inbound/past_messages.cpp

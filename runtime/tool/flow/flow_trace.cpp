@@ -53,18 +53,18 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
     TRY_ASSIGN(const json::Value summary, run.get(target + "/summary"));
     return print_trace_summary(run, summary);
   }
-  const auto story = run.get(target);
-  if (!story && story.error().code != Errc::not_found) return Failure{story.error()};
+  const auto trace = run.get(target);
+  if (!trace && trace.error().code != Errc::not_found) return Failure{trace.error()};
   // The summary also finds a dead letter that has no trace ID. Release 0.5 has no summary.
   if (const auto summary = run.get(target + "/summary");
-      summary && (is_held_up(*summary) || (!story && !json::flag_at(*summary, "complete", true))))
+      summary && (is_held_up(*summary) || (!trace && !json::flag_at(*summary, "complete", true))))
     tell_notice(run, verdict_line(*summary));
-  if (!story) return Failure{story.error()};
-  json::Array events = items_at(*story, "events");
+  if (!trace) return Failure{trace.error()};
+  json::Array events = items_at(*trace, "events");
   if (!run.json) std::transform(events.begin(), events.end(), events.begin(), short_event);
   if (events.empty())
     return fail(Errc::not_found, "no events were found for '" + options.key + "'");
-  if (!json::flag_at(*story, "complete", true))
+  if (!json::flag_at(*trace, "complete", true))
     tell_notice(run,
                 "the trace is incomplete, because it has too many events to show or some records "
                 "could not be searched");

@@ -55,7 +55,7 @@ TEST_F(TraceTest, TellsOfEffectsUnderWayAndOfRecordsAlone) {
 
 // Job 3 produced lot L3 for order 7, and shipment 5 delivered it. Shipment 7 belongs to another
 // order.
-class WholeStoryTest : public TraceTest {
+class WholeTraceTest : public TraceTest {
  protected:
   void SetUp() override {
     TraceTest::SetUp();
@@ -101,32 +101,32 @@ class WholeStoryTest : public TraceTest {
   }
 };
 
-TEST_F(WholeStoryTest, IsTheSameByEveryNumberOfIt) {
-  const std::set<std::string> story = {"erp/7", "erp/3", "wms/5", "job-3", "shipped-5"};
-  EXPECT_EQ(told("3"), story);
-  EXPECT_EQ(told("5"), story);
+TEST_F(WholeTraceTest, IsTheSameByEveryNumberOfIt) {
+  const std::set<std::string> trace = {"erp/7", "erp/3", "wms/5", "job-3", "shipped-5"};
+  EXPECT_EQ(told("3"), trace);
+  EXPECT_EQ(told("5"), trace);
 }
 
-TEST_F(WholeStoryTest, ALotAlsoLeadsToTheShipmentsOfOtherOrders) {
+TEST_F(WholeTraceTest, ALotAlsoLeadsToTheShipmentsOfOtherOrders) {
   EXPECT_EQ(told("L3"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3", "shipped-5",
                                                "wms/7", "shipped-7"}));
 }
 
-TEST_F(WholeStoryTest, AnAnswerIsAPartOfItsOrder) {
+TEST_F(WholeTraceTest, AnAnswerIsAPartOfItsOrder) {
   put("order_responses", "wms/7/1", R"({"order":"7","revision":1,"answer":"accepted"})");
   EXPECT_TRUE(told("3").contains("wms/7/1"));
 }
 
-TEST_F(WholeStoryTest, TellsWhereGoodsCameFromAndNotWhereElseTheyWent) {
+TEST_F(WholeTraceTest, TellsWhereGoodsCameFromAndNotWhereElseTheyWent) {
   EXPECT_EQ(told("9"), (std::set<std::string>{"erp/9", "wms/7", "shipped-7", "erp/3", "job-3"}));
 }
 
-TEST_F(WholeStoryTest, ANumberThatTwoThingsHaveTellsOfBoth) {
+TEST_F(WholeTraceTest, ANumberThatTwoThingsHaveTellsOfBoth) {
   EXPECT_EQ(told("7"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3", "shipped-5",
                                               "erp/9", "wms/7", "shipped-7"}));
 }
 
-TEST_F(WholeStoryTest, SaysThatItIsTooLongToBeToldWhole) {
+TEST_F(WholeTraceTest, SaysThatItIsTooLongToBeToldWhole) {
   for (int i = 0; i < 60; ++i) {
     record::Action action;
     action.collection = "shipments", action.key = "wms/many-" + std::to_string(i);
@@ -137,13 +137,13 @@ TEST_F(WholeStoryTest, SaysThatItIsTooLongToBeToldWhole) {
       ASSERT_FALSE(backend.apply(std::move(command)).refused);
     }
   }
-  const auto story = body_of(ask(Method::get, "/v1/trace/3"));
-  EXPECT_EQ(story.at("complete"), false);
-  EXPECT_LE(story.at("events").as_array().size(), 5000U);
+  const auto trace = body_of(ask(Method::get, "/v1/trace/3"));
+  EXPECT_EQ(trace.at("complete"), false);
+  EXPECT_LE(trace.at("events").as_array().size(), 5000U);
   EXPECT_EQ(told("3").size(), 5U + 60U) << "of each record something is told";
 }
 
-TEST_F(WholeStoryTest, GivesUpWhenTooMuchHasToBeReadForIt) {
+TEST_F(WholeTraceTest, GivesUpWhenTooMuchHasToBeReadForIt) {
   EXPECT_EQ(body_of(ask(Method::get, "/v1/trace/3")).at("complete"), true);
   for (int i = 0; i < 200; ++i) {
     integration::InboxRow row;

@@ -6,7 +6,7 @@ mainstay_test(hub_test
     hub/inbound/late_messages_test.cpp hub/pacing_test.cpp hub/reconcile/reconcile_test.cpp hub/letters/letter_replay_test.cpp
     hub/rows_test.cpp hub/source_news_test.cpp hub/inbound/source_test.cpp hub/inbound/position_test.cpp hub/regions_test.cpp
     hub/outbound/exporter_test.cpp hub/inbound/lost_changes_test.cpp hub/inbound/past_messages_test.cpp hub/inbound/rereading_test.cpp
-    hub/outbound/reused_keys_test.cpp hub/outbound/revisions_test.cpp hub/trace/story_test.cpp hub/trace/trace_files_test.cpp
+    hub/outbound/reused_keys_test.cpp hub/outbound/revisions_test.cpp hub/trace/trace_test.cpp hub/trace/trace_files_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)

@@ -75,9 +75,9 @@ class TraceReader {
   // Returns one step for each inbound message, outbound operation and dead letter, and for each
   // record version that no message of the trace wrote.
   std::vector<TraceStep> read() {
-    const StoryParts parts = story_parts(hub_.view, may_see_, key_);
+    const TraceParts parts = trace_parts(hub_.view, may_see_, key_);
     complete_ = parts.complete;
-    for (const StoryParts::Row& row : parts.rows) take(row);
+    for (const TraceParts::Row& row : parts.rows) take(row);
     for (const auto& [adapter, subject] : subjects_) add_letters_about(adapter, subject);
     for (const auto& [adapter, health] : hub_.adapters) search_letters(adapter);
     for (const InboxRow& message : messages_) add_message(message);
@@ -99,7 +99,7 @@ class TraceReader {
   using State = TraceStep::State;
   using RecordNames = std::set<std::pair<std::string, std::string>>;  // collection and key
 
-  void take(const StoryParts::Row& row) {
+  void take(const TraceParts::Row& row) {
     if (row.collection == hub::inbox) {
       const InboxRow& message = messages_.emplace_back(traced_message_of(row.value));
       subjects_.emplace(message.adapter, message.subject);
@@ -263,7 +263,7 @@ class TraceReader {
     });
   }
 
-  // `story_parts` finds outbound operations by trace ID and ordering key, but a mapping may choose
+  // `trace_parts` finds outbound operations by trace ID and ordering key, but a mapping may choose
   // both freely. Only a search by the source record proves that no operation is waiting or was
   // discarded.
   void search_exports(const std::string& adapter, const RecordNames& records) {

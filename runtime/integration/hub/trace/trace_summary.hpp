@@ -11,7 +11,7 @@
 
 #include "runtime/cluster/coded_text.hpp"
 #include "runtime/integration/hub/status/flow_picture.hpp"
-#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace.hpp"
 
 namespace mainstay::integration {
 

@@ -33,10 +33,10 @@ TEST_F(FlowTest, StatusShowsWhereAdaptersRunAndWhatWaits) {
 }
 
 TEST_F(FlowTest, TraceTellsAStoryInOrder) {
-  const std::string story = ok({"flow", "trace", "A-1"});
-  EXPECT_LT(story.find("received"), story.find("acknowledged"));
-  EXPECT_THAT(story, testing::ContainsRegex("received +wms +order +o-1 "));
-  EXPECT_THAT(story, testing::ContainsRegex("acknowledged +wms +order +order/A-1 "));
+  const std::string trace = ok({"flow", "trace", "A-1"});
+  EXPECT_LT(trace.find("received"), trace.find("acknowledged"));
+  EXPECT_THAT(trace, testing::ContainsRegex("received +wms +order +o-1 "));
+  EXPECT_THAT(trace, testing::ContainsRegex("acknowledged +wms +order +order/A-1 "));
   EXPECT_EQ(tool({"flow", "trace", "nobody"}).code, 3);
   const std::string verdict = "blocked: order from wms is a dead letter: no such item\n";
   EXPECT_EQ(tool({"flow", "trace", "A-1"}).err, verdict);

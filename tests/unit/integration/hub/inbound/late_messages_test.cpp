@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
@@ -34,7 +34,7 @@ TEST_F(LateMessageTest, ASkippedUpdateShowsInTheTrace) {
   for (const char* sequence : {"10", "1", "2", "3", "4"}) take_after(Millis{10}, sequence);
   EXPECT_EQ(state_of("A"), "10");
   EXPECT_EQ(cluster.count(hub::letters), 0u) << "a burst of late messages is no restart";
-  const std::string trace = json::to_text(story_of(
+  const std::string trace = json::to_text(trace_of(
       cluster.state, [](std::string_view) { return true; }, "A"));
   EXPECT_NE(trace.find("the sequence '4' for the record 'A' in 'orders' is lower"), trace.npos)
       << trace;

@@ -2,7 +2,7 @@
 // current, and reports it as a dead letter if it might be current.
 #include <gtest/gtest.h>
 
-#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
@@ -42,7 +42,7 @@ TEST_F(SkippedUpdateTest, AReopeningIsReportedAndHoldsUpNothing) {
   take("f1", "cancelled");
   EXPECT_EQ(take("f2", "confirmed"), "cancelled!");
   EXPECT_EQ(state_of("last"), "confirmed") << "the rest of the message is applied";
-  const std::string trace = json::to_text(story_of(
+  const std::string trace = json::to_text(trace_of(
       cluster.state, [](std::string_view) { return true; }, "A"));
   EXPECT_NE(trace.find("may now differ"), trace.npos) << trace;
   EXPECT_EQ(take("f3", "released"), "cancelled!");

@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace.hpp"
 
 #include <algorithm>
 #include <compare>
@@ -54,12 +54,12 @@ bool has_text(const Value& record, const NamePlace& place, const std::string& wa
   return std::find(texts.begin(), texts.end(), wanted) != texts.end();
 }
 
-class Story {
+class Tracer {
  public:
-  Story(const record::StateReader& view, const MaySee& may_see, std::string key)
+  Tracer(const record::StateReader& view, const MaySee& may_see, std::string key)
       : view_{view}, may_see_{may_see}, key_{std::move(key)} {}
 
-  StoryParts parts() && {
+  TraceParts parts() && {
     gather();
     return {std::move(records_), std::move(found_), complete_};
   }
@@ -290,7 +290,7 @@ class Story {
   // Returns whether the row is about another kind of object with the same number. Systems use
   // similar numbers, and shipment 17 is not order 17. The row's records show which object is meant.
   bool means_another(const Value& row, const std::string& name) {
-    const auto is_of_story = [&](const NamePlace& place) { return named_.contains({place, name}); };
+    const auto is_of_trace = [&](const NamePlace& place) { return named_.contains({place, name}); };
     bool means_something = false;
     for (const auto& [collection, key] : records_of(row)) {
       const auto value = value_of(collection, key);
@@ -298,7 +298,7 @@ class Story {
       for (const Relation& relation : canonical_relations())
         for (const NamePlace* place : {&relation.from, &relation.to}) {
           if (place->collection != collection || !has_text(*value, *place, name)) continue;
-          if (is_of_story(relation.to)) return false;
+          if (is_of_trace(relation.to)) return false;
           means_something = true;
         }
     }
@@ -451,19 +451,19 @@ class Story {
   // The lots that were only used. The trace includes just their production orders.
   std::set<Name> used_;
   std::set<RecordName> records_, rows_;
-  std::vector<StoryParts::Row> found_;
+  std::vector<TraceParts::Row> found_;
   json::Array events_;
 };
 
 }  // namespace
 
-StoryParts story_parts(const record::StateReader& view, const MaySee& may_see,
+TraceParts trace_parts(const record::StateReader& view, const MaySee& may_see,
                        const std::string& key) {
-  return Story{view, may_see, key}.parts();
+  return Tracer{view, may_see, key}.parts();
 }
 
-Value story_of(const record::StateReader& view, const MaySee& may_see, const std::string& key) {
-  return Story{view, may_see, key}.tell();
+Value trace_of(const record::StateReader& view, const MaySee& may_see, const std::string& key) {
+  return Tracer{view, may_see, key}.tell();
 }
 
 }  // namespace mainstay::integration

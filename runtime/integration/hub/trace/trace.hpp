@@ -21,11 +21,11 @@ using MaySee = std::function<bool(std::string_view collection)>;
 
 // Returns the object {"key", "complete", "events"} for GET /v1/trace/{key}. `events` is empty if
 // nothing is known about the key.
-json::Value story_of(const record::StateReader& view, const MaySee& may_see,
+json::Value trace_of(const record::StateReader& view, const MaySee& may_see,
                      const std::string& key);
 
 // The records and the hub's rows that make up a trace.
-struct StoryParts {
+struct TraceParts {
   struct Row {
     std::string collection, key;
     json::Value value;
@@ -34,7 +34,7 @@ struct StoryParts {
   std::vector<Row> rows;
   bool complete = true;
 };
-StoryParts story_parts(const record::StateReader& view, const MaySee& may_see,
+TraceParts trace_parts(const record::StateReader& view, const MaySee& may_see,
                        const std::string& key);
 
 }  // namespace mainstay::integration

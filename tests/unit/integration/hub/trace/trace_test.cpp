@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace.hpp"
 
 #include <gmock/gmock.h>
 
@@ -10,8 +10,8 @@ namespace {
 using testing::ElementsAre;
 
 // In the test data, the purchased lot RAW was used to produce lot L1, which left in two shipments.
-struct StoryTest : HubLabTest {
-  StoryTest() {
+struct TracePartsTest : HubLabTest {
+  TracePartsTest() {
     for (const char* name : {"orders", "production_orders", "production_reports"})
       cluster.declare(name);
     cluster.declare("shipments", R"({"indexes":[{"name":"order","pointer":"/carrier"}]})");
@@ -23,7 +23,7 @@ struct StoryTest : HubLabTest {
     cluster.put("shipments", "c", R"({"order":"O3","lines":[{"lot":"L2","order":"O1"}]})");
   }
   std::vector<std::string> shipments(const std::string& number) const {
-    const StoryParts parts = story_parts(
+    const TraceParts parts = trace_parts(
         cluster.state, [](std::string_view) { return true; }, number);
     EXPECT_TRUE(parts.complete);
     std::vector<std::string> keys;
@@ -33,24 +33,24 @@ struct StoryTest : HubLabTest {
   }
 };
 
-TEST_F(StoryTest, ALotLeadsToEveryShipmentThatContainsIt) {
+TEST_F(TracePartsTest, ALotLeadsToEveryShipmentThatContainsIt) {
   EXPECT_THAT(shipments("L1"), ElementsAre("a", "b"));
   EXPECT_THAT(shipments("RAW"), ElementsAre("a", "b"));
 }
 
-TEST_F(StoryTest, AnOrderShowsWhereItsLotsWereMadeButNotTheirReports) {
-  const StoryParts parts = story_parts(
+TEST_F(TracePartsTest, AnOrderShowsWhereItsLotsWereMadeButNotTheirReports) {
+  const TraceParts parts = trace_parts(
       cluster.state, [](std::string_view) { return true; }, "O1");
   EXPECT_TRUE(parts.records.contains({"production_orders", "m"}));
   EXPECT_FALSE(parts.records.contains({"production_reports", "r"}));
 }
 
-TEST_F(StoryTest, ALotsTraceIsPartialIfShipmentsAreHidden) {
+TEST_F(TracePartsTest, ALotsTraceIsPartialIfShipmentsAreHidden) {
   const auto may_see = [](std::string_view collection) { return collection != "shipments"; };
-  EXPECT_FALSE(story_parts(cluster.state, may_see, "L1").complete);
+  EXPECT_FALSE(trace_parts(cluster.state, may_see, "L1").complete);
 }
 
-TEST_F(StoryTest, AnOrdersShipmentsAreFoundWithoutAFittingIndex) {
+TEST_F(TracePartsTest, AnOrdersShipmentsAreFoundWithoutAFittingIndex) {
   EXPECT_THAT(shipments("O1"), ElementsAre("a", "c"));
   export_all();
   EXPECT_THAT(shipments("O1"), ElementsAre("a", "c"));
