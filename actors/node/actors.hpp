@@ -18,9 +18,9 @@
 #include "actors/admin/reporter.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/metrics/metrics.hpp"
+#include "actors/node/bootstrap.hpp"
 #include "actors/node/node.hpp"
 #include "actors/node/row.hpp"
-#include "actors/node/steward.hpp"
 #include "actors/peer_link/peer_link.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/router/router.hpp"
@@ -140,15 +140,15 @@ struct Node::Impl {
                 router::Router::SendFrame{links});
           },
   });
-  const Slot steward = add({
+  const Slot bootstrap = add({
       .name = "steward",
       .own_thread =
           "This actor needs its own thread because it writes to the disk while it forms a cluster.",
       .frames = frames_of<wire::FormationOffer>(),
       .start =
           [this](const Start& start) {
-            return start.spawn<Steward>(StewardOptions{self(), listed()}, *parts.store,
-                                        *parts.random, view, steward_ports);
+            return start.spawn<Bootstrap>(BootstrapOptions{self(), listed()}, *parts.store,
+                                          *parts.random, view, bootstrap_ports);
           },
   });
   const Slot upgrader = add({
@@ -284,7 +284,7 @@ struct Node::Impl {
   std::shared_ptr<replica::Ports> replica_ports = std::make_shared<replica::Ports>();
   std::shared_ptr<gateway::Ports> gateway_ports = std::make_shared<gateway::Ports>();
   std::shared_ptr<admin::Ports> admin_ports = std::make_shared<admin::Ports>();
-  std::shared_ptr<StewardPorts> steward_ports = std::make_shared<StewardPorts>();
+  std::shared_ptr<BootstrapPorts> bootstrap_ports = std::make_shared<BootstrapPorts>();
   std::unique_ptr<gateway::NodeBackend> backend;
   replica::Published<std::vector<metrics::Job>> jobs;
   std::mutex supervisors_mutex;

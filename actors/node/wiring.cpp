@@ -69,7 +69,7 @@ void Node::Impl::wire_up() {
     adapters.tell(service_host::LookSoon{});
   };
   replica_ports->administered = admin;
-  replica_ports->quarantined = steward;
+  replica_ports->quarantined = bootstrap;
 
   gateway_ports->propose = replica;
   gateway_ports->ask_read_point = replica;
@@ -78,14 +78,14 @@ void Node::Impl::wire_up() {
   admin_ports->replica = replica;
   admin_ports->send = send_frame;
 
-  steward_ports->send = send_body;
-  steward_ports->set_peers = links;
-  steward_ports->administer = admin;
-  steward_ports->formed = [this](ClusterId cluster) { start_replication(cluster); };
-  steward_ports->show_restore_wait = [this](const std::string& wait) {
+  bootstrap_ports->send = send_body;
+  bootstrap_ports->set_peers = links;
+  bootstrap_ports->administer = admin;
+  bootstrap_ports->formed = [this](ClusterId cluster) { start_replication(cluster); };
+  bootstrap_ports->show_restore_wait = [this](const std::string& wait) {
     state->restore_wait.set(std::make_shared<const std::string>(wait));
   };
-  steward_ports->restart = [this](const std::string& why) { parts.end(exit_start_over, why); };
+  bootstrap_ports->restart = [this](const std::string& why) { parts.end(exit_start_over, why); };
 }
 
 void Node::Impl::make_backend() {

@@ -1,3 +1,3 @@
 mainstay_test(actor_node_test
-  SOURCES steward_test.cpp
+  SOURCES bootstrap_test.cpp
   DEPENDS mainstay_actors_node)

@@ -10,7 +10,7 @@
 //             the cluster has formed.
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
-#include "actors/node/steward.hpp"
+#include "actors/node/bootstrap.hpp"
 #include "runtime/base/log.hpp"
 
 namespace mainstay::node {
@@ -26,7 +26,7 @@ wire::FormationOffer restored_frame(std::uint64_t fingerprint, consensus::Member
 }  // namespace
 
 // Returns true if this node was just restored and must wait for the other restored nodes.
-bool Steward::begin_restored() {
+bool Bootstrap::begin_restored() {
   const store::LogStore& log = store_.log();
   consensus::Membership start = log.start_membership();
   fingerprint_ = consensus::restored_fingerprint(start);
@@ -40,14 +40,14 @@ bool Steward::begin_restored() {
   return true;
 }
 
-void Steward::announce_restored(const peer_link::PeerUp& peer) {
+void Bootstrap::announce_restored(const peer_link::PeerUp& peer) {
   if (!restored_ || peer.cluster != store_.identity().cluster) return;
   consensus::Member self = options_.self;
   self.incarnation = store_.identity().incarnation;
   ports_->send(peer.node, restored_frame(fingerprint_, {{std::move(self)}}));
 }
 
-void Steward::report_missing_restored() {
+void Bootstrap::report_missing_restored() {
   if (!restored_) return;
   std::string nodes;
   for (const NodeId node : restored_->missing())
@@ -63,7 +63,7 @@ void Steward::report_missing_restored() {
   log_info("steward", "{}", wait);
 }
 
-void Steward::on_restored_frame(NodeId from, const wire::FormationOffer& frame) {
+void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame) {
   const std::vector<consensus::Member>& waiting = frame.initial.members;
   const bool waits = waiting.size() == 1 && waiting.front().id == from;
   if (frame.cluster.words[0] != 0 || (!waits && !waiting.empty())) return;
@@ -89,7 +89,7 @@ void Steward::on_restored_frame(NodeId from, const wire::FormationOffer& frame) 
 }
 
 // The replica has not started yet, so nothing else writes to the log.
-void Steward::form_restored(const consensus::Membership& founders) {
+void Bootstrap::form_restored(const consensus::Membership& founders) {
   store::LogStore& log = store_.log();
   consensus::Persist persist;
   persist.entries.push_back({restored_entry_ + 1, log.term(restored_entry_).value_or(0),
@@ -105,7 +105,7 @@ void Steward::form_restored(const consensus::Membership& founders) {
   start_restored("all nodes have restored the same data");
 }
 
-void Steward::start_restored(const char* how) {
+void Bootstrap::start_restored(const char* how) {
   restored_.reset();
   if (ports_->show_restore_wait) ports_->show_restore_wait("");
   log_info("steward", "this node now belongs to cluster {} ({})",

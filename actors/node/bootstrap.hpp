@@ -7,7 +7,7 @@
 // - A node that has diverged from the majority restarts and rebuilds its data, unless it holds
 //   writes that the other nodes have lost.
 // - If a member has moved, the actor asks the leader to store the member's current addresses.
-// - Nodes that were restored from the same plan wait for each other (steward_restored.cpp).
+// - Nodes that were restored from the same plan wait for each other (bootstrap_restored.cpp).
 #pragma once
 
 #include <functional>
@@ -31,9 +31,9 @@
 namespace mainstay::node {
 
 // The actor's periodic timer message.
-struct StewardTick {};
+struct BootstrapTick {};
 
-struct StewardOptions {
+struct BootstrapOptions {
   consensus::Member self;                 // This node, with the addresses that it advertises.
   std::vector<consensus::Member> listed;  // The configured peers. Empty for a single node.
   Millis tick{250};
@@ -44,7 +44,7 @@ struct StewardOptions {
 
 // The callbacks through which the bootstrap actor acts. The node sets them, and they must not
 // block.
-struct StewardPorts {
+struct BootstrapPorts {
   std::function<void(NodeId, wire::Body)> send;
   std::function<void(peer_link::SetPeers)> set_peers;
   std::function<void(admin::RunAdminRequest)> administer;
@@ -57,12 +57,12 @@ struct StewardPorts {
   std::function<void(const std::string&)> show_restore_wait = nullptr;
 };
 
-class Steward final : public caf::event_based_actor {
+class Bootstrap final : public caf::event_based_actor {
  public:
   // `store` and `random` must outlive the actor.
-  Steward(caf::actor_config& config, StewardOptions options, store::NodeStore& store,
-          Random& random, std::shared_ptr<const replica::Published<replica::View>> view,
-          std::shared_ptr<const StewardPorts> ports);
+  Bootstrap(caf::actor_config& config, BootstrapOptions options, store::NodeStore& store,
+            Random& random, std::shared_ptr<const replica::Published<replica::View>> view,
+            std::shared_ptr<const BootstrapPorts> ports);
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "steward"; }
@@ -71,7 +71,7 @@ class Steward final : public caf::event_based_actor {
   void on_peer_up(const peer_link::PeerUp& up);
   void on_peer_down(const peer_link::PeerDown& down);
   void on_frame(const peer_link::FrameReceived& received);
-  void on_steward_tick();
+  void on_bootstrap_tick();
   void on_quarantined(const replica::Quarantined& event);
 
   void begin();
@@ -85,7 +85,7 @@ class Steward final : public caf::event_based_actor {
   std::optional<consensus::Member> moved(const consensus::Member& stored, bool alone) const;
   void store_new_addresses();
   void log_lost_writes(const std::string& evidence) const;
-  // Defined in steward_restored.cpp.
+  // Defined in bootstrap_restored.cpp.
   bool begin_restored();
   void announce_restored(const peer_link::PeerUp& peer);
   void report_missing_restored();
@@ -93,11 +93,11 @@ class Steward final : public caf::event_based_actor {
   void form_restored(const consensus::Membership& founders);
   void start_restored(const char* how);
 
-  const StewardOptions options_;
+  const BootstrapOptions options_;
   store::NodeStore& store_;
   Random& random_;
   const std::shared_ptr<const replica::Published<replica::View>> view_;
-  const std::shared_ptr<const StewardPorts> ports_;
+  const std::shared_ptr<const BootstrapPorts> ports_;
   consensus::Formation formation_;
   // The offer that this node, once it has a cluster, keeps sending to founding members that are
   // still empty.
@@ -120,5 +120,5 @@ class Steward final : public caf::event_based_actor {
 }  // namespace mainstay::node
 
 MAINSTAY_BEGIN_MESSAGES(node)
-MAINSTAY_MESSAGE(node, mainstay::node::StewardTick)
+MAINSTAY_MESSAGE(node, mainstay::node::BootstrapTick)
 MAINSTAY_END_MESSAGES(node)

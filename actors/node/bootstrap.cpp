@@ -1,4 +1,4 @@
-#include "actors/node/steward.hpp"
+#include "actors/node/bootstrap.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -29,9 +29,9 @@ void correct_hellos(std::map<NodeId, peer_link::PeerUp>& peers, NodeId self, Inc
 
 }  // namespace
 
-Steward::Steward(caf::actor_config& config, StewardOptions options, store::NodeStore& store,
-                 Random& random, std::shared_ptr<const replica::Published<replica::View>> view,
-                 std::shared_ptr<const StewardPorts> ports)
+Bootstrap::Bootstrap(caf::actor_config& config, BootstrapOptions options, store::NodeStore& store,
+                     Random& random, std::shared_ptr<const replica::Published<replica::View>> view,
+                     std::shared_ptr<const BootstrapPorts> ports)
     : caf::event_based_actor{config},
       options_{std::move(options)},
       store_{store},
@@ -40,21 +40,21 @@ Steward::Steward(caf::actor_config& config, StewardOptions options, store::NodeS
       ports_{std::move(ports)},
       formation_{options_.self, options_.listed} {}
 
-caf::behavior Steward::make_behavior() {
+caf::behavior Bootstrap::make_behavior() {
   kit::route_errors(*this, "steward");
   begin();
-  delayed_send(this, options_.tick, StewardTick{});
+  delayed_send(this, options_.tick, BootstrapTick{});
   return {
       [this](const peer_link::PeerUp& up) { on_peer_up(up); },
       [this](const peer_link::PeerDown& down) { on_peer_down(down); },
       [](const peer_link::PeerCongested&) {},
       [this](const peer_link::FrameReceived& received) { on_frame(received); },
       [this](const replica::Quarantined& event) { on_quarantined(event); },
-      [this](StewardTick) { on_steward_tick(); },
+      [this](BootstrapTick) { on_bootstrap_tick(); },
   };
 }
 
-void Steward::begin() {
+void Bootstrap::begin() {
   keep_links();
   if (store_.identity().cluster) {
     const std::string lost =
@@ -72,7 +72,7 @@ void Steward::begin() {
   }
 }
 
-void Steward::on_peer_up(const peer_link::PeerUp& up) {
+void Bootstrap::on_peer_up(const peer_link::PeerUp& up) {
   up_[up.node] = up;
   const bool its_formed = static_cast<bool>(up.cluster);
   if (store_.identity().cluster) {
@@ -88,7 +88,7 @@ void Steward::on_peer_up(const peer_link::PeerUp& up) {
   }
 }
 
-void Steward::on_peer_down(const peer_link::PeerDown& down) {
+void Bootstrap::on_peer_down(const peer_link::PeerDown& down) {
   const auto at = up_.find(down.node);
   if (at == up_.end() || at->second.boot != down.boot) return;
   up_.erase(at);
@@ -96,7 +96,7 @@ void Steward::on_peer_down(const peer_link::PeerDown& down) {
   if (restored_) restored_->on_down(down.node);
 }
 
-void Steward::on_frame(const peer_link::FrameReceived& received) {
+void Bootstrap::on_frame(const peer_link::FrameReceived& received) {
   const auto* offer = std::get_if<wire::FormationOffer>(&received.frame.body);
   if (offer == nullptr) return;
   if (store_.identity().cluster) return on_restored_frame(received.frame.from, *offer);
@@ -104,8 +104,8 @@ void Steward::on_frame(const peer_link::FrameReceived& received) {
     become_formed(offer->cluster, offer->initial, "another configured node formed the cluster");
 }
 
-void Steward::on_steward_tick() {
-  delayed_send(this, options_.tick, StewardTick{});
+void Bootstrap::on_bootstrap_tick() {
+  delayed_send(this, options_.tick, BootstrapTick{});
   if (!store_.identity().cluster) return join_if_due();
   for (const auto& [node, peer] : up_) {
     if (!peer.cluster) offer_to(peer);
@@ -117,8 +117,8 @@ void Steward::on_steward_tick() {
   store_new_addresses();
 }
 
-void Steward::become_formed(ClusterId cluster, const consensus::Membership& initial,
-                            const char* how) {
+void Bootstrap::become_formed(ClusterId cluster, const consensus::Membership& initial,
+                              const char* how) {
   if (const auto formed = store_.form(cluster, initial); !formed) {
     return quit(kit::failure("cannot form the cluster: " + to_string(formed.error())));
   }
@@ -129,21 +129,21 @@ void Steward::become_formed(ClusterId cluster, const consensus::Membership& init
 
 // Prepares the formation offer. A node may offer only the initial membership with which it was
 // formed itself, and only while its log still starts at index 1.
-void Steward::remember_offer() {
+void Bootstrap::remember_offer() {
   const store::LogStore& log = store_.log();
   consensus::Membership initial = log.start_membership();
   if (log.first_index() == 1 && !initial.members.empty())
     offer_ = wire::FormationOffer{store_.identity().cluster, std::move(initial)};
 }
 
-void Steward::offer_to(const peer_link::PeerUp& peer) {
+void Bootstrap::offer_to(const peer_link::PeerUp& peer) {
   if (!offer_) return;
   const consensus::Member* member = offer_->initial.find(peer.node);
   if (member != nullptr && member->incarnation == peer.incarnation)
     ports_->send(peer.node, *offer_);
 }
 
-void Steward::join_if_due() {
+void Bootstrap::join_if_due() {
   if (!met_formed_ || !formation_.should_join() ||
       kit::now_of(*this) - *met_formed_ < options_.offer_wait)
     return;
@@ -157,7 +157,7 @@ void Steward::join_if_due() {
 // Sends join requests while this node is not a member. This includes an old data directory that
 // returns after another incarnation has replaced it. Such a node still lists itself as a member,
 // but no leader contacts it. It keeps its data and asks to join, as an empty node does.
-void Steward::ask_to_be_taken_in() {
+void Bootstrap::ask_to_be_taken_in() {
   const auto view = view_->get();
   if (view->published == MonotonicTime{} || view->quarantined) return;
   if (view->member && view->status.leader)
@@ -176,7 +176,7 @@ void Steward::ask_to_be_taken_in() {
   }
 }
 
-bool Steward::is_replaced_in(const consensus::Membership& membership) const {
+bool Bootstrap::is_replaced_in(const consensus::Membership& membership) const {
   // The incarnations in a restored membership are only placeholders.
   if (consensus::restored_fingerprint(membership) != 0) return false;
   const consensus::Member* listed = membership.find(options_.self.id);
@@ -188,7 +188,7 @@ bool Steward::is_replaced_in(const consensus::Membership& membership) const {
 // If this node is not a member or knows no leader among the members, its membership may be out of
 // date. It then also connects to the configured nodes and to the members that its peers list. Every
 // known address of a peer is tried, because the peer may have moved.
-void Steward::keep_links() {
+void Bootstrap::keep_links() {
   const auto view = view_->get();
   const consensus::Membership& membership = view->status.membership;
   std::map<NodeId, peer_link::Peer> wanted;
@@ -214,7 +214,8 @@ void Steward::keep_links() {
 // Returns the member with updated addresses if it has moved. A member has moved if it advertises
 // another address and this node's configuration agrees. One wrong configuration file therefore
 // changes nothing, except in a cluster of one node.
-std::optional<consensus::Member> Steward::moved(const consensus::Member& stored, bool alone) const {
+std::optional<consensus::Member> Bootstrap::moved(const consensus::Member& stored,
+                                                  bool alone) const {
   consensus::Member next = stored;
   const auto peer = up_.find(stored.id);
   const auto listed = std::ranges::find(options_.listed, stored.id, &consensus::Member::id);
@@ -230,7 +231,7 @@ std::optional<consensus::Member> Steward::moved(const consensus::Member& stored,
   return next == stored ? std::nullopt : std::optional{next};
 }
 
-void Steward::store_new_addresses() {
+void Bootstrap::store_new_addresses() {
   const auto view = view_->get();
   if (!view->member || !view->status.leader) return;
   const std::vector<consensus::Member>& members = view->status.membership.members;
@@ -255,12 +256,12 @@ void Steward::store_new_addresses() {
   }
 }
 
-void Steward::log_lost_writes(const std::string& evidence) const {
+void Bootstrap::log_lost_writes(const std::string& evidence) const {
   log_error("steward", "{}. This node keeps its data and serves no requests. To recover, {}",
             evidence, store::lost_writes_advice(store_.directory().string()));
 }
 
-void Steward::on_quarantined(const replica::Quarantined& event) {
+void Bootstrap::on_quarantined(const replica::Quarantined& event) {
   if (event.holds_lost_writes) {
     const auto marked =
         store::mark_lost_writes(store_.directory(), store_.identity().incarnation, event.evidence);

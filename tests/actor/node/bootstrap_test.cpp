@@ -1,4 +1,4 @@
-#include "actors/node/steward.hpp"
+#include "actors/node/bootstrap.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -30,10 +30,10 @@ peer_link::PeerUp up(std::uint64_t id, std::uint64_t incarnation, ClusterId clus
   return event;
 }
 
-// Runs one node's bootstrap actor (`Steward`) on a real data directory.
-class StewardTest : public testing::ActorTest {
+// Runs one node's bootstrap actor (`Bootstrap`) on a real data directory.
+class BootstrapTest : public testing::ActorTest {
  protected:
-  StewardTest() {
+  BootstrapTest() {
     std::string pattern = std::filesystem::temp_directory_path() / "mainstay-steward-XXXXXX";
     directory = ::mkdtemp(pattern.data());
     ports->send = [this](NodeId to, wire::Body body) { sent.emplace_back(to, std::move(body)); };
@@ -44,7 +44,7 @@ class StewardTest : public testing::ActorTest {
     ports->formed = [this](ClusterId cluster) { formed.push_back(cluster); };
     ports->restart = [this](const std::string& why) { restarts.push_back(why); };
   }
-  ~StewardTest() override {
+  ~BootstrapTest() override {
     store.reset();
     std::filesystem::remove_all(directory);
   }
@@ -61,11 +61,11 @@ class StewardTest : public testing::ActorTest {
 
   void start(std::uint64_t node, std::uint64_t of) {
     if (!store) open(node);
-    StewardOptions options;
+    BootstrapOptions options;
     options.self = listed(node);
     options.self.incarnation = store->identity().incarnation;
     for (std::uint64_t id = 1; id <= of; ++id) options.listed.push_back(listed(id));
-    steward = spawn<Steward>(options, *store, random, view, ports);
+    bootstrap = spawn<Bootstrap>(options, *store, random, view, ports);
     settle();
   }
 
@@ -104,7 +104,7 @@ class StewardTest : public testing::ActorTest {
     wire::Frame frame;
     frame.from = NodeId{1};
     frame.body = made;
-    tell(steward, peer_link::FrameReceived{frame});
+    tell(bootstrap, peer_link::FrameReceived{frame});
     settle();
   }
 
@@ -113,8 +113,8 @@ class StewardTest : public testing::ActorTest {
   std::unique_ptr<store::NodeStore> store;
   std::shared_ptr<replica::Published<replica::View>> view =
       std::make_shared<replica::Published<replica::View>>();
-  std::shared_ptr<StewardPorts> ports = std::make_shared<StewardPorts>();
-  caf::actor steward;
+  std::shared_ptr<BootstrapPorts> ports = std::make_shared<BootstrapPorts>();
+  caf::actor bootstrap;
   std::vector<std::pair<NodeId, wire::Body>> sent;
   std::vector<peer_link::Peer> linked;
   std::vector<consensus::Member> changes;
@@ -124,27 +124,27 @@ class StewardTest : public testing::ActorTest {
 
 constexpr ClusterId cluster{{3, 4}};
 
-TEST_F(StewardTest, ANodeAloneFormsAtOnce) {
+TEST_F(BootstrapTest, ANodeAloneFormsAtOnce) {
   start(1, 1);
   ASSERT_EQ(formed.size(), 1u);
   EXPECT_EQ(store->identity().cluster, formed[0]);
   EXPECT_EQ(store->initial_state().membership.voters(), std::vector<NodeId>{NodeId{1}});
 }
 
-TEST_F(StewardTest, TheSmallestNodeFormsWhenAllAreThereAndOffersIt) {
+TEST_F(BootstrapTest, TheSmallestNodeFormsWhenAllAreThereAndOffersIt) {
   start(1, 3);
   EXPECT_EQ(linked.size(), 2u);
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   settle();
   EXPECT_TRUE(formed.empty());
-  tell(steward, up(3, 33));
+  tell(bootstrap, up(3, 33));
   settle();
   ASSERT_EQ(formed.size(), 1u);
   EXPECT_EQ(receivers_of<wire::FormationOffer>(), (std::vector<NodeId>{NodeId{2}, NodeId{3}}));
   EXPECT_EQ(store->initial_state().membership.find(NodeId{3})->incarnation, Incarnation{33});
 }
 
-TEST_F(StewardTest, AnOfferForThisLifeIsAdopted) {
+TEST_F(BootstrapTest, AnOfferForThisLifeIsAdopted) {
   start(2, 2);
   offer(cluster, 999);
   EXPECT_TRUE(formed.empty());
@@ -153,9 +153,9 @@ TEST_F(StewardTest, AnOfferForThisLifeIsAdopted) {
   EXPECT_EQ(store->identity().cluster, cluster);
 }
 
-TEST_F(StewardTest, AnEmptyNodeJoinsAClusterThatExists) {
+TEST_F(BootstrapTest, AnEmptyNodeJoinsAClusterThatExists) {
   start(2, 2);
-  tell(steward, up(1, 11, cluster));
+  tell(bootstrap, up(1, 11, cluster));
   run_for(1900ms);
   EXPECT_TRUE(formed.empty()) << "it waits for an offer first";
   run_for(600ms);
@@ -172,25 +172,25 @@ TEST_F(StewardTest, AnEmptyNodeJoinsAClusterThatExists) {
   EXPECT_EQ(request.member.incarnation, store->identity().incarnation);
 }
 
-TEST_F(StewardTest, AFormedNodeRepeatsItsOfferToTheSameLifeOnly) {
+TEST_F(BootstrapTest, AFormedNodeRepeatsItsOfferToTheSameLifeOnly) {
   start(1, 2);
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   settle();
   sent.clear();
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   settle();
   EXPECT_EQ(receivers_of<wire::FormationOffer>().size(), 1u);
   sent.clear();
   // Node 2 reconnects with another incarnation, because it has lost its disk.
-  tell(steward, up(2, 77));
+  tell(bootstrap, up(2, 77));
   run_for(1s);
   EXPECT_TRUE(receivers_of<wire::FormationOffer>().empty());
 }
 
-TEST_F(StewardTest, ARestartedNodeKnowsItsCluster) {
+TEST_F(BootstrapTest, ARestartedNodeKnowsItsCluster) {
   start(1, 1);
   const ClusterId before = formed.at(0);
-  stop(steward);
+  stop(bootstrap);
   store.reset();
   open(1);
   start(1, 1);
@@ -198,11 +198,11 @@ TEST_F(StewardTest, ARestartedNodeKnowsItsCluster) {
   EXPECT_EQ(formed[1], before);
 }
 
-TEST_F(StewardTest, LinksFollowTheMembership) {
+TEST_F(BootstrapTest, LinksFollowTheMembership) {
   start(1, 3);
   ASSERT_EQ(linked.size(), 2u);
-  tell(steward, up(2, 22));
-  tell(steward, up(3, 33));
+  tell(bootstrap, up(2, 22));
+  tell(bootstrap, up(3, 33));
   settle();
   show({listed(1), listed(4)}, 4);
   ASSERT_EQ(linked.size(), 1u);
@@ -212,17 +212,17 @@ TEST_F(StewardTest, LinksFollowTheMembership) {
 
 // Node 4 joined and became the leader while this node was down. This node could learn of node 4
 // through the log only from node 4 itself, so it uses the membership that its peers report.
-TEST_F(StewardTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow) {
+TEST_F(BootstrapTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow) {
   start(1, 3);
-  tell(steward, up(2, 22));
-  tell(steward, up(3, 33));
+  tell(bootstrap, up(2, 22));
+  tell(bootstrap, up(3, 33));
   settle();
   const std::vector<consensus::Member> known{listed(1), listed(2), listed(3)};
   show(known, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3}));
   peer_link::PeerUp told = up(2, 22, store->identity().cluster);
   told.hello.membership.members = {listed(1), listed(2), listed(3), listed(4)};
-  tell(steward, told);
+  tell(bootstrap, told);
   show(known, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3, 4}));
   show(known, 4);
@@ -231,18 +231,18 @@ TEST_F(StewardTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow) {
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3}));
 }
 
-TEST_F(StewardTest, WithoutALeaderItLinksToTheConfiguredNodesToo) {
+TEST_F(BootstrapTest, WithoutALeaderItLinksToTheConfiguredNodesToo) {
   start(1, 3);
-  tell(steward, up(2, 22));
-  tell(steward, up(3, 33));
+  tell(bootstrap, up(2, 22));
+  tell(bootstrap, up(3, 33));
   settle();
   show({listed(1), listed(4)}, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3, 4}));
 }
 
-TEST_F(StewardTest, ItTriesAConfiguredAddressAndHasItStoredOnceThePeerAgrees) {
+TEST_F(BootstrapTest, ItTriesAConfiguredAddressAndHasItStoredOnceThePeerAgrees) {
   start(1, 2);
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   consensus::Member stored = listed(2);
   stored.incarnation = Incarnation{22};
   stored.peer_address = "old:1";
@@ -251,77 +251,77 @@ TEST_F(StewardTest, ItTriesAConfiguredAddressAndHasItStoredOnceThePeerAgrees) {
   EXPECT_EQ(linked.at(0).other_addresses, std::vector<std::string>{"node2:1"});
   peer_link::PeerUp told = up(2, 22, store->identity().cluster);
   told.hello.peer_address = "typo:1";
-  tell(steward, told);
+  tell(bootstrap, told);
   run_for(1s);
   EXPECT_TRUE(changes.empty());
   told.hello.peer_address = "node2:1";
-  tell(steward, told);
+  tell(bootstrap, told);
   run_for(1s);
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(changes[0].peer_address, "node2:1");
 }
 
-TEST_F(StewardTest, ADataDirectoryThatWasReplacedAsksToRejoin) {
+TEST_F(BootstrapTest, ADataDirectoryThatWasReplacedAsksToRejoin) {
   start(1, 2);
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   settle();
   peer_link::PeerUp told = up(2, 22, store->identity().cluster);
   told.hello.membership = store->initial_state().membership;
-  tell(steward, told);
+  tell(bootstrap, told);
   show(told.hello.membership.members, 0);
   EXPECT_TRUE(receivers_of<wire::JoinRequest>().empty());
   told.hello.membership.members[0].incarnation = Incarnation{999};
-  tell(steward, told);
+  tell(bootstrap, told);
   run_for(300ms);
   EXPECT_EQ(std::get<wire::JoinRequest>(sent.back().second).member.incarnation,
             store->identity().incarnation);
 }
 
-TEST_F(StewardTest, ANodeThatHasRejoinedDoesNotAskAgainDuringAnElection) {
+TEST_F(BootstrapTest, ANodeThatHasRejoinedDoesNotAskAgainDuringAnElection) {
   start(1, 2);
-  tell(steward, up(2, 22));
+  tell(bootstrap, up(2, 22));
   settle();
   const consensus::Membership current = store->initial_state().membership;
   peer_link::PeerUp told = up(2, 22, store->identity().cluster);
   told.hello.membership = current;
   told.hello.membership.members[0].incarnation = Incarnation{999};
-  tell(steward, told);
+  tell(bootstrap, told);
   show(current.members, 2);
   sent.clear();
   show(current.members, 0);
   EXPECT_TRUE(receivers_of<wire::JoinRequest>().empty());
 }
 
-TEST_F(StewardTest, ANodeWithLostWritesMarksItsDataAndKeepsIt) {
+TEST_F(BootstrapTest, ANodeWithLostWritesMarksItsDataAndKeepsIt) {
   start(1, 1);
   const Incarnation before = store->identity().incarnation;
-  tell(steward, replica::Quarantined{"lost", true});
+  tell(bootstrap, replica::Quarantined{"lost", true});
   settle();
   EXPECT_TRUE(restarts.empty());
-  stop(steward);
+  stop(bootstrap);
   store.reset();
   open(1);
   EXPECT_EQ(store->identity().incarnation, before);
   EXPECT_EQ(store::read_lost_writes(directory, before), "lost");
 }
 
-TEST_F(StewardTest, AQuarantinedNodeStartsOver) {
+TEST_F(BootstrapTest, AQuarantinedNodeStartsOver) {
   start(1, 1);
   const Incarnation before = store->identity().incarnation;
-  tell(steward, replica::Quarantined{"differs"});
+  tell(bootstrap, replica::Quarantined{"differs"});
   settle();
   EXPECT_EQ(restarts, std::vector<std::string>{"differs"});
-  stop(steward);
+  stop(bootstrap);
   store.reset();
   open(1);
   EXPECT_NE(store->identity().incarnation, before);
 }
 
-TEST_F(StewardTest, WithoutItsMarkAQuarantinedNodeStaysAsItIs) {
+TEST_F(BootstrapTest, WithoutItsMarkAQuarantinedNodeStaysAsItIs) {
   start(1, 1);
   // Without the directory, the quarantine marker cannot be written.
   std::filesystem::remove_all(directory);
-  tell(steward, replica::Quarantined{"differs"});
+  tell(bootstrap, replica::Quarantined{"differs"});
   settle();
   EXPECT_TRUE(restarts.empty());
 }
