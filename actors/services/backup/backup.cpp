@@ -78,8 +78,8 @@ Backup::Backup(service::Self& self, Outside outside)
       set_trouble_{set_wait_min, set_wait_max, self.random()},
       report_{self, backups::states, name_of(settings_.place)},
       lister_{self, outside_, settings_.place},
-      log_hand_{self, self.service() + "/log", outside_.threads},
-      set_hand_{self, self.service() + "/set", outside_.threads} {
+      log_thread_{self, self.service() + "/log", outside_.threads},
+      set_thread_{self, self.service() + "/set", outside_.threads} {
   // Keep the entire log until it is known which entries the repository lacks.
   self_.hold_log(self_.store().log().first_index());
   // If the previous instance stopped during a requested backup, clear its response so that this
@@ -125,7 +125,7 @@ void Backup::on_tick() {
   const Millis tick = std::min(settings_.log_every, tick_max);
   self_.delayed_send(&self_, tick, BackupTick{});
   const MonotonicTime now = kit::now_of(self_);
-  watch_hands(now);
+  watch_threads(now);
   flush_trackers();
   if (!log_busy_) accept_new_repository();
   if (!other_keys_.text.empty()) follow_key_change();
@@ -249,7 +249,7 @@ Result<void> Backup::connect() {
   parts.node = &self_.store();
   parts.cluster = cluster_;
   parts.recipients = recipients_;
-  parts.stopping = &log_hand_.stopping();
+  parts.stopping = &log_thread_.stopping();
   // Limit the memory for building large archive files to a small fraction of the log's maximum
   // size.
   parts.large_file_bytes =
@@ -268,8 +268,8 @@ void Backup::look() {
   // A repository inside the data directory is rejected unless it is already in use. Older releases
   // accepted such a repository, and their backups must continue.
   const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
-  log_hand_.give([session = session_, is_in_use, url = settings_.place.url,
-                  data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
+  log_thread_.give([session = session_, is_in_use, url = settings_.place.url,
+                    data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
     const auto outside = backup::check_outside_data(url, data);
     auto seen = outside || is_in_use ? session->look() : Failure{outside.error()};
     answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
@@ -369,7 +369,7 @@ void Backup::on_reached(const service::Reached& reached) {
 void Backup::save() {
   if (MUTANT(told_before_upload))
     report_.reached(asked_at_, log_.end.entry, saved_, log_.end.entry);
-  log_hand_.give([session = session_, answer = AnswerTo<LogSaved>{self_}] {
+  log_thread_.give([session = session_, answer = AnswerTo<LogSaved>{self_}] {
     auto step = session->save();
     answer({std::move(step), session->state()});
   });
@@ -500,7 +500,7 @@ void Backup::is_over(Trouble& trouble) {
 }
 
 // Reports a problem while a background thread hangs in a call to the repository.
-void Backup::watch_hands(MonotonicTime now) {
+void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);

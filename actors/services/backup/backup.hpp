@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "actors/kit/service.hpp"
-#include "actors/services/backup/hand.hpp"
+#include "actors/services/backup/background_thread.hpp"
 #include "actors/services/backup/lister.hpp"
 #include "actors/services/backup/report.hpp"
 #include "actors/services/backup/settings.hpp"
@@ -134,7 +134,7 @@ class Backup {
   void failed(Trouble& trouble, const std::string& what, const Error& error,
               cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
   void is_over(Trouble& trouble);
-  void watch_hands(MonotonicTime now);
+  void watch_threads(MonotonicTime now);
   void show_trouble();
   void show_problem_gauge(bool any);
 
@@ -192,7 +192,7 @@ class Backup {
   Lister lister_;
 
   // Declared last, because their work uses the other members until they are destroyed.
-  Hand log_hand_, set_hand_;
+  BackgroundThread log_thread_, set_thread_;
 };
 
 }  // namespace mainstay::services

@@ -165,16 +165,16 @@ void Backup::begin(Order order) {
   set.tracked = tracked_;
   order.tracker = std::make_shared<store::ChangeTracker>(
       self_.store().records(), own_file(".changes"), outside_.tracked_bytes_max);
-  set.stopping = &set_hand_.stopping();
+  set.stopping = &set_thread_.stopping();
   order.began_at = kit::now_of(self_);
   const char* const what = order.increment ? "increment" : "full";
   report_.set("running", Value::object({{"what", Value::string(what)},
                                         {"since", Value::string(time_text(order.began))}}));
   answer(order.operation, order.increment, "running", "");
   order_ = std::move(order);
-  set_hand_.give([set = std::move(set), node = &self_.store(), open = outside_.open_place,
-                  watched = set_watch_.wrapper(), at = settings_.place,
-                  done = AnswerTo<SetMade>{self_}] {
+  set_thread_.give([set = std::move(set), node = &self_.store(), open = outside_.open_place,
+                    watched = set_watch_.wrapper(), at = settings_.place,
+                    done = AnswerTo<SetMade>{self_}] {
     const auto make = [&set, node, &open, &watched, &at]() -> Result<backup::MadeSet> {
       TRY_ASSIGN(auto place, open(at));
       TRY_ASSIGN(const auto lock, lock_beside(set.digest));

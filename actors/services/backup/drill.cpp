@@ -128,7 +128,7 @@ Drill::Drill(service::Self& self, Outside outside)
       waits_{again_min, again_max, self.random()},
       started_{kit::now_of(self)},
       report_{self, backups::drills, name_of(settings_.place)},
-      hand_{self, self.service(), outside_.threads} {
+      thread_{self, self.service(), outside_.threads} {
   if (const Value* last = report_.find("last")) {
     if (const auto at = time_of(text_of(*last, "at"))) due_.done(*at);
     if (!json::flag_at(*last, "passed")) again_ = kit::now_of(self_) + waits_.next();
@@ -153,7 +153,7 @@ caf::behavior Drill::make_behavior() {
 void Drill::on_tick() {
   self_.delayed_send(&self_, look_for_time_every, DrillTick{});
   const WallTime now = self_.wall();
-  watch_hand();
+  watch_thread();
   note_revision();
   if (part_ == Part::none && !hangs_ && is_due(now)) {
     due_.done(now);
@@ -174,7 +174,7 @@ void Drill::note_revision() {
     revisions_.pop_front();
 }
 
-void Drill::watch_hand() {
+void Drill::watch_thread() {
   if (watch_.waiting(kit::now_of(self_)) < drill_call_max || hangs_) return;
   hangs_ = true;
   result_.set("problem", Value::string("the repository '" + name_of(settings_.place) +
@@ -209,11 +209,11 @@ void Drill::begin(Part part) {
   parts.scratch = self_.store().directory() / "backups" / (self_.service() + ".scratch");
   parts.left_free_bytes = outside_.left_free_bytes;
   parts.random = &self_.random();
-  parts.watcher.progress = [&stopping = hand_.stopping()](auto&&...) {
+  parts.watcher.progress = [&stopping = thread_.stopping()](auto&&...) {
     if (stopping) throw std::runtime_error{"the service is stopping"};
   };
-  hand_.give([outside = outside_, at = settings_.place, watched = watch_.wrapper(),
-              parts = std::move(parts), part, done = AnswerTo<Drilled>{self_}] {
+  thread_.give([outside = outside_, at = settings_.place, watched = watch_.wrapper(),
+                parts = std::move(parts), part, done = AnswerTo<Drilled>{self_}] {
     done({rehearse(outside, at, watched, parts, part == Part::newest)});
   });
 }
@@ -315,9 +315,9 @@ void Drill::keep_evidence() {
   Value evidence = result_;
   evidence.set("service", Value::string(self_.service()));
   evidence.set("node", Value::number(self_.store().identity().node.value));
-  hand_.give([open = outside_.open_place, at = settings_.place, when = self_.wall(),
-              cluster = self_.store().identity().cluster, evidence = std::move(evidence),
-              &self = self_] {
+  thread_.give([open = outside_.open_place, at = settings_.place, when = self_.wall(),
+                cluster = self_.store().identity().cluster, evidence = std::move(evidence),
+                &self = self_] {
     const auto sign = [&self](std::string_view text) { return self.sign(text); };
     const auto place = open(at);
     const auto kept = place ? backup::keep_evidence(**place, cluster, when, evidence, sign)

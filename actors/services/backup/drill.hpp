@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/kit/service.hpp"
-#include "actors/services/backup/hand.hpp"
+#include "actors/services/backup/background_thread.hpp"
 #include "actors/services/backup/report.hpp"
 #include "actors/services/backup/settings.hpp"
 #include "runtime/backup/places/watched_place.hpp"
@@ -42,7 +42,7 @@ class Drill {
   bool is_due(WallTime now);
   void begin(Part part);
   void end();
-  void watch_hand();
+  void watch_thread();
   void note_revision();
   void show_ends();
   void keep_evidence();
@@ -81,7 +81,8 @@ class Drill {
   bool hangs_ = false;
 
   Report report_;
-  Hand hand_;  // Declared last, because its work uses the other members until it is destroyed.
+  BackgroundThread
+      thread_;  // Declared last, because its work uses the other members until it is destroyed.
 };
 
 }  // namespace mainstay::services

@@ -99,7 +99,7 @@ Lister::Lister(service::Self& self, const Outside& outside, const backup::PlaceO
     : self_{self},
       outside_{outside},
       place_{place},
-      hand_{self, self.service() + "/list", outside.threads} {}
+      thread_{self, self.service() + "/list", outside.threads} {}
 
 void Lister::note_contents(std::string fingerprint) {
   is_outdated_ = is_outdated_ || fingerprint != fingerprint_;
@@ -118,9 +118,9 @@ void Lister::on_tick() {
   if (!std::exchange(is_outdated_, false) && now < due_) return;
   is_listing_ = true;
   began_ = now;
-  hand_.give([open = outside_.open_place, at = place_, id = self_.store().identity().cluster,
-              time = self_.wall(), &stopping = hand_.stopping(),
-              done = AnswerTo<RepositoryListed>{self_}] {
+  thread_.give([open = outside_.open_place, at = place_, id = self_.store().identity().cluster,
+                time = self_.wall(), &stopping = thread_.stopping(),
+                done = AnswerTo<RepositoryListed>{self_}] {
     const auto place = open(at);
     done({place ? list_repository(**place, id, time, stopping) : Failure{place.error()}});
   });

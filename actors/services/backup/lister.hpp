@@ -6,7 +6,7 @@
 #include <atomic>
 
 #include "actors/kit/service.hpp"
-#include "actors/services/backup/hand.hpp"
+#include "actors/services/backup/background_thread.hpp"
 #include "actors/services/backup/settings.hpp"
 #include "runtime/cluster/recovery.hpp"
 
@@ -44,7 +44,7 @@ class Lister {
   std::string fingerprint_;  // Empty before the first scan.
   bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;
   MonotonicTime began_{}, not_before_{}, due_{};
-  Hand hand_;
+  BackgroundThread thread_;
 };
 
 }  // namespace mainstay::services

@@ -18,14 +18,14 @@
 
 namespace mainstay::services {
 
-class Hand {
+class BackgroundThread {
  public:
   // If a function throws, `owner` exits too. Tests pass false for `thread` to run without a
   // separate thread.
-  Hand(caf::event_based_actor& owner, std::string name, bool thread);
-  ~Hand();
-  Hand(const Hand&) = delete;
-  Hand& operator=(const Hand&) = delete;
+  BackgroundThread(caf::event_based_actor& owner, std::string name, bool thread);
+  ~BackgroundThread();
+  BackgroundThread(const BackgroundThread&) = delete;
+  BackgroundThread& operator=(const BackgroundThread&) = delete;
 
   void give(std::function<void()> work);
   // Becomes true when the object is being destroyed. Long-running work must check it and return
@@ -58,10 +58,10 @@ class AnswerTo {
 };
 
 // The message that passes a function to the background thread.
-struct HandWork {
+struct BackgroundWork {
   std::function<void()> run;
 };
 
 }  // namespace mainstay::services
 
-MAINSTAY_OWN_MESSAGE(mainstay::services::HandWork)
+MAINSTAY_OWN_MESSAGE(mainstay::services::BackgroundWork)

@@ -1,4 +1,4 @@
-#include "actors/services/backup/hand.hpp"
+#include "actors/services/backup/background_thread.hpp"
 
 #include <mutex>
 #include <utility>
@@ -7,16 +7,16 @@
 
 namespace mainstay::services {
 
-struct Hand::Shared {
+struct BackgroundThread::Shared {
   std::atomic<bool> stopping{false};
   std::mutex at_work;
 };
 
-Hand::Hand(caf::event_based_actor& owner, std::string name, bool thread)
+BackgroundThread::BackgroundThread(caf::event_based_actor& owner, std::string name, bool thread)
     : shared_{std::make_shared<Shared>()} {
   const auto work = [shared = shared_, name = std::move(name)](caf::event_based_actor* self) {
     kit::route_errors(*self, name);
-    return caf::behavior{[shared](const HandWork& next) {
+    return caf::behavior{[shared](const BackgroundWork& next) {
       const std::lock_guard guard{shared->at_work};
       if (!shared->stopping) next.run();
     }};
@@ -24,17 +24,17 @@ Hand::Hand(caf::event_based_actor& owner, std::string name, bool thread)
   actor_ = thread ? owner.spawn<caf::linked + caf::detached>(work) : owner.spawn<caf::linked>(work);
 }
 
-Hand::~Hand() {
+BackgroundThread::~BackgroundThread() {
   shared_->stopping = true;
   const std::lock_guard guard{shared_->at_work};
   caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
 }
 
-void Hand::give(std::function<void()> work) {
-  caf::anon_send(actor_, HandWork{std::move(work)});
+void BackgroundThread::give(std::function<void()> work) {
+  caf::anon_send(actor_, BackgroundWork{std::move(work)});
 }
 
-const std::atomic<bool>& Hand::stopping() const {
+const std::atomic<bool>& BackgroundThread::stopping() const {
   return shared_->stopping;
 }
 
