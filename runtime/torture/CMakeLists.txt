@@ -7,7 +7,7 @@ mainstay_library(torture
           replacement.cpp report_releases.cpp rollback.cpp sprint.cpp time_faults.cpp time_probe.cpp
           timeline.cpp torture.cpp writers.cpp overload.cpp
           accounts.cpp account_program.cpp recovery.cpp
-  DEPENDS mainstay_base mainstay_client mainstay_config mainstay_history mainstay_http mainstay_sys
+  DEPENDS mainstay_base mainstay_client mainstay_config mainstay_linearizability mainstay_http mainstay_sys
   PRIVATE_DEPENDS mainstay_actor mainstay_store mainstay_tls fmt::fmt)
 
 # The hook that is preloaded into nodes. It is not instrumented, because programs without a sanitizer inherit it too.

@@ -8,8 +8,8 @@ namespace mainstay::torture {
 
 namespace {
 
-using history::Call;
-using history::Judgement;
+using linearizability::Call;
+using linearizability::Judgement;
 
 constexpr std::uint64_t judge_steps_max = 500'000;
 
@@ -151,7 +151,7 @@ void RegisterHistory::judge_rest() {
 void RegisterHistory::judge(std::uint64_t number, const Window& window) {
   for (std::size_t record = 0; record < registers_count; ++record) {
     const auto& calls = window.calls[record];
-    const Judgement judgement = history::judge(calls, judge_steps_max);
+    const Judgement judgement = linearizability::judge(calls, judge_steps_max);
     evidence_.looked(check::linearizable, calls.size());
     if (judgement.verdict == Judgement::Verdict::violated)
       evidence_.wrong(check::linearizable, key_of(number, record) + ": " + judgement.explanation);

@@ -1,5 +1,5 @@
 // The linearizability test. All clients concurrently read, write and delete a few records
-// ("registers"), and runtime/history checks that a sequential order explains their results.
+// ("registers"), and runtime/linearizability checks that a sequential order explains their results.
 //
 // The test switches to new records every few seconds, and checks each record's history within one
 // such window. The memory and time of a check therefore do not grow with the length of the run.
@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "runtime/base/random.hpp"
-#include "runtime/history/linearizability.hpp"
+#include "runtime/linearizability/linearizability.hpp"
 #include "runtime/torture/courier.hpp"
 #include "runtime/torture/evidence.hpp"
 #include "runtime/torture/worker.hpp"
@@ -36,14 +36,14 @@ class RegisterHistory {
   };
   Begun begin(Millis since_start, std::size_t record);
   // Records the call with its result. It then checks the past windows that have no open calls left.
-  void end(const Begun& begun, history::Call call);
+  void end(const Begun& begun, linearizability::Call call);
   // Checks the remaining windows at the end of the run. Every call must have ended.
   void judge_rest();
 
  private:
   struct Window {
     std::size_t open = 0;
-    std::array<std::vector<history::Call>, registers_count> calls;
+    std::array<std::vector<linearizability::Call>, registers_count> calls;
   };
   void judge(std::uint64_t number, const Window& window);
 
@@ -58,6 +58,6 @@ std::unique_ptr<Worker> register_client(Courier& courier, Evidence& evidence,
                                         const std::string& name, std::uint64_t seed);
 
 // Returns `call` with the times and the result of `answer` filled in.
-history::Call seen(history::Call call, const Answer& answer);
+linearizability::Call seen(linearizability::Call call, const Answer& answer);
 
 }  // namespace mainstay::torture

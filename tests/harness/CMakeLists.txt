@@ -34,11 +34,11 @@ set(MAINSTAY_HARNESS_SOURCES ${MAINSTAY_HARNESS_SOURCES} PARENT_SCOPE)
 add_library(mainstay_harness STATIC EXCLUDE_FROM_ALL ${MAINSTAY_HARNESS_SOURCES})
 target_link_libraries(mainstay_harness PRIVATE mainstay_options)
 mainstay_use_pch(mainstay_harness runtime size)
-target_link_libraries(mainstay_harness PUBLIC mainstay_base mainstay_consensus mainstay_history mainstay_record mainstay_replica
+target_link_libraries(mainstay_harness PUBLIC mainstay_base mainstay_consensus mainstay_linearizability mainstay_record mainstay_replica
                                               mainstay_requests mainstay_store mainstay_wire)
 
 mainstay_mutants_library(mainstay_harness_mutants
-  LAYERS base sys consensus history record wire store replica requests
+  LAYERS base sys consensus linearizability record wire store replica requests
   SOURCES ${MAINSTAY_HARNESS_SOURCES})
 
 # The main of a mutation gate, compiled for each with its list.

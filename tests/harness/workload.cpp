@@ -319,8 +319,8 @@ void Workload::finish(const RunningPtr& running) {
   running->over = true;
   --under_way_;
   const bool judged = running->kind != Running::Kind::command;
-  const bool left_out =
-      running->call.answered != history::never && running->call.answer == Call::Answer::none;
+  const bool left_out = running->call.answered != linearizability::never &&
+                        running->call.answer == Call::Answer::none;
   if (judged && !left_out) history_[running->key].push_back(running->call);
   Client* client = running->client;
   if (client == nullptr || stopped_) return;
@@ -356,7 +356,7 @@ void Workload::judge_history() const {
   // With a short retention window, a retry may run again after its first run has expired.
   if (plan_.short_window) return;
   for (const auto& [key, calls] : history_) {
-    const Judgement judgement = history::judge(calls, 300'000);
+    const Judgement judgement = linearizability::judge(calls, 300'000);
     if (judgement.verdict == Judgement::Verdict::undecided) ++undecided_;
     if (judgement.verdict == Judgement::Verdict::violated)
       throw Violation{"linearizable", "record " + key_name(key) + ": " + judgement.explanation};

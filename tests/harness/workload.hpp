@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/history/linearizability.hpp"
+#include "runtime/linearizability/linearizability.hpp"
 #include "tests/harness/feed_reader.hpp"
 #include "tests/harness/plan.hpp"
 #include "tests/harness/requests.hpp"
@@ -22,8 +22,8 @@
 
 namespace mainstay::harness {
 
-using history::Call;
-using history::Judgement;
+using linearizability::Call;
+using linearizability::Judgement;
 
 class Workload {
  public:

@@ -7,7 +7,7 @@
 namespace mainstay::torture {
 namespace {
 
-using history::Call;
+using linearizability::Call;
 
 class RegistersTest : public ::testing::Test {
  protected:

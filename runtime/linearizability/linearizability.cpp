@@ -1,4 +1,4 @@
-#include "runtime/history/linearizability.hpp"
+#include "runtime/linearizability/linearizability.hpp"
 
 #include <algorithm>
 #include <set>
@@ -8,7 +8,7 @@
 
 #include "runtime/base/checksum.hpp"
 
-namespace mainstay::history {
+namespace mainstay::linearizability {
 
 namespace {
 
@@ -191,4 +191,4 @@ std::string to_string(const Call& call) {
   return text + fmt::format(" -> version {}", call.version);
 }
 
-}  // namespace mainstay::history
+}  // namespace mainstay::linearizability

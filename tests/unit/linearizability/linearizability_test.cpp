@@ -1,10 +1,10 @@
-#include "runtime/history/linearizability.hpp"
+#include "runtime/linearizability/linearizability.hpp"
 
 #include <gtest/gtest.h>
 
 #include "runtime/base/random.hpp"
 
-namespace mainstay::history {
+namespace mainstay::linearizability {
 namespace {
 
 using Verdict = Judgement::Verdict;
@@ -136,4 +136,4 @@ TEST(Linearizability, GeneratedHistories) {
 }
 
 }  // namespace
-}  // namespace mainstay::history
+}  // namespace mainstay::linearizability

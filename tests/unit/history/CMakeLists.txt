@@ -1,1 +1,0 @@
-mainstay_test(history_test SOURCES linearizability_test.cpp DEPENDS mainstay_history)

@@ -1,0 +1,1 @@
+mainstay_test(linearizability_test SOURCES linearizability_test.cpp DEPENDS mainstay_linearizability)
