@@ -9,4 +9,4 @@ mainstay_library(alerts
   SOURCES definition.cpp delivery.cpp disk_trend.cpp formats.cpp message.cpp notifier.cpp tracker.cpp ${table}
           causes.cpp finding_gauges.cpp memory.cpp
   DEPENDS mainstay_base mainstay_doctor mainstay_metrics mainstay_sys
-  PRIVATE_DEPENDS mainstay_config mainstay_files mainstay_tls PkgConfig::CURL)
+  PRIVATE_DEPENDS mainstay_config mainstay_remote mainstay_tls PkgConfig::CURL)

@@ -6,7 +6,7 @@
 #include "runtime/alerts/formats.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/files/curl_handle.hpp"
+#include "runtime/remote/curl_handle.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::alerts {
@@ -22,7 +22,7 @@ int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 struct SmtpResponses {
   std::string first_rejection;
   std::vector<int> codes;
-  files::CurlHandle* curl = nullptr;  // It is non-null only during the transfer.
+  remote::CurlHandle* curl = nullptr;  // It is non-null only during the transfer.
 };
 
 // Returns the recipients that got a temporary error (4xx). `codes` holds the SMTP response codes in
@@ -52,7 +52,7 @@ std::size_t keep_response(char* data, std::size_t size, std::size_t count, void*
   return line.size();
 }
 
-void prepare(files::CurlHandle& curl, const Channel& channel, const std::stop_token& stop) {
+void prepare(remote::CurlHandle& curl, const Channel& channel, const std::stop_token& stop) {
   curl.set(CURLOPT_TIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
   curl.set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise, a hanging name lookup outlasts the timeout.
   curl.set(CURLOPT_XFERINFOFUNCTION, &abort_if_stopped);
@@ -73,7 +73,7 @@ Delivery submit_mail(const Channel& channel, const Message& message, const std::
   const std::string mail = mail_of(channel, message);
   // It must outlive `curl`, which still writes to it while closing the connection.
   SmtpResponses responses;
-  files::CurlHandle curl;
+  remote::CurlHandle curl;
   prepare(curl, channel, stop);
   curl.set(CURLOPT_URL, mail_url(channel).c_str());
   curl.set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
@@ -125,7 +125,7 @@ Delivery send_mail(const Channel& channel, const Message& message, const std::st
 
 Delivery send_request(const Channel& channel, const Message& message, const std::stop_token& stop) {
   const WebRequest request = request_of(channel, message);
-  files::CurlHandle curl;
+  remote::CurlHandle curl;
   prepare(curl, channel, stop);
   curl.set(CURLOPT_URL, request.url.c_str());
   curl.set(CURLOPT_USERAGENT, "Mainstay");

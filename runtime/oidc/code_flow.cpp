@@ -13,8 +13,8 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/files/curl_handle.hpp"
 #include "runtime/oidc/claims.hpp"
+#include "runtime/remote/curl_handle.hpp"
 #include "runtime/tls/digest.hpp"
 
 namespace mainstay::oidc {
@@ -165,7 +165,7 @@ class Endpoints {
 
   const Settings& settings_;
   std::stop_token stop_;
-  files::CurlHandle curl_;
+  remote::CurlHandle curl_;
   json::Value metadata_;
 };
 

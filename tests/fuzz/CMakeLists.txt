@@ -45,7 +45,7 @@ mainstay_test(sparkplug_smoke_test
   DEPENDS mainstay_fuzz_feed_sparkplug)
 
 # All other parsers, in the groups of parsers.hpp: one fuzzer for each group, and parsers_smoke_test.
-set(parser_layers actor_engine alerts backup cluster daemon_adapters doctor files integration_edi oidc store workbook actors_service_host
+set(parser_layers actor_engine alerts backup cluster daemon_adapters doctor remote integration_edi oidc store workbook actors_service_host
                   actors_services)
 foreach(kind common edi file folder http mqtt odbc postgres sql tryton web)
   list(APPEND parser_layers actors_adapters_${kind})

@@ -16,12 +16,12 @@
 #include "runtime/cluster/node_report.hpp"
 #include "runtime/doctor/alert_status.hpp"
 #include "runtime/doctor/collect.hpp"
-#include "runtime/files/sftp.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/oidc/claims.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/regions/page.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/remote/sftp.hpp"
 #include "runtime/store/byte_order.hpp"
 #include "tests/fuzz/parsers.hpp"
 
@@ -115,7 +115,7 @@ bool feed_s3_listing(const std::string& xml) {
 
 bool feed_sftp_listing(const std::string& input) {
   const auto [lines, names] = split_input(input);
-  return !files::files_of(lines, names).empty();
+  return !remote::files_of(lines, names).empty();
 }
 
 bool feed_id_token(const std::string& input) {

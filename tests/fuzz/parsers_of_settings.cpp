@@ -26,8 +26,6 @@
 #include "runtime/cluster/sla_report.hpp"
 #include "runtime/config/toml.hpp"
 #include "runtime/daemon/adapter_kinds.hpp"
-#include "runtime/files/sftp.hpp"
-#include "runtime/files/ssh_keys.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/integration/mapping/dates.hpp"
@@ -35,6 +33,8 @@
 #include "runtime/oidc/settings.hpp"
 #include "runtime/record/declaration.hpp"
 #include "runtime/record/schema/schema.hpp"
+#include "runtime/remote/sftp.hpp"
+#include "runtime/remote/ssh_keys.hpp"
 #include "runtime/sys/service_unit.hpp"
 #include "runtime/tls/identity.hpp"
 #include "tests/fuzz/parsers.hpp"
@@ -109,8 +109,8 @@ bool feed_schema(const std::string& input) {
 bool feed_credentials(const std::string& text) {
   const auto file = save("credentials", text);
   return backup::read_s3_credentials(file) || backup::read_key_file(file) ||
-         files::private_key_problem(text).empty() ||
-         !files::host_keys_of(text, "host:2222").lines.empty();
+         remote::private_key_problem(text).empty() ||
+         !remote::host_keys_of(text, "host:2222").lines.empty();
 }
 
 const integration::ZonePtr& berlin() {
@@ -159,7 +159,7 @@ bool feed_address(const std::string& input) {
           ? backup::S3Address::of({.url = url, .endpoint = other, .credentials_file = "file"})
           : fail(Errc::invalid_argument, "");
   if (bucket) bucket->redirected(other + "/bucket/plant/a", "a");
-  return bucket || adapters::parse_url(url) || files::check_sftp_url(url) ||
+  return bucket || adapters::parse_url(url) || remote::check_sftp_url(url) ||
          tls::identity_of_uri(url);
 }
 

@@ -24,11 +24,11 @@ std::unique_ptr<Folder> take_folder(Settings& settings,
     return (std::filesystem::path{context.directory} / settings.required_text(name)).string();
   };
   if (settings.has("url")) {
-    files::SftpPlace place{settings.required_text("url"), file("key_file"), file("known_hosts"),
-                           context.call_timeout};
+    remote::SftpPlace place{settings.required_text("url"), file("key_file"), file("known_hosts"),
+                            context.call_timeout};
     if (settings.has("directory"))
       settings.wrong("directory", "set either 'directory' or 'url', not both");
-    const auto checked = files::check_sftp_url(place.url);
+    const auto checked = remote::check_sftp_url(place.url);
     if (checked) return std::make_unique<SftpFolder>(std::move(place));
     settings.wrong("url", checked.error().message);
   }

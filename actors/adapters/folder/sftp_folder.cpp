@@ -12,7 +12,7 @@ Result<std::vector<FolderEntry>> SftpFolder::list(const std::string& directory) 
                 files.error().message);
   ignored_.report(directory, others);
   std::vector<FolderEntry> entries;
-  for (files::SftpFile& file : *files)
+  for (remote::SftpFile& file : *files)
     if (!file.is_folder)
       entries.push_back({std::move(file.name), file.size, std::move(file.stamp)});
   return entries;

@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "actors/adapters/folder/folder.hpp"
-#include "runtime/files/sftp.hpp"
+#include "runtime/remote/sftp.hpp"
 
 namespace mainstay::adapters {
 
 class SftpFolder final : public Folder {
  public:
   // REQUIRES: the URL is a valid SFTP URL.
-  explicit SftpFolder(files::SftpPlace place) : url_{place.url}, sftp_{std::move(place)} {}
+  explicit SftpFolder(remote::SftpPlace place) : url_{place.url}, sftp_{std::move(place)} {}
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
   Result<std::string> read(const std::string& path, std::size_t bytes_max) override;
@@ -34,7 +34,7 @@ class SftpFolder final : public Folder {
   Result<void> replace(const std::string& from, const std::string& to);
 
   const std::string url_;
-  files::Sftp sftp_;
+  remote::Sftp sftp_;
   std::set<std::string> made_;  // A cache of the directories that are known to exist.
   // The path and modification time of the file that was read last. move() uses them to detect a
   // change, because the stamp from a listing is accurate only to the minute.

@@ -5,8 +5,8 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/percent.hpp"
-#include "runtime/files/curl_handle.hpp"
 #include "runtime/http/gzip.hpp"
+#include "runtime/remote/curl_handle.hpp"
 
 namespace mainstay::adapters {
 
@@ -62,7 +62,7 @@ Failure too_large(const std::string& server) {
                                   std::to_string(response_bytes_max >> 20) + " MiB");
 }
 
-Failure transfer_failure(const files::CurlHandle::Done& done, bool sent, const std::string& server,
+Failure transfer_failure(const remote::CurlHandle::Done& done, bool sent, const std::string& server,
                          const TransportOptions& options) {
   if (!sent)
     return fail(Errc::unavailable,
@@ -100,7 +100,7 @@ std::string valid_target(std::string_view target) {
 }
 
 HttpTransport::HttpTransport(TransportOptions options)
-    : options_{std::move(options)}, curl_{std::make_unique<files::CurlHandle>()} {}
+    : options_{std::move(options)}, curl_{std::make_unique<remote::CurlHandle>()} {}
 
 HttpTransport::~HttpTransport() = default;
 
@@ -178,7 +178,7 @@ Result<http::Reply> HttpTransport::send(bool tls, const config::Endpoint& server
   set_tls();
   TRY(set_proxy());
   TRY(set_request(call));
-  const files::CurlHandle::Done done = curl_->perform();
+  const remote::CurlHandle::Done done = curl_->perform();
   long status = 0, tunnel_status = 0;
   curl_->get(CURLINFO_RESPONSE_CODE, &status);
   curl_->get(CURLINFO_HTTP_CONNECTCODE, &tunnel_status);

@@ -9,7 +9,7 @@
 #include "actors/adapters/common/settings.hpp"
 #include "runtime/http/client.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 class CurlHandle;
 }
 
@@ -66,7 +66,7 @@ class HttpTransport {
   Result<void> set_request(const http::Call& call);
 
   const TransportOptions options_;
-  std::unique_ptr<files::CurlHandle> curl_;
+  std::unique_ptr<remote::CurlHandle> curl_;
 };
 
 }  // namespace mainstay::adapters

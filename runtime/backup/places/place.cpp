@@ -10,13 +10,13 @@ namespace {
 
 Result<std::unique_ptr<Place>> open_sftp(const PlaceOptions& options) {
   // This check comes first, because its error omits the URL, which may contain a password.
-  TRY(files::check_sftp_url(options.url));
+  TRY(remote::check_sftp_url(options.url));
   if (options.key_file.empty() || options.known_hosts.empty())
     return fail(Errc::invalid_argument,
                 "'" + options.url +
                     "' requires an SSH private key and a known hosts file. Set 'sftp_key' and "
                     "'sftp_known_hosts', or use --sftp-key and --sftp-known-hosts");
-  files::SftpPlace place;
+  remote::SftpPlace place;
   place.url = options.url;
   place.key_file = options.key_file;
   place.known_hosts = options.known_hosts;

@@ -53,7 +53,7 @@ Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request
   request.path = address.path_of(name);
   request.headers["host"] = address.host;
   sign(request, *credentials, address.region, clock_.wall());
-  files::WebCall call;
+  remote::WebCall call;
   call.method = request.method;
   call.url = address.scheme + address.host + request.path;
   if (!request.query.empty()) call.url += "?" + request.query_text();
@@ -63,7 +63,7 @@ Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request
   call.answer_bytes_max = body_bytes_max + s3_error_bytes_max;
   call.proxy_user = credentials->proxy_user;
   call.proxy_password = credentials->proxy_password;
-  TRY_ASSIGN(files::WebAnswer answer, web_.call(call));
+  TRY_ASSIGN(remote::WebAnswer answer, web_.call(call));
   if (answer.status == 429 || answer.status >= 500) retries_.server_answered();
   const std::string seconds = web_.header("retry-after");
   if (is_whole_number(seconds) && seconds.size() < 6)

@@ -8,7 +8,7 @@
 #include "runtime/backup/places/s3_address.hpp"
 #include "runtime/backup/places/s3_errors.hpp"
 #include "runtime/backup/places/s3_signature.hpp"
-#include "runtime/files/web.hpp"
+#include "runtime/remote/web.hpp"
 
 namespace mainstay::backup {
 
@@ -34,7 +34,7 @@ class S3Client {
   const std::string credentials_file_;
   const std::string profile_;
   const sys::Clock& clock_;
-  files::Web web_;
+  remote::Web web_;
   Retries retries_;
 };
 

@@ -10,7 +10,7 @@
 
 #include "runtime/backup/places/place.hpp"
 #include "runtime/backup/places/s3_signature.hpp"
-#include "runtime/files/web.hpp"
+#include "runtime/remote/web.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
 

@@ -18,7 +18,7 @@ std::string folder_of(const std::string& name) {
 
 }  // namespace
 
-SftpPlace::SftpPlace(const files::SftpPlace& place, Millis retry_for)
+SftpPlace::SftpPlace(const remote::SftpPlace& place, Millis retry_for)
     : url_{place.url}, sftp_{place}, retries_{std::make_unique<Retries>(retry_for)} {}
 
 SftpPlace::~SftpPlace() = default;
@@ -55,7 +55,7 @@ Result<std::vector<PlacedFile>> SftpPlace::list(const std::string& folder) {
   }
   if (!files) return Failure{std::move(files).error()};
   std::vector<PlacedFile> found;
-  for (files::SftpFile& file : *files)
+  for (remote::SftpFile& file : *files)
     found.push_back({std::move(file.name), file.is_folder ? 0 : file.size, file.is_folder});
   return found;
 }

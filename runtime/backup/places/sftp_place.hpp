@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/backup/places/place.hpp"
-#include "runtime/files/sftp.hpp"
+#include "runtime/remote/sftp.hpp"
 
 namespace mainstay::backup {
 
@@ -17,7 +17,7 @@ class Retries;
 class SftpPlace final : public Place {
  public:
   // REQUIRES: the URL is a valid SFTP URL.
-  explicit SftpPlace(const files::SftpPlace& place, Millis retry_for = PlaceOptions{}.retry_for);
+  explicit SftpPlace(const remote::SftpPlace& place, Millis retry_for = PlaceOptions{}.retry_for);
   ~SftpPlace() override;
 
   std::string text() const override { return url_; }
@@ -35,7 +35,7 @@ class SftpPlace final : public Place {
   Result<void> put_once(const std::string& name, std::string_view content, const std::string& part);
 
   const std::string url_;
-  files::Sftp sftp_;
+  remote::Sftp sftp_;
   const std::unique_ptr<Retries> retries_;
   std::set<std::string> made_;  // A cache of folders that are known to exist.
   // Temporary files of writes that failed while the server was unreachable. The next successful

@@ -58,7 +58,7 @@ class SftpTest : public ::testing::Test {
   }
 
   std::filesystem::path root_;
-  files::SftpPlace place_;
+  remote::SftpPlace place_;
 };
 
 TEST_F(SftpTest, FilesAreListedReadWrittenAndMoved) {
@@ -125,7 +125,7 @@ TEST_F(SftpTest, TheNextFileWithTheSameNameSizeAndTimeIsRead) {
 TEST_F(SftpTest, ALinkIsReported) {
   std::filesystem::create_symlink("elsewhere", root_ / "in/a.csv");
   std::vector<std::string> others;
-  EXPECT_THAT(files::Sftp{place_}.list("in", &others).value(), IsEmpty());
+  EXPECT_THAT(remote::Sftp{place_}.list("in", &others).value(), IsEmpty());
   EXPECT_THAT(others, ElementsAre("a.csv"));
 }
 

@@ -13,9 +13,9 @@
 #include "runtime/config/toml.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/file_trial.hpp"
-#include "runtime/files/ssh_keys.hpp"
 #include "runtime/integration/edi/charset.hpp"
 #include "runtime/integration/edi/guide.hpp"
+#include "runtime/remote/ssh_keys.hpp"
 #include "runtime/text/encoding.hpp"
 #include "tests/actor/adapters/tryton/fake_tryton.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
@@ -145,7 +145,7 @@ TEST_P(WindowsFiles, SecretsAreTheSame) {
 
 TEST_P(WindowsFiles, TheAdviceForAnSshKeyNamesTheMark) {
   const std::string problem =
-      files::private_key_problem(from_windows("-----BEGIN PRIVATE KEY-----\n"));
+      remote::private_key_problem(from_windows("-----BEGIN PRIVATE KEY-----\n"));
   EXPECT_EQ(problem.find("byte order mark") == problem.npos, GetParam().empty()) << problem;
 }
 

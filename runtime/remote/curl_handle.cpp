@@ -1,4 +1,4 @@
-#include "runtime/files/curl_handle.hpp"
+#include "runtime/remote/curl_handle.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 namespace {
 
@@ -130,4 +130,4 @@ void CurlHandle::reset() {
   lines_ = nullptr;
 }
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

@@ -1,4 +1,4 @@
-// Wraps a libcurl easy handle and its connection. This header is private to runtime/files,
+// Wraps a libcurl easy handle and its connection. This header is private to runtime/remote,
 // runtime/alerts and actors/adapters/web. Only one thread may use a handle.
 #pragma once
 
@@ -13,7 +13,7 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/base/time.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 class CurlHandle {
  public:
@@ -81,4 +81,4 @@ class CurlHandle {
   char why_[CURL_ERROR_SIZE] = {};
 };
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 struct HostKeys {
   // The server's keys in known_hosts format, with unhashed host names. libcurl negotiates only the
@@ -23,4 +23,4 @@ HostKeys host_keys_of(std::string_view known_hosts, std::string_view address);
 // the key file shows no reason.
 std::string private_key_problem(std::string_view key);
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

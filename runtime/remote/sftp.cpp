@@ -1,4 +1,4 @@
-#include "runtime/files/sftp.hpp"
+#include "runtime/remote/sftp.hpp"
 
 #include <algorithm>
 #include <set>
@@ -7,11 +7,11 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/config/values.hpp"
-#include "runtime/files/curl_handle.hpp"
-#include "runtime/files/ssh_keys.hpp"
+#include "runtime/remote/curl_handle.hpp"
+#include "runtime/remote/ssh_keys.hpp"
 #include "runtime/sys/memory_file.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 namespace {
 
@@ -421,4 +421,4 @@ Result<void> Sftp::make_root() {
   return make_all(root_, 0);
 }
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

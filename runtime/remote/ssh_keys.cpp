@@ -1,4 +1,4 @@
-#include "runtime/files/ssh_keys.hpp"
+#include "runtime/remote/ssh_keys.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,7 +14,7 @@
 #include "runtime/base/base64.hpp"
 #include "runtime/base/utf8.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 namespace {
 
@@ -144,4 +144,4 @@ std::string private_key_problem(std::string_view key) {
   return "";
 }
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

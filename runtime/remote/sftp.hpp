@@ -18,7 +18,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 class CurlHandle;
 
@@ -125,4 +125,4 @@ class Sftp {
   FailedWrite failed_write_;
 };
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

@@ -17,7 +17,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 class CurlHandle;
 
@@ -59,4 +59,4 @@ class Web {
   std::unique_ptr<CurlHandle> handle_;
 };
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

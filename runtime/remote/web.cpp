@@ -1,11 +1,11 @@
-#include "runtime/files/web.hpp"
+#include "runtime/remote/web.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "runtime/files/curl_handle.hpp"
+#include "runtime/remote/curl_handle.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 
 namespace {
 
@@ -79,4 +79,4 @@ std::string Web::header(const char* name) const {
   return handle_->header(name);
 }
 
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

@@ -1,8 +1,8 @@
-#include "runtime/files/ssh_keys.hpp"
+#include "runtime/remote/ssh_keys.hpp"
 
 #include <gmock/gmock.h>
 
-namespace mainstay::files {
+namespace mainstay::remote {
 namespace {
 
 using ::testing::HasSubstr;
@@ -62,4 +62,4 @@ TEST(PrivateKeys, TheReasonForAFailedLoginIsNamed) {
 }
 
 }  // namespace
-}  // namespace mainstay::files
+}  // namespace mainstay::remote

@@ -1,10 +1,10 @@
-#include "runtime/files/sftp.hpp"
+#include "runtime/remote/sftp.hpp"
 
 #include <gtest/gtest.h>
 
-#include "runtime/files/web.hpp"
+#include "runtime/remote/web.hpp"
 
-namespace mainstay::files {
+namespace mainstay::remote {
 namespace {
 
 TEST(Sftp, ListingsGiveFilesAndFoldersByName) {
@@ -61,4 +61,4 @@ TEST(Curl, ARejectedOptionFailsOnlyItsOwnCall) {
 }
 
 }  // namespace
-}  // namespace mainstay::files
+}  // namespace mainstay::remote
