@@ -1,10 +1,10 @@
 #include "actors/services/services.hpp"
 
+#include "actors/backup/backup.hpp"
+#include "actors/backup/drill.hpp"
+#include "actors/replicator/region_link.hpp"
 #include "actors/runner/runner_api.hpp"
-#include "actors/services/backup/backup.hpp"
-#include "actors/services/backup/drill.hpp"
 #include "actors/services/low_stock.hpp"
-#include "actors/services/region/region_link.hpp"
 #include "actors/services/service_levels.hpp"
 
 namespace mainstay::services {

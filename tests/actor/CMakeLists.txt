@@ -1,5 +1,6 @@
 # Mirrors actors/: one test program per actor folder, on the deterministic fixture.
-foreach(actor kit storage peer_link replica gateway metrics admin adapters service_host router services adapter_host upgrade node)
+foreach(actor kit storage peer_link replica gateway metrics admin adapters service_host router backup replicator services adapter_host
+        upgrade node)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${actor}/CMakeLists.txt)
     add_subdirectory(${actor})
   endif()

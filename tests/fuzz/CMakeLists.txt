@@ -46,7 +46,7 @@ mainstay_test(sparkplug_smoke_test
 
 # All other parsers, in the groups of parsers.hpp: one fuzzer for each group, and parsers_smoke_test.
 set(parser_layers actor_engine alerts backup cluster daemon_adapters doctor remote integration_edi oidc store workbook actors_service_host
-                  actors_services)
+                  actors_backup actors_replicator actors_services)
 foreach(kind common edi file folder http mqtt odbc postgres sql tryton web)
   list(APPEND parser_layers actors_adapters_${kind})
 endforeach()

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <set>
 
-#include "actors/services/backup/settings.hpp"
+#include "actors/backup/settings.hpp"
 #include "runtime/alerts/definition.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"

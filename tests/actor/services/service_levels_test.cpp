@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/actor/services/backup/service_fixture.hpp"
+#include "tests/actor/backup/service_fixture.hpp"
 
 namespace mainstay::services {
 namespace {

@@ -14,9 +14,9 @@ mainstay_test(backup_log_test
   DEPENDS mainstay_backup mainstay_store)
 
 # The mutation gate of backups (`./check --mutants`).
-set(services ${CMAKE_SOURCE_DIR}/tests/actor/services/backup)
+set(services ${CMAKE_SOURCE_DIR}/tests/actor/backup)
 mainstay_mutation_gate(mainstay-backup-mutants
-  LAYERS backup placement store actors_services
+  LAYERS backup placement store actors_backup
   MUTANTS tests/unit/backup/mutants.def
   SOURCES
     places/place_retries_test.cpp places/s3_errors_test.cpp places/s3_listing_test.cpp increment_test.cpp restore/rebuild_plan_test.cpp

@@ -1,6 +1,6 @@
 #include "runtime/backup/places/watched_place.hpp"
 
-#include "tests/actor/services/backup/memory_place.hpp"
+#include "tests/actor/backup/memory_place.hpp"
 #include "tests/unit/backup/backup_fixture.hpp"
 
 namespace mainstay::backup {

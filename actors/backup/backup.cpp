@@ -1,0 +1,544 @@
+#include "actors/backup/backup.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/kit/deadline.hpp"
+#include "runtime/backup/archive/key_choice.hpp"
+#include "runtime/backup/places/directory_place.hpp"
+#include "runtime/backup/restore/last_actions.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/recovery.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::services {
+
+namespace backups = cluster::backups;
+using backups::Cause;
+using consensus::Index;
+using json::Value;
+using std::chrono::duration;
+
+namespace {
+
+constexpr Millis read_point_max{10'000};
+constexpr Millis tick_max{5'000};
+constexpr Millis request_tick{100};
+// The repository is rescanned periodically, because files may have been deleted. If scanning is
+// slow, the interval grows so that it takes about a fiftieth of the time.
+constexpr Millis look_every_min{30'000}, look_every_max{3'600'000};
+constexpr int look_share = 50;
+// Caps `log_every`. A repository scan also archives the log, but scans may be rare, and a longer
+// interval would then make the backup late.
+constexpr Millis save_every_max = look_every_min;
+// A repository call that takes longer counts as hanging. A backup's files are much larger than the
+// log's files.
+constexpr Millis log_call_max{40'000}, set_call_max{600'000};
+// The backoff limits for retries after a failure to archive the log or to create a backup.
+constexpr Millis log_wait_min{1'000}, log_wait_max{60'000};
+constexpr Millis set_wait_min{60'000}, set_wait_max{3'600'000};
+
+double unix_seconds(WallTime time) {
+  return duration<double>(time.time_since_epoch()).count();
+}
+
+// Returns whether an older release wrote the report last. Such a release updates "at" but not
+// "catalogue_at".
+bool older_release_has_run(const Report& report) {
+  const Value *written = report.find("at"), *checked = report.find("catalogue_at");
+  return report.find("catalogue") != nullptr && !MUTANT(older_release_trusted) &&
+         (written == nullptr || checked == nullptr || *written != *checked);
+}
+
+Value catalogue_of(const backup::Remembered& remembered, const backup::PlaceOptions& place) {
+  Value catalogue = remembered.to_value();
+  catalogue.set("location", Value::string(name_of(place)));
+  return catalogue;
+}
+
+// Returns the IDs as a JSON array, or JSON null if there are none.
+Value ids_value(const std::vector<ClusterId>& clusters) {
+  json::Array ids;
+  for (const ClusterId& one : clusters) ids.push_back(Value::string(to_string(one)));
+  return ids.empty() ? Value{} : Value::array(std::move(ids));
+}
+
+}  // namespace
+
+Backup::Backup(service::Self& self, Outside outside)
+    : self_{self},
+      settings_{service::must(BackupSettings::parse(self.settings()))},
+      outside_{std::move(outside)},
+      cluster_{self.store().identity().cluster},
+      log_trouble_{log_wait_min, log_wait_max, self.random()},
+      full_due_{settings_.full, {}},
+      increment_due_{settings_.increment, {}},
+      set_trouble_{set_wait_min, set_wait_max, self.random()},
+      report_{self, backups::states, name_of(settings_.place)},
+      lister_{self, outside_, settings_.place},
+      log_thread_{self, self.service() + "/log", outside_.threads},
+      set_thread_{self, self.service() + "/set", outside_.threads} {
+  // Keep the entire log until it is known which entries the repository lacks.
+  self_.hold_log(self_.store().log().first_index());
+  // If the previous instance stopped during a requested backup, clear its response so that this
+  // instance runs the request again.
+  if (const Value* asked = report_.find("request"); asked && text_of(*asked, "state") == "running")
+    report_.set("request", {});
+  for (const char* kind : {"full", "increment"})
+    if (const Value* set = report_.find(kind))
+      in_set_ = std::max(in_set_, record::Revision{json::number_at(*set, "revision")});
+  if (older_release_has_run(report_)) report_.set("keys", {});
+  update_keys();
+  guard_ = make_guard();
+  show_trouble();
+}
+
+// The gauge is reset, because it stays in this node's metrics when the service moves to another
+// node.
+Backup::~Backup() {
+  show_problem_gauge(false);
+}
+
+Result<void> Backup::check(const Value& settings) {
+  TRY(BackupSettings::parse(settings));
+  return {};
+}
+
+caf::behavior Backup::make_behavior() {
+  self_.send(&self_, BackupTick{});
+  self_.send(&self_, BackupRequestTick{});
+  return {
+      [this](BackupTick) { on_tick(); },
+      [this](BackupRequestTick) { on_request_tick(); },
+      [this](const RepositorySeen& seen) { on_seen(seen); },
+      [this](const service::Reached& reached) { on_reached(reached); },
+      [this](const LogSaved& saved) { on_saved(saved); },
+      [this](const SetMade& made) { on_made(made); },
+      [this](const RepositoryListed& listed) { lister_.on_listed(listed); },
+      [this](const service::Submitted& written) { on_written(written); },
+  };
+}
+
+void Backup::on_tick() {
+  const Millis tick = std::min(settings_.log_every, tick_max);
+  self_.delayed_send(&self_, tick, BackupTick{});
+  const MonotonicTime now = kit::now_of(self_);
+  watch_threads(now);
+  flush_trackers();
+  if (!log_busy_) accept_new_repository();
+  if (!other_keys_.text.empty()) follow_key_change();
+  if (!log_busy_ && now >= log_trouble_.again && now >= save_again_) {
+    if (now >= look_again_)
+      look();
+    else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
+      ask();
+  }
+  if (auto order = next_order()) begin(*std::move(order));
+  report_.write();
+  lister_.on_tick();
+}
+
+// Requests have their own faster timer, because a differential backup may take less time than one
+// interval of BackupTick.
+void Backup::on_request_tick() {
+  self_.delayed_send(&self_, request_tick, BackupRequestTick{});
+  if (order_ || !goes_on_ || !request()) return;
+  if (auto order = next_order()) begin(*std::move(order));
+}
+
+void Backup::on_written(const service::Submitted& written) {
+  if (written.ticket == Lister::ticket) return lister_.on_written(written);
+  report_.on_written(written);
+  if (claim_ticket_ == 0 || !report_.has_stored(claim_ticket_)) return;
+  claim_ticket_ = 0;
+  ask();
+}
+
+// --- the log ---
+
+std::shared_ptr<backup::Guard> Backup::make_guard() {
+  backup::Guard::Parts parts;
+  parts.cluster = cluster_;
+  parts.ancestors = backup::ancestry_in(*service::must(self_.view()), cluster_);
+  report_.set("ancestors", ids_value(parts.ancestors.clusters));
+  if (!parts.ancestors.inherited.empty())
+    report_.set("inherited", backup::to_value(parts.ancestors.inherited));
+  if (!parts.ancestors.offered.empty())
+    report_.set("offered", backup::to_value(parts.ancestors.offered));
+  parts.service = self_.service();
+  parts.token = hex_of({self_.random().next(), self_.random().next()});
+  parts.recipients = backup::recipient_names(recipients_);
+  // An older release keeps these fields even when it switches to another repository, so they may be
+  // outdated.
+  if (const Value* known = report_.find("catalogue");
+      known != nullptr && text_of(*known, "location") != name_of(settings_.place))
+    for (const char* outdated : {"catalogue", "archived_entry"}) report_.set(outdated, {});
+  // Older releases store only "entry", which may be later than the last entry in an archived file.
+  const Value* catalogue = report_.find("catalogue");
+  parts.remembered = backup::Remembered::of(
+      catalogue, report_.number(catalogue != nullptr ? "archived_entry" : "entry"));
+  // An older release does not record which keys it has used for the log.
+  if (older_release_has_run(report_)) {
+    parts.remembered.needs_backup = true;
+    report_.set("catalogue", catalogue_of(parts.remembered, settings_.place));
+  }
+  return std::make_shared<backup::Guard>(std::move(parts));
+}
+
+bool Backup::update_keys() {
+  const auto view = self_.view();
+  const auto members =
+      view ? self_.store().log().membership_at((*view)->counters().applied_index) : std::nullopt;
+  const bool nodes_agree = members && backup::definitions_agree(**view, self_.service(), *members);
+  const NodeId node = self_.store().identity().node;
+  backup::KeyChoice choice =
+      backup::choose_keys(report_.find("keys"), node, settings_.recipients, nodes_agree);
+  report_.set("keys", std::move(choice.stored));
+  if (choice.is_configured) {
+    other_keys_ = {};
+  } else if (other_keys_.text.empty()) {
+    other_keys_ = {
+        fmt::format("the nodes have different definitions of this service. Node {0} runs it now, "
+                    "but its 'recipients' are not the keys that the backups use, so the service "
+                    "keeps the previous keys. Copy the correct {1}.toml to every node",
+                    node.value, self_.service()),
+        self_.wall(), Cause::definitions_differ};
+    self_.log(LogLevel::warn, other_keys_.text);
+  }
+  const auto before = std::exchange(recipients_, std::move(choice.recipients));
+  return backup::recipient_names(before) != backup::recipient_names(recipients_);
+}
+
+// Switches to this node's configured keys once all nodes have the same definition. This must be
+// polled, because a change of the file on other nodes does not restart the service on this node.
+void Backup::follow_key_change() {
+  if (log_busy_ || order_ || new_set_ || !update_keys()) return;
+  guard_ = make_guard();
+  session_.reset();
+  goes_on_ = false;
+  look_again_ = {};
+  limit_promise(std::nullopt);
+  show_trouble();
+}
+
+void Backup::accept_new_repository() {
+  const auto asked = request();
+  if (!asked || !asked->new_repository || asked->operation == accepted_by_) return;
+  accepted_by_ = asked->operation;
+  self_.info(
+      "accepting the emptied or replaced backup repository, because '{}' requested it with "
+      "--new-repository",
+      asked->asked_by);
+  guard_->forget();
+  report_.set("archived_entry", {});
+  limit_promise(std::nullopt);
+  session_.reset();
+  goes_on_ = false;
+  look_again_ = log_trouble_.again = set_trouble_.again = {};
+  log_trouble_.text.clear();
+  log_trouble_.waits.reset();
+  show_trouble();
+}
+
+Result<void> Backup::connect() {
+  TRY_ASSIGN(auto place, outside_.open_place(settings_.place));
+  backup::ArchiverParts parts;
+  parts.place = log_watch_.wrapper()(std::move(place));
+  parts.node = &self_.store();
+  parts.cluster = cluster_;
+  parts.recipients = recipients_;
+  parts.stopping = &log_thread_.stopping();
+  // Limit the memory for building large archive files to a small fraction of the log's maximum
+  // size.
+  parts.large_file_bytes =
+      std::min<std::size_t>(parts.large_file_bytes, parts.node->log().usage().map_bytes / 64);
+  session_ = std::make_shared<backup::RepositorySession>(std::move(parts), guard_);
+  return {};
+}
+
+// Scans the repository on the log thread. on_seen() receives the result.
+void Backup::look() {
+  if (const auto connected = session_ ? Result<void>{} : connect(); !connected)
+    return end_session("cannot open the backup repository", connected.error());
+  log_busy_ = true;
+  look_began_ = kit::now_of(self_);
+  checked_set_ = new_set_;
+  // A repository inside the data directory is rejected unless it is already in use. Older releases
+  // accepted such a repository, and their backups must continue.
+  const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
+  log_thread_.give([session = session_, is_in_use, url = settings_.place.url,
+                    data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
+    const auto outside = backup::check_outside_data(url, data);
+    auto seen = outside || is_in_use ? session->look() : Failure{outside.error()};
+    answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
+  });
+}
+
+void Backup::on_seen(const RepositorySeen& message) {
+  if (!message.seen)
+    return end_session("node " + std::to_string(self_.store().identity().node.value) +
+                           " cannot use the backup repository",
+                       message.seen.error());
+  const backup::RepositorySession::Seen& seen = *message.seen;
+  if (const auto alone = check_other_services(seen.other_keys); !alone)
+    return end_session("cannot use the backup repository", alone.error());
+  const MonotonicTime now = kit::now_of(self_);
+  const Millis took = std::chrono::floor<Millis>(now - look_began_);
+  look_again_ = now + std::clamp(look_share * took, look_every_min, look_every_max);
+  adopt(message.state);
+  if (misplaced_.text != message.misplaced) {
+    misplaced_ = {message.misplaced, self_.wall(), Cause::repository_wrong};
+    if (!misplaced_.text.empty()) self_.log(LogLevel::warn, misplaced_.text);
+    show_trouble();
+  }
+  if (seen.rivals) report_.set("rivals", ids_value(*seen.rivals));
+  base_ = seen.base.set;
+  if (new_set_ == checked_set_) {
+    check_new_set(seen);
+    note_sets(seen.sets);
+  } else {
+    look_again_ = now;  // A backup finished during this scan, so scan again.
+  }
+  note_losses(seen);
+  lister_.note_contents(
+      fmt::format("{} {} {}", seen.sets.size(), base_ ? base_->entry : 0, loss_.text));
+  if (!loss_.text.empty()) report_.write();
+  if (!seen.needs_claim) return ask();
+  goes_on_ = false;
+  claim_ticket_ = report_.insist();
+  report_.write();
+}
+
+// Fails if another backup service writes to this repository with other keys. The two would take
+// turns archiving one log, and no single key could decrypt all of it.
+Result<void> Backup::check_other_services(const backup::ClaimsByService& claims) {
+  for (const auto& [service, claim] : claims) {
+    TRY_ASSIGN(const auto view, self_.view());
+    const auto row = record::find_value(*view, backups::states, service);
+    const auto writers = backup::Remembered::of(row ? row->find("catalogue") : nullptr, 0).writers;
+    if (std::find(writers.begin(), writers.end(), claim.writer) == writers.end() ||
+        MUTANT(other_service_ignored))
+      continue;
+    guard_->distrust_log();
+    report_.set("catalogue", catalogue_of(guard_->remembered(), settings_.place));
+    limit_promise(std::nullopt);
+    return fail(Errc::conflict,
+                fmt::format("service {0} writes to the same repository with other recipients. Give "
+                            "each service its own repository, or list all keys in one service. If "
+                            "you have removed service {0}, run `mainstay backup forget {0}`",
+                            service));
+  }
+  return {};
+}
+
+void Backup::adopt(const backup::RepositorySession::State& state) {
+  log_ = state.log;
+  sets_from_ = state.sets_from;
+  report_.set("catalogue", catalogue_of(state.remembered, settings_.place));
+}
+
+void Backup::end_session(const std::string& what, const Error& error) {
+  session_.reset();
+  look_again_ = {};
+  log_busy_ = goes_on_ = false;
+  const Cause conflict =
+      guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
+  failed(log_trouble_, what, error,
+         error.code == Errc::conflict ? conflict : Cause::repository_error);
+  report_.write();
+}
+
+// Starts a read barrier. Once it completes, this node has applied every write that was acknowledged
+// before this call.
+void Backup::ask() {
+  log_busy_ = true;
+  asked_at_ = self_.wall();
+  asked_ = kit::now_of(self_);
+  self_.reach(0, read_point_max);
+}
+
+// If the barrier fails, there is no quorum. No writes are then acknowledged, so there is nothing to
+// archive.
+void Backup::on_reached(const service::Reached& reached) {
+  if (reached.reached) return save();
+  log_busy_ = false;
+}
+
+void Backup::save() {
+  if (MUTANT(told_before_upload))
+    report_.reached(asked_at_, log_.end.entry, saved_, log_.end.entry);
+  log_thread_.give([session = session_, answer = AnswerTo<LogSaved>{self_}] {
+    auto step = session->save();
+    answer({std::move(step), session->state()});
+  });
+}
+
+void Backup::on_saved(const LogSaved& saved) {
+  using Next = backup::RepositorySession::Next;
+  adopt(saved.state);
+  if (!saved.step) return end_session("cannot archive the log", saved.step.error());
+  // A downgrade completes when the node discards the log entry that changed the cluster version.
+  // That entry is therefore held until there is a backup that the older release can restore.
+  const Index changed = self_.store().log().version_changed();
+  const bool awaits_set = !has_base() && changed != 0 && changed >= sets_from_;
+  self_.hold_log(awaits_set ? std::min(log_.needed_from, changed) : log_.needed_from);
+  if (saved.step->next == Next::save) return save();
+  log_busy_ = false;
+  const bool went_on = std::exchange(goes_on_, saved.step->next == Next::promise);
+  if (goes_on_) {
+    promise(saved.step->saved);
+    if (new_set_) look();  // A request may be waiting for this scan to confirm its backup.
+    return;
+  }
+  report_.out_of_reach();
+  report_.write();
+  look_again_ = {};
+  // The repository has changed, perhaps because a copy of this cluster has claimed it. Scan at
+  // once, because such a copy waits only briefly for an objection.
+  if (saved.step->next == Next::look && went_on) return look();
+  // After a claim, wait long enough for any other running instance to notice the claim when it next
+  // archives or scans.
+  const Millis noticed_within = std::min(settings_.log_every, save_every_max);
+  if (saved.step->next == Next::wait_a_bit)
+    save_again_ = kit::now_of(self_) + noticed_within * 3 / 2 + Millis{400};
+}
+
+// --- what can be restored ---
+
+void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
+  const auto& gap = seen.base.gap;
+  std::string loss = seen.base.damage;
+  if (gap) loss = gap->text();
+  if (loss.empty() && seen.lost_head && report_.find("archived_entry") != nullptr)
+    loss = "the end of the archived log is missing";
+  if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
+  if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
+  // Backups that an older release made stay restorable as reported, until this release has
+  // completed a backup.
+  if (!base_ && (!loss.empty() || seen.base.has_other_keys))
+    limit_promise(std::nullopt);
+  else if (!loss.empty())
+    limit_promise(gap ? gap->until.at : log_.end.at);
+  if (loss.empty() || !loss_.text.empty()) return;
+  loss_ = {"the repository has lost files: " + loss + ". The service is saving the data again",
+           self_.wall(), Cause::files_lost};
+  self_.log(LogLevel::error, loss_.text);
+  show_trouble();
+}
+
+// Reports the time up to which the cluster can be restored, after the log has been archived up to a
+// read barrier.
+void Backup::promise(const backup::Archiver::Saved& saved) {
+  is_over(log_trouble_);
+  saved_ = saved.revision;
+  // The last backup's revision is unknown, so count from the current revision.
+  if (in_set_ == 0) in_set_ = saved_;
+  if (!has_base() || (base_ && base_->entry > saved.entry)) {
+    report_.out_of_reach();
+    if (base_ && base_->entry < sets_from_) limit_promise(std::nullopt);
+    if (log_.hole && !has_base()) show_gap(log_.hole->first, log_.hole->last);
+    return report_.write();
+  }
+  report_.reached(asked_at_, saved.entry, saved.revision, log_.end.entry);
+  report_.set("hole", {});
+  loss_ = {};
+  show_trouble();
+  report_.write();
+}
+
+void Backup::limit_promise(std::optional<WallTime> until) {
+  const auto promised = promised_until();
+  until = until && promised ? std::optional{std::min(*until, *promised)} : std::nullopt;
+  report_.out_of_reach();
+  report_.set("restorable_until", until ? Value::string(time_text(*until)) : Value{});
+  show_trouble();
+}
+
+std::optional<WallTime> Backup::promised_until() const {
+  const Value* until = report_.find("restorable_until");
+  return until != nullptr ? time_of(until->text()) : std::nullopt;
+}
+
+// Reports a gap in the archived log. The field "hole" is cleared after the next full backup. The
+// field "last_gap" stays, because that backup does not fill the gap.
+void Backup::show_gap(Index first, Index last) {
+  const Value* known = report_.find("hole");
+  if (known != nullptr && json::number_at(*known, "last") == last) return;
+  self_.log(LogLevel::warn,
+            fmt::format("log entries {} to {} are missing from the repository. A new full backup "
+                        "is needed to restore to a time after this gap",
+                        first, last));
+  const Value gap = Value::object({{"first", Value::number(first)},
+                                   {"last", Value::number(last)},
+                                   {"at", Value::string(time_text(self_.wall()))}});
+  report_.set("hole", gap);
+  report_.set("last_gap", gap);
+}
+
+// --- errors ---
+
+void Backup::failed(Trouble& trouble, const std::string& what, const Error& error, Cause cause) {
+  trouble.cause = cause;
+  trouble.again = kit::now_of(self_) + trouble.waits.next();
+  self_.count("failures_total", "Failed attempts to archive the log or to create a backup", 1);
+  const std::string text = what + ": " + to_string(error);
+  if (trouble.text.empty()) trouble.since = self_.wall();
+  if (trouble.text != text) self_.log(LogLevel::warn, text);
+  trouble.text = text;
+  show_trouble();
+}
+
+void Backup::is_over(Trouble& trouble) {
+  if (trouble.text.empty()) return;
+  self_.info("backups work again. The previous error was: {}", trouble.text);
+  trouble.waits.reset();
+  trouble.text.clear();
+  trouble.again = {};
+  show_trouble();
+}
+
+// Reports a problem while a background thread hangs in a call to the repository.
+void Backup::watch_threads(MonotonicTime now) {
+  const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
+  const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
+  const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
+  if (hangs != hang_.text.empty()) return;
+  hang_ = {};
+  if (hangs) {
+    hang_ = {fmt::format("the repository '{}' has not answered a request for more than {} s. Check "
+                         "the storage server and the network. A network share may need to be "
+                         "mounted again",
+                         name_of(settings_.place),
+                         (log_hangs ? log_call_max : set_call_max).count() / 1000),
+             self_.wall(), Cause::repository_error};
+    self_.log(LogLevel::warn, hang_.text);
+  }
+  show_trouble();
+}
+
+void Backup::show_trouble() {
+  Notice worst = hang_;
+  for (const Trouble* trouble : {&log_trouble_, &set_trouble_})
+    if (worst.text.empty()) worst = {trouble->text, trouble->since, trouble->cause};
+  for (const Notice* notice : {&misplaced_, &loss_, &other_keys_})
+    if (worst.text.empty()) worst = *notice;
+  const bool any = !worst.text.empty();
+  report_.set("problem", any ? Value::string(worst.text) : Value{});
+  report_.set("problem_since", any ? Value::string(time_text(worst.since)) : Value{});
+  report_.set("problem_cause", any ? backups::stored_cause(worst.cause, worst.since) : Value{});
+  backups::SavedState saved = backups::saved_state_of(report_.row());
+  saved.state = "running";
+  const backups::Exposure exposure = exposure_of(saved, self_.wall());
+  show_problem_gauge(!exposure.reason.empty());
+  self_.show("restorable_until_timestamp_seconds",
+             "Unix time up to which the cluster can be restored from the repository",
+             unix_seconds(exposure.restorable_until.value_or(WallTime{})));
+}
+
+void Backup::show_problem_gauge(bool any) {
+  self_.show("problem", "1 while the backup service reports a problem, otherwise 0", any ? 1 : 0);
+}
+
+}  // namespace mainstay::services

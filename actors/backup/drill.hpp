@@ -1,0 +1,91 @@
+// The drill service proves that the backups can be restored. On a schedule, by default every night,
+// it restores the newest state and then a random point in time. It stores the result in the record
+// hub-drills/<service>, and in the repository as <cluster>/evidence/<time>.json.
+#pragma once
+
+#include <deque>
+#include <utility>
+
+#include "actors/backup/background_thread.hpp"
+#include "actors/backup/report.hpp"
+#include "actors/backup/settings.hpp"
+#include "actors/kit/service.hpp"
+#include "runtime/backup/places/watched_place.hpp"
+#include "runtime/backup/restore/rehearsal.hpp"
+#include "runtime/integration/hub/pacing.hpp"
+
+namespace mainstay::services {
+
+// A timer message that checks whether a drill is due.
+struct DrillTick {};
+// The result of one restore, sent by the background thread.
+struct Drilled {
+  Result<backup::Rehearsed> done;
+};
+
+class Drill {
+ public:
+  explicit Drill(service::Self& self) : Drill{self, Outside{}} {}
+  Drill(service::Self& self, Outside outside);
+
+  // Errors: invalid_argument.
+  static Result<void> check(const json::Value& settings);
+  caf::behavior make_behavior();
+
+ private:
+  // The two restores of a drill, in order. `moment` restores a random point in time, and `none`
+  // means that no drill is running.
+  enum class Part : std::uint8_t { none, newest, moment };
+
+  void on_tick();
+  void on_drilled(const Drilled& drilled);
+  bool is_due(WallTime now);
+  void begin(Part part);
+  void end();
+  void watch_thread();
+  void note_revision();
+  void show_ends();
+  void keep_evidence();
+  // Returns the problem with a restore that completed, such as corruption or missing writes.
+  // Returns "" if there is none.
+  std::string doubt(const backup::Rehearsed& done) const;
+  struct Staleness {
+    std::string reason;         // Why the repository's newest state is too old, or "" if it is not.
+    bool may_catch_up = false;  // True if the backup service reports no problem.
+  };
+  Staleness staleness(const backup::Rehearsed& newest) const;
+
+  service::Self& self_;
+  const DrillSettings settings_;
+  const Outside outside_;
+
+  Due due_;
+  integration::Backoff waits_;
+  // The time of the retry after a failed drill, or zero if no retry is pending.
+  MonotonicTime again_{};
+
+  Part part_ = Part::none;
+  const MonotonicTime started_;  // When this instance of the service started.
+  MonotonicTime not_before_{};   // The earliest time for a drill that was postponed.
+  MonotonicTime began_{};
+  WallTime began_wall_{};
+  // The revision that the backup service had reported as archived when the drill began.
+  record::Revision promised_ = 0;
+  json::Value result_;
+  // The cluster's revision at each tick. The list goes back to 15 minutes before the drill, or to
+  // this instance's start.
+  std::deque<std::pair<MonotonicTime, record::Revision>> revisions_;
+
+  backup::CallWatch watch_;
+  // True while a restore hangs. Its drill has already been reported as failed.
+  bool hangs_ = false;
+
+  Report report_;
+  BackgroundThread
+      thread_;  // Declared last, because its work uses the other members until it is destroyed.
+};
+
+}  // namespace mainstay::services
+
+MAINSTAY_OWN_MESSAGE(mainstay::services::DrillTick)
+MAINSTAY_OWN_MESSAGE(mainstay::services::Drilled)

@@ -1,0 +1,150 @@
+#include "actors/backup/lister.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "actors/kit/deadline.hpp"
+#include "runtime/backup/survey.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::services {
+
+namespace {
+
+using cluster::backups::Listing;
+
+constexpr Millis list_every{600'000};
+// Listing takes at most a fiftieth of the time.
+constexpr int list_share = 50;
+constexpr Millis listing_write_within{10'000};
+constexpr std::size_t listed_sets_max = 200;
+
+Result<backup::Archive> list_archive(backup::Place& place, ClusterId cluster,
+                                     const std::atomic<bool>& stopping) {
+  TRY_ASSIGN(backup::SetListing sets, backup::list_sets_of(place, cluster));
+  backup::Archive archive{std::move(sets.sets), {}};
+  TRY(backup::add_catalogue(place, cluster, archive));
+  TRY_ASSIGN(const auto days, backup::list_log_days(place, cluster));
+  for (const std::string& day : days) {
+    if (stopping) return fail(Errc::busy, "the service is stopping");
+    TRY_ASSIGN(const auto segments, backup::list_segments(place, cluster, day));
+    archive.segments.insert(archive.segments.end(), segments.begin(), segments.end());
+  }
+  backup::sort(archive.segments);
+  std::sort(archive.sets.begin(), archive.sets.end(), [](const auto& a, const auto& b) {
+    return std::tie(a.entry, a.taken_at) > std::tie(b.entry, b.taken_at);
+  });
+  if (const auto fork = backup::find_fork(archive)) return fail(Errc::conflict, fork->text());
+  return archive;
+}
+
+Result<Listing::Set> inspect_set(backup::Place& place, const backup::SetName& name) {
+  Listing::Set set{name.text(), time_text(name.taken_at), "", !name.full_entry, name.entry};
+  const auto check = backup::check_set(place, name, backup::Depth::sizes);
+  if (!check && check.error().code != Errc::unauthorized) return Failure{check.error()};
+  set.damage = check ? check->damage : check.error().message;
+  if (check && check->contents)
+    for (const auto& [file, entry] : check->contents->files) set.bytes += entry.bytes;
+  return set;
+}
+
+// Computes the restorable time windows and the holes between them. Two backups belong to the same
+// window if the archived log continues from the older backup to the newer backup.
+void add_windows(const std::vector<backup::LogPoint>& reached,
+                 const std::vector<backup::Hole>& gaps, Listing& listing) {
+  consensus::Index end = 0;
+  const auto has_gap_before = [&gaps, &end](consensus::Index entry) {
+    return std::any_of(gaps.begin(), gaps.end(), [&end, entry](const backup::Hole& gap) {
+      return gap.until.entry >= end && gap.until.entry < entry;
+    });
+  };
+  for (std::size_t i = listing.sets.size(); i-- > 0;) {
+    Listing::Set& set = listing.sets[i];
+    if (!set.damage.empty()) continue;
+    set.until = std::max(set.at, time_text(reached[i].at));
+    if (listing.windows.empty() || set.entry > end) {
+      if (!listing.windows.empty())
+        listing.holes.push_back({listing.windows.back().until, set.at, has_gap_before(set.entry)});
+      listing.windows.push_back({set.at, set.until});
+    }
+    listing.windows.back().until = std::max(listing.windows.back().until, set.until);
+    end = std::max(end, reached[i].entry);
+  }
+  if (!listing.windows.empty() && has_gap_before(UINT64_MAX))
+    listing.holes.push_back({listing.windows.back().until, listing.at, true});
+}
+
+}  // namespace
+
+Result<Listing> list_repository(backup::Place& place, ClusterId cluster, WallTime now,
+                                const std::atomic<bool>& stopping) {
+  TRY_ASSIGN(const backup::Archive archive, list_archive(place, cluster, stopping));
+  Listing listing;
+  listing.at = time_text(now);
+  listing.sets_total = archive.sets.size();
+  for (const backup::SetName& name : archive.sets) {
+    if (stopping) return fail(Errc::busy, "the service is stopping");
+    TRY_ASSIGN(listing.sets.emplace_back(), inspect_set(place, name));
+  }
+  TRY_ASSIGN(const auto gaps, backup::find_gaps(place, archive));
+  add_windows(backup::reach_of_sets(archive), gaps, listing);
+  listing.sets.resize(std::min(listing.sets.size(), listed_sets_max));
+  return listing;
+}
+
+Lister::Lister(service::Self& self, const Outside& outside, const backup::PlaceOptions& place)
+    : self_{self},
+      outside_{outside},
+      place_{place},
+      thread_{self, self.service() + "/list", outside.threads} {}
+
+void Lister::note_contents(std::string fingerprint) {
+  is_outdated_ = is_outdated_ || fingerprint != fingerprint_;
+  fingerprint_ = std::move(fingerprint);
+}
+
+void Lister::on_tick() {
+  if (std::exchange(is_unsaved_, false))
+    self_.submit(ticket,
+                 record::single(record::put_action(cluster::backups::listings, self_.service(),
+                                                   to_value(listing_))),
+                 listing_write_within);
+  const MonotonicTime now = kit::now_of(self_);
+  if (!outside_.lists_repository || fingerprint_.empty() || is_listing_ || now < not_before_)
+    return;
+  if (!std::exchange(is_outdated_, false) && now < due_) return;
+  is_listing_ = true;
+  began_ = now;
+  thread_.give([open = outside_.open_place, at = place_, id = self_.store().identity().cluster,
+                time = self_.wall(), &stopping = thread_.stopping(),
+                done = AnswerTo<RepositoryListed>{self_}] {
+    const auto place = open(at);
+    done({place ? list_repository(**place, id, time, stopping) : Failure{place.error()}});
+  });
+}
+
+// After a failure, the previous listing stays visible with its time and the error.
+void Lister::on_listed(const RepositoryListed& listed) {
+  const MonotonicTime now = kit::now_of(self_);
+  is_listing_ = false;
+  not_before_ = now + list_share * (now - began_);
+  due_ = now + list_every;
+  if (listed.listing)
+    listing_ = *listed.listing;
+  else
+    listing_.problem = to_string(listed.listing.error());
+  listing_.cluster = to_string(self_.store().identity().cluster);
+  listing_.repository = name_of(place_);
+  is_unsaved_ = true;
+}
+
+// A write without an outcome is retried. A rejected write would be rejected again, so it waits for
+// the next listing.
+void Lister::on_written(const service::Submitted& written) {
+  if (!written.outcome) is_unsaved_ = true;
+}
+
+}  // namespace mainstay::services

@@ -1,0 +1,52 @@
+// Periodically lists a backup service's repository and stores the result in the cluster, so that
+// every node can show which times are restorable. A listing can take minutes, so it has its own
+// thread and never delays log archiving.
+#pragma once
+
+#include <atomic>
+
+#include "actors/backup/background_thread.hpp"
+#include "actors/backup/settings.hpp"
+#include "actors/kit/service.hpp"
+#include "runtime/cluster/recovery.hpp"
+
+namespace mainstay::services {
+
+// Lists the cluster's backups and restorable time windows. No decryption key is needed. Errors: any
+// error of the backup storage, conflict if the repository holds two diverging histories, and busy
+// if `stopping` was set.
+Result<cluster::backups::Listing> list_repository(backup::Place& place, ClusterId cluster,
+                                                  WallTime now, const std::atomic<bool>& stopping);
+
+struct RepositoryListed {
+  Result<cluster::backups::Listing> listing;
+};
+
+class Lister {
+ public:
+  static constexpr std::uint64_t ticket = 1;  // The ticket that identifies the Lister's writes.
+
+  // The arguments must outlive the Lister.
+  Lister(service::Self& self, const Outside& outside, const backup::PlaceOptions& place);
+
+  // Takes a summary of the backup service's own quick scan of the repository. A changed summary
+  // triggers another listing.
+  void note_contents(std::string fingerprint);
+  void on_tick();
+  void on_listed(const RepositoryListed& listed);
+  void on_written(const service::Submitted& written);
+
+ private:
+  service::Self& self_;
+  const Outside& outside_;
+  const backup::PlaceOptions& place_;
+  cluster::backups::Listing listing_;
+  std::string fingerprint_;  // Empty before the first scan.
+  bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;
+  MonotonicTime began_{}, not_before_{}, due_{};
+  BackgroundThread thread_;
+};
+
+}  // namespace mainstay::services
+
+MAINSTAY_OWN_MESSAGE(mainstay::services::RepositoryListed)

@@ -1,0 +1,106 @@
+#include "actors/backup/report.hpp"
+
+#include <utility>
+
+#include "actors/kit/deadline.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/store/node_store.hpp"
+
+namespace mainstay::services {
+
+namespace {
+
+namespace backups = cluster::backups;
+using json::Value;
+
+constexpr Millis write_at_least_every{3'600'000};
+constexpr Millis write_within{10'000};
+
+}  // namespace
+
+Report::Report(service::Self& self, const char* collection, const std::string& repository)
+    : self_{self}, collection_{collection}, row_{Value::object()} {
+  const std::string cluster = to_string(self.store().identity().cluster);
+  const auto known = record::find_value(*service::must(self.view()), collection, self.service());
+  if (known && text_of(*known, "cluster") == cluster) row_ = *known;
+  for (const char* passing : {"running", "problem", "problem_since", "revision"})
+    row_.erase(passing);
+  if (row_.find("repository") != nullptr && text_of(row_, "repository") != repository)
+    for (const char* of_another :
+         {"restorable_until", "entry", "archived_entry", "catalogue", "full", "increment", "hole",
+          "last_gap", "rivals", "last", "passed_at"})
+      row_.erase(of_another);
+  row_.set("cluster", Value::string(cluster));
+  row_.set("repository", Value::string(repository));
+}
+
+void Report::set(const char* name, Value value) {
+  const Value* known = row_.find(name);
+  if (known != nullptr ? *known == value : value.is(json::Type::null)) return;
+  changed_ = true;
+  if (value.is(json::Type::null))
+    row_.erase(name);
+  else
+    row_.set(name, std::move(value));
+}
+
+void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,
+                     consensus::Index archived) {
+  // Force a write once archiving has passed a change of the cluster version. The other nodes keep
+  // their logs from the stored entry on, which would delay a downgrade.
+  const consensus::Index version_changed = self_.store().log().version_changed();
+  const bool passes_version = number("entry") < version_changed && version_changed <= entry;
+  if (revision_ == 0 || passes_version) changed_ = true;
+  row_.set("archived_entry", Value::number(archived));
+  revision_ = revision;
+  row_.set("restorable_until", Value::string(time_text(until)));
+  row_.set("entry", Value::number(entry));
+  row_.set("revision", Value::number(revision));
+}
+
+void Report::out_of_reach() {
+  revision_ = 0;
+  set("revision", {});
+}
+
+bool Report::is_due() const {
+  const MonotonicTime now = kit::now_of(self_);
+  if (changed_ || written_ == MonotonicTime{} || now - written_ >= write_at_least_every)
+    return true;
+  if (revision_ == told_) return false;
+  const auto view = self_.view();
+  return view && !backups::is_idle_since(**view, told_);
+}
+
+void Report::write() {
+  if (under_way_ || !is_due()) return;
+  row_.set("at", Value::string(time_text(self_.wall())));
+  // An older release updates only "at", which shows that it has run the service.
+  if (find("catalogue") != nullptr) row_.set("catalogue_at", Value{*find("at")});
+  changed_ = false;
+  under_way_ = true;
+  ++submitted_;
+  written_ = kit::now_of(self_);
+  told_ = revision_;
+  self_.submit(0, record::single(record::put_action(collection_, self_.service(), row_)),
+               write_within);
+}
+
+std::uint64_t Report::insist() {
+  changed_ = true;
+  return submitted_ + 1;
+}
+
+void Report::on_written(const service::Submitted& written) {
+  under_way_ = false;
+  const bool done = written.outcome && !written.outcome->refused;
+  if (done) stored_ = submitted_;
+  if (done) return write();  // The row may have changed again in the meantime.
+  changed_ = true;
+  // The write's only precondition is that the service is still assigned to this node.
+  if (written.outcome && written.outcome->refused == Errc::precondition_failed) self_.quit();
+}
+
+}  // namespace mainstay::services

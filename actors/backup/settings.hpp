@@ -1,0 +1,56 @@
+// The parsed settings of the backup service and the drill service.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/backup/schedule.hpp"
+#include "runtime/backup/format/keys.hpp"
+#include "runtime/backup/places/place.hpp"
+#include "runtime/base/json.hpp"
+#include "runtime/base/limits.hpp"
+
+namespace mainstay::services {
+
+// Returns the repository's name for the rows in hub-backups and hub-drills. It includes the S3
+// endpoint, because buckets on two servers may have the same name.
+std::string name_of(const backup::PlaceOptions& place);
+
+struct BackupSettings {
+  backup::PlaceOptions place;
+  std::vector<backup::Recipient> recipients;
+  Schedule full, increment;
+  Millis log_every{};
+
+  // Errors: invalid_argument, with a message that names the setting and the expected value.
+  static Result<BackupSettings> parse(const json::Value& settings);
+};
+
+struct DrillSettings {
+  backup::PlaceOptions place;
+  std::vector<backup::SecretKey> keys;
+  Schedule at;
+
+  // Errors: invalid_argument for an invalid setting, or if the private key file cannot be read.
+  static Result<DrillSettings> parse(const json::Value& settings);
+};
+
+// The dependencies and limits of the backup and drill services that tests replace.
+struct Outside {
+  std::function<Result<std::unique_ptr<backup::Place>>(const backup::PlaceOptions&)> open_place =
+      backup::open_place;
+  bool threads = true;
+  bool lists_repository = true;  // Enables the periodic listing in lister.hpp.
+  // The disk space that a drill must leave free.
+  std::uint64_t left_free_bytes = 2048 * limits::mib;
+  // Once a restore would have to replay this many commits after the last backup, the service makes
+  // a differential backup.
+  std::uint64_t replayed_max = 1'000'000;
+  // The size limit for tracking the rows that have changed since the full backup. Each write takes
+  // about 170 bytes.
+  std::uint64_t tracked_bytes_max = 64 * limits::mib;
+};
+
+}  // namespace mainstay::services

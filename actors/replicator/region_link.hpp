@@ -1,0 +1,64 @@
+// The service `region`, which runs this region's end of the link to the other region. All decisions
+// are made in runtime/region, and this actor performs the HTTP calls and the commits. It does not
+// exit on errors, because a service that fails repeatedly is suspended for longer than the region's
+// lease lasts.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "actors/kit/service.hpp"
+#include "actors/replicator/remote.hpp"
+#include "runtime/region/link.hpp"
+
+namespace mainstay::services {
+
+struct PageFetched {
+  std::uint64_t ticket = 0;
+  std::shared_ptr<RemoteResult> result;
+};
+struct DutiesFetched {
+  std::shared_ptr<RemoteResult> result;
+};
+struct ArbiterAnswered {
+  bool was_read = false;
+  std::shared_ptr<RemoteResult> result;
+};
+
+class RegionLink {
+ public:
+  explicit RegionLink(service::Self& self);
+
+  static Result<void> check(const json::Value& settings);
+  caf::behavior make_behavior();
+
+ private:
+  void step();
+  Result<region::Work> decide();
+  void log_changes(const record::StateReader& view);
+  void fetch(const region::Fetch& wanted);
+  void fetch_duties(std::size_t endpoint);
+  void ask_arbiter(const region::ArbiterCall& wanted);
+  void on_page_fetched(const PageFetched& fetched);
+  void on_duties_fetched(const DutiesFetched& fetched);
+  void on_arbiter_answered(const ArbiterAnswered& answered);
+  void on_submitted(const service::Submitted& submitted);
+
+  service::Self& self_;
+  const RegionSettings settings_;
+  const std::string cluster_id_;
+  Remote peer_;
+  std::optional<Remote> arbiter_;
+  std::size_t arbiter_endpoint_ = 0;
+  region::Link link_;
+  std::size_t records_in_merge_ = 0;
+  // The last state that was logged, so that only changes are logged.
+  region::Report logged_;
+  std::optional<record::Revision> logged_take_over_;
+};
+
+}  // namespace mainstay::services
+
+MAINSTAY_OWN_MESSAGE(mainstay::services::PageFetched)
+MAINSTAY_OWN_MESSAGE(mainstay::services::DutiesFetched)
+MAINSTAY_OWN_MESSAGE(mainstay::services::ArbiterAnswered)

@@ -1,0 +1,1 @@
+mainstay_test(actor_replicator_test SOURCES remote_test.cpp DEPENDS mainstay_actors_replicator)
