@@ -5,8 +5,8 @@
 
 #include "actors/kit/deadline.hpp"
 #include "runtime/backup/archive/key_choice.hpp"
-#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -52,9 +52,9 @@ bool older_release_has_run(const Report& report) {
          (written == nullptr || checked == nullptr || *written != *checked);
 }
 
-Value catalogue_of(const backup::Remembered& remembered, const backup::PlaceOptions& place) {
+Value catalogue_of(const backup::Remembered& remembered, const backup::StorageOptions& storage) {
   Value catalogue = remembered.to_value();
-  catalogue.set("location", Value::string(name_of(place)));
+  catalogue.set("location", Value::string(name_of(storage)));
   return catalogue;
 }
 
@@ -76,8 +76,8 @@ Backup::Backup(service::Self& self, Outside outside)
       full_due_{settings_.full, {}},
       increment_due_{settings_.increment, {}},
       set_trouble_{set_wait_min, set_wait_max, self.random()},
-      report_{self, backups::states, name_of(settings_.place)},
-      lister_{self, outside_, settings_.place},
+      report_{self, backups::states, name_of(settings_.storage)},
+      lister_{self, outside_, settings_.storage},
       log_thread_{self, self.service() + "/log", outside_.threads},
       set_thread_{self, self.service() + "/set", outside_.threads} {
   // Keep the entire log until it is known which entries the repository lacks.
@@ -173,7 +173,7 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   // An older release keeps these fields even when it switches to another repository, so they may be
   // outdated.
   if (const Value* known = report_.find("catalogue");
-      known != nullptr && text_of(*known, "location") != name_of(settings_.place))
+      known != nullptr && text_of(*known, "location") != name_of(settings_.storage))
     for (const char* outdated : {"catalogue", "archived_entry"}) report_.set(outdated, {});
   // Older releases store only "entry", which may be later than the last entry in an archived file.
   const Value* catalogue = report_.find("catalogue");
@@ -182,7 +182,7 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   // An older release does not record which keys it has used for the log.
   if (older_release_has_run(report_)) {
     parts.remembered.needs_backup = true;
-    report_.set("catalogue", catalogue_of(parts.remembered, settings_.place));
+    report_.set("catalogue", catalogue_of(parts.remembered, settings_.storage));
   }
   return std::make_shared<backup::Guard>(std::move(parts));
 }
@@ -243,9 +243,9 @@ void Backup::accept_new_repository() {
 }
 
 Result<void> Backup::connect() {
-  TRY_ASSIGN(auto place, outside_.open_place(settings_.place));
+  TRY_ASSIGN(auto storage, outside_.open_storage(settings_.storage));
   backup::ArchiverParts parts;
-  parts.place = log_watch_.wrapper()(std::move(place));
+  parts.storage = log_watch_.wrapper()(std::move(storage));
   parts.node = &self_.store();
   parts.cluster = cluster_;
   parts.recipients = recipients_;
@@ -268,7 +268,7 @@ void Backup::look() {
   // A repository inside the data directory is rejected unless it is already in use. Older releases
   // accepted such a repository, and their backups must continue.
   const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
-  log_thread_.give([session = session_, is_in_use, url = settings_.place.url,
+  log_thread_.give([session = session_, is_in_use, url = settings_.storage.url,
                     data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
     const auto outside = backup::check_outside_data(url, data);
     auto seen = outside || is_in_use ? session->look() : Failure{outside.error()};
@@ -322,7 +322,7 @@ Result<void> Backup::check_other_services(const backup::ClaimsByService& claims)
         MUTANT(other_service_ignored))
       continue;
     guard_->distrust_log();
-    report_.set("catalogue", catalogue_of(guard_->remembered(), settings_.place));
+    report_.set("catalogue", catalogue_of(guard_->remembered(), settings_.storage));
     limit_promise(std::nullopt);
     return fail(Errc::conflict,
                 fmt::format("service {0} writes to the same repository with other recipients. Give "
@@ -336,7 +336,7 @@ Result<void> Backup::check_other_services(const backup::ClaimsByService& claims)
 void Backup::adopt(const backup::RepositorySession::State& state) {
   log_ = state.log;
   sets_from_ = state.sets_from;
-  report_.set("catalogue", catalogue_of(state.remembered, settings_.place));
+  report_.set("catalogue", catalogue_of(state.remembered, settings_.storage));
 }
 
 void Backup::end_session(const std::string& what, const Error& error) {
@@ -510,7 +510,7 @@ void Backup::watch_threads(MonotonicTime now) {
     hang_ = {fmt::format("the repository '{}' has not answered a request for more than {} s. Check "
                          "the storage server and the network. A network share may need to be "
                          "mounted again",
-                         name_of(settings_.place),
+                         name_of(settings_.storage),
                          (log_hangs ? log_call_max : set_call_max).count() / 1000),
              self_.wall(), Cause::repository_error};
     self_.log(LogLevel::warn, hang_.text);

@@ -21,7 +21,7 @@
 #include "actors/kit/service.hpp"
 #include "runtime/backup/archive/session.hpp"
 #include "runtime/backup/archive/sets.hpp"
-#include "runtime/backup/places/watched_place.hpp"
+#include "runtime/backup/storage/watched_storage.hpp"
 #include "runtime/cluster/backup_cause.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/pacing.hpp"

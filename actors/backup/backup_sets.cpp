@@ -172,13 +172,13 @@ void Backup::begin(Order order) {
                                         {"since", Value::string(time_text(order.began))}}));
   answer(order.operation, order.increment, "running", "");
   order_ = std::move(order);
-  set_thread_.give([set = std::move(set), node = &self_.store(), open = outside_.open_place,
-                    watched = set_watch_.wrapper(), at = settings_.place,
+  set_thread_.give([set = std::move(set), node = &self_.store(), open = outside_.open_storage,
+                    watched = set_watch_.wrapper(), at = settings_.storage,
                     done = AnswerTo<SetMade>{self_}] {
     const auto make = [&set, node, &open, &watched, &at]() -> Result<backup::MadeSet> {
-      TRY_ASSIGN(auto place, open(at));
+      TRY_ASSIGN(auto storage, open(at));
       TRY_ASSIGN(const auto lock, lock_beside(set.digest));
-      return backup::make_set(*watched(std::move(place)), *node, set);
+      return backup::make_set(*watched(std::move(storage)), *node, set);
     };
     done({make()});
   });

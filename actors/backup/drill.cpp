@@ -85,7 +85,7 @@ std::optional<record::Revision> saved_in(const std::string& repository, service:
 bool lacks_key(const DrillSettings& settings, service::Self& self) {
   const auto view = self.view();
   if (!view) return false;
-  const auto savers = savers_of(name_of(settings.place), **view, self.store().identity().cluster);
+  const auto savers = savers_of(name_of(settings.storage), **view, self.store().identity().cluster);
   return std::ranges::any_of(savers, [&settings](const auto& saver) {
     const Value* keys = saver.second.find("keys");
     return keys != nullptr &&
@@ -106,14 +106,14 @@ Value with_newest(const Value& result, const Value* history) {
   return Value::array(std::move(results));
 }
 
-Result<backup::Rehearsed> rehearse(const Outside& outside, const backup::PlaceOptions& at,
+Result<backup::Rehearsed> rehearse(const Outside& outside, const backup::StorageOptions& at,
                                    const backup::CallWatch::Wrap& watched,
                                    backup::Rehearsal::Parts parts, bool newest) {
   sys::let_others_to_the_disk_first();
   TRY_ASSIGN(const auto lock, lock_beside(parts.scratch));
-  TRY_ASSIGN(auto opened, outside.open_place(at));
-  const auto place = watched(std::move(opened));
-  parts.place = place.get();
+  TRY_ASSIGN(auto opened, outside.open_storage(at));
+  const auto storage = watched(std::move(opened));
+  parts.storage = storage.get();
   TRY_ASSIGN(backup::Rehearsal rehearsal, backup::Rehearsal::prepare(std::move(parts)));
   return newest ? rehearsal.newest() : rehearsal.any();
 }
@@ -127,7 +127,7 @@ Drill::Drill(service::Self& self, Outside outside)
       due_{settings_.at, {}},
       waits_{again_min, again_max, self.random()},
       started_{kit::now_of(self)},
-      report_{self, backups::drills, name_of(settings_.place)},
+      report_{self, backups::drills, name_of(settings_.storage)},
       thread_{self, self.service(), outside_.threads} {
   if (const Value* last = report_.find("last")) {
     if (const auto at = time_of(text_of(*last, "at"))) due_.done(*at);
@@ -159,7 +159,7 @@ void Drill::on_tick() {
     due_.done(now);
     again_ = {};
     result_ = Value::object({{"at", Value::string(time_text(now))}});
-    promised_ = saved_in(name_of(settings_.place), self_).value_or(0);
+    promised_ = saved_in(name_of(settings_.storage), self_).value_or(0);
     begin(Part::newest);
   }
   report_.set("next", Value::string(time_text(due_.next(now))));
@@ -177,7 +177,7 @@ void Drill::note_revision() {
 void Drill::watch_thread() {
   if (watch_.waiting(kit::now_of(self_)) < drill_call_max || hangs_) return;
   hangs_ = true;
-  result_.set("problem", Value::string("the repository '" + name_of(settings_.place) +
+  result_.set("problem", Value::string("the repository '" + name_of(settings_.storage) +
                                        "' has not answered a request for ten minutes"));
   end();
 }
@@ -189,7 +189,7 @@ bool Drill::is_due(WallTime now) {
   // definition a little later.
   if (kit::now_of(self_) < started_ + key_wait_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
-    if (const auto saved = saved_in(name_of(settings_.place), self_)) return *saved != 0;
+    if (const auto saved = saved_in(name_of(settings_.storage), self_)) return *saved != 0;
   // If a wrong clock dated the last drill in the future, run another drill. The old result would
   // otherwise appear recent until that date.
   if (const Value* last = report_.find("last"); last != nullptr && again_ == MonotonicTime{})
@@ -212,7 +212,7 @@ void Drill::begin(Part part) {
   parts.watcher.progress = [&stopping = thread_.stopping()](auto&&...) {
     if (stopping) throw std::runtime_error{"the service is stopping"};
   };
-  thread_.give([outside = outside_, at = settings_.place, watched = watch_.wrapper(),
+  thread_.give([outside = outside_, at = settings_.storage, watched = watch_.wrapper(),
                 parts = std::move(parts), part, done = AnswerTo<Drilled>{self_}] {
     done({rehearse(outside, at, watched, parts, part == Part::newest)});
   });
@@ -232,7 +232,8 @@ std::string Drill::doubt(const backup::Rehearsed& done) const {
 Drill::Staleness Drill::staleness(const backup::Rehearsed& newest) const {
   const auto view = self_.view();
   if (!view || part_ != Part::newest || MUTANT(stale_backup_passes_drill)) return {};
-  const auto savers = savers_of(name_of(settings_.place), **view, self_.store().identity().cluster);
+  const auto savers =
+      savers_of(name_of(settings_.storage), **view, self_.store().identity().cluster);
   if (savers.empty()) return {};
   const std::string reach =
       "the backup can be restored only up to " + time_text(backup::last_write_of(newest.counters));
@@ -315,13 +316,13 @@ void Drill::keep_evidence() {
   Value evidence = result_;
   evidence.set("service", Value::string(self_.service()));
   evidence.set("node", Value::number(self_.store().identity().node.value));
-  thread_.give([open = outside_.open_place, at = settings_.place, when = self_.wall(),
+  thread_.give([open = outside_.open_storage, at = settings_.storage, when = self_.wall(),
                 cluster = self_.store().identity().cluster, evidence = std::move(evidence),
                 &self = self_] {
     const auto sign = [&self](std::string_view text) { return self.sign(text); };
-    const auto place = open(at);
-    const auto kept = place ? backup::keep_evidence(**place, cluster, when, evidence, sign)
-                            : Result<std::string>{Failure{place.error()}};
+    const auto storage = open(at);
+    const auto kept = storage ? backup::keep_evidence(**storage, cluster, when, evidence, sign)
+                              : Result<std::string>{Failure{storage.error()}};
     if (!kept)
       log_warn(self.service(), "cannot save the drill report in the repository: {}",
                to_string(kept.error()));

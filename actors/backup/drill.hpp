@@ -10,8 +10,8 @@
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
 #include "actors/kit/service.hpp"
-#include "runtime/backup/places/watched_place.hpp"
 #include "runtime/backup/restore/rehearsal.hpp"
+#include "runtime/backup/storage/watched_storage.hpp"
 #include "runtime/integration/hub/pacing.hpp"
 
 namespace mainstay::services {

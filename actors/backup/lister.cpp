@@ -22,15 +22,15 @@ constexpr int list_share = 50;
 constexpr Millis listing_write_within{10'000};
 constexpr std::size_t listed_sets_max = 200;
 
-Result<backup::Archive> list_archive(backup::Place& place, ClusterId cluster,
+Result<backup::Archive> list_archive(backup::Storage& storage, ClusterId cluster,
                                      const std::atomic<bool>& stopping) {
-  TRY_ASSIGN(backup::SetListing sets, backup::list_sets_of(place, cluster));
+  TRY_ASSIGN(backup::SetListing sets, backup::list_sets_of(storage, cluster));
   backup::Archive archive{std::move(sets.sets), {}};
-  TRY(backup::add_catalogue(place, cluster, archive));
-  TRY_ASSIGN(const auto days, backup::list_log_days(place, cluster));
+  TRY(backup::add_catalogue(storage, cluster, archive));
+  TRY_ASSIGN(const auto days, backup::list_log_days(storage, cluster));
   for (const std::string& day : days) {
     if (stopping) return fail(Errc::busy, "the service is stopping");
-    TRY_ASSIGN(const auto segments, backup::list_segments(place, cluster, day));
+    TRY_ASSIGN(const auto segments, backup::list_segments(storage, cluster, day));
     archive.segments.insert(archive.segments.end(), segments.begin(), segments.end());
   }
   backup::sort(archive.segments);
@@ -41,9 +41,9 @@ Result<backup::Archive> list_archive(backup::Place& place, ClusterId cluster,
   return archive;
 }
 
-Result<Listing::Set> inspect_set(backup::Place& place, const backup::SetName& name) {
+Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName& name) {
   Listing::Set set{name.text(), time_text(name.taken_at), "", !name.full_entry, name.entry};
-  const auto check = backup::check_set(place, name, backup::Depth::sizes);
+  const auto check = backup::check_set(storage, name, backup::Depth::sizes);
   if (!check && check.error().code != Errc::unauthorized) return Failure{check.error()};
   set.damage = check ? check->damage : check.error().message;
   if (check && check->contents)
@@ -79,26 +79,26 @@ void add_windows(const std::vector<backup::LogPoint>& reached,
 
 }  // namespace
 
-Result<Listing> list_repository(backup::Place& place, ClusterId cluster, WallTime now,
+Result<Listing> list_repository(backup::Storage& storage, ClusterId cluster, WallTime now,
                                 const std::atomic<bool>& stopping) {
-  TRY_ASSIGN(const backup::Archive archive, list_archive(place, cluster, stopping));
+  TRY_ASSIGN(const backup::Archive archive, list_archive(storage, cluster, stopping));
   Listing listing;
   listing.at = time_text(now);
   listing.sets_total = archive.sets.size();
   for (const backup::SetName& name : archive.sets) {
     if (stopping) return fail(Errc::busy, "the service is stopping");
-    TRY_ASSIGN(listing.sets.emplace_back(), inspect_set(place, name));
+    TRY_ASSIGN(listing.sets.emplace_back(), inspect_set(storage, name));
   }
-  TRY_ASSIGN(const auto gaps, backup::find_gaps(place, archive));
+  TRY_ASSIGN(const auto gaps, backup::find_gaps(storage, archive));
   add_windows(backup::reach_of_sets(archive), gaps, listing);
   listing.sets.resize(std::min(listing.sets.size(), listed_sets_max));
   return listing;
 }
 
-Lister::Lister(service::Self& self, const Outside& outside, const backup::PlaceOptions& place)
+Lister::Lister(service::Self& self, const Outside& outside, const backup::StorageOptions& storage)
     : self_{self},
       outside_{outside},
-      place_{place},
+      storage_{storage},
       thread_{self, self.service() + "/list", outside.threads} {}
 
 void Lister::note_contents(std::string fingerprint) {
@@ -118,11 +118,11 @@ void Lister::on_tick() {
   if (!std::exchange(is_outdated_, false) && now < due_) return;
   is_listing_ = true;
   began_ = now;
-  thread_.give([open = outside_.open_place, at = place_, id = self_.store().identity().cluster,
+  thread_.give([open = outside_.open_storage, at = storage_, id = self_.store().identity().cluster,
                 time = self_.wall(), &stopping = thread_.stopping(),
                 done = AnswerTo<RepositoryListed>{self_}] {
-    const auto place = open(at);
-    done({place ? list_repository(**place, id, time, stopping) : Failure{place.error()}});
+    const auto storage = open(at);
+    done({storage ? list_repository(**storage, id, time, stopping) : Failure{storage.error()}});
   });
 }
 
@@ -137,7 +137,7 @@ void Lister::on_listed(const RepositoryListed& listed) {
   else
     listing_.problem = to_string(listed.listing.error());
   listing_.cluster = to_string(self_.store().identity().cluster);
-  listing_.repository = name_of(place_);
+  listing_.repository = name_of(storage_);
   is_unsaved_ = true;
 }
 

@@ -15,7 +15,7 @@ namespace mainstay::services {
 // Lists the cluster's backups and restorable time windows. No decryption key is needed. Errors: any
 // error of the backup storage, conflict if the repository holds two diverging histories, and busy
 // if `stopping` was set.
-Result<cluster::backups::Listing> list_repository(backup::Place& place, ClusterId cluster,
+Result<cluster::backups::Listing> list_repository(backup::Storage& storage, ClusterId cluster,
                                                   WallTime now, const std::atomic<bool>& stopping);
 
 struct RepositoryListed {
@@ -27,7 +27,7 @@ class Lister {
   static constexpr std::uint64_t ticket = 1;  // The ticket that identifies the Lister's writes.
 
   // The arguments must outlive the Lister.
-  Lister(service::Self& self, const Outside& outside, const backup::PlaceOptions& place);
+  Lister(service::Self& self, const Outside& outside, const backup::StorageOptions& storage);
 
   // Takes a summary of the backup service's own quick scan of the repository. A changed summary
   // triggers another listing.
@@ -39,7 +39,7 @@ class Lister {
  private:
   service::Self& self_;
   const Outside& outside_;
-  const backup::PlaceOptions& place_;
+  const backup::StorageOptions& storage_;
   cluster::backups::Listing listing_;
   std::string fingerprint_;  // Empty before the first scan.
   bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;

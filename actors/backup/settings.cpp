@@ -14,8 +14,8 @@ void take(DefinitionTable& in, const char* name, T& into, Result<T> read) {
     in.problem(name, read.error().message);
 }
 
-backup::PlaceOptions place_of(DefinitionTable& in) {
-  backup::PlaceOptions options;
+backup::StorageOptions storage_options_of(DefinitionTable& in) {
+  backup::StorageOptions options;
   options.url = in.text("repository", "", true);
   options.key_file = in.text("sftp_key", "");
   options.known_hosts = in.text("sftp_known_hosts", "");
@@ -28,8 +28,8 @@ backup::PlaceOptions place_of(DefinitionTable& in) {
   options.proxy = in.text("s3_proxy", "");
   // Retries are kept short, because the service reports a failure promptly and has its own retries.
   options.retry_for = Millis{5'000};
-  if (const auto place = backup::open_place(options); !place)
-    in.problem("repository", place.error().message);
+  if (const auto storage = backup::open_storage(options); !storage)
+    in.problem("repository", storage.error().message);
   return options;
 }
 
@@ -58,14 +58,14 @@ const char* differential_name(DefinitionTable& in) {
 
 }  // namespace
 
-std::string name_of(const backup::PlaceOptions& place) {
-  return place.endpoint.empty() ? place.url : place.url + " at " + place.endpoint;
+std::string name_of(const backup::StorageOptions& storage) {
+  return storage.endpoint.empty() ? storage.url : storage.url + " at " + storage.endpoint;
 }
 
 Result<BackupSettings> BackupSettings::parse(const json::Value& settings) {
   DefinitionTable in{"settings", settings};
   BackupSettings out;
-  out.place = place_of(in);
+  out.storage = storage_options_of(in);
   for (const std::string& one : in.texts("recipients"))
     take(in, "recipients", out.recipients.emplace_back(), backup::Recipient::parse(one));
   if (out.recipients.empty())
@@ -83,7 +83,7 @@ Result<BackupSettings> BackupSettings::parse(const json::Value& settings) {
 Result<DrillSettings> DrillSettings::parse(const json::Value& settings) {
   DefinitionTable in{"settings", settings};
   DrillSettings out;
-  out.place = place_of(in);
+  out.storage = storage_options_of(in);
   const std::string identity = in.text("identity", "", true);
   if (!identity.empty()) take(in, "identity", out.keys, backup::read_key_file(identity));
   take_schedule(in, "at", "04:00", zone_of(in), out.at);

@@ -8,7 +8,7 @@
 
 #include "actors/backup/schedule.hpp"
 #include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
 
@@ -16,10 +16,10 @@ namespace mainstay::services {
 
 // Returns the repository's name for the rows in hub-backups and hub-drills. It includes the S3
 // endpoint, because buckets on two servers may have the same name.
-std::string name_of(const backup::PlaceOptions& place);
+std::string name_of(const backup::StorageOptions& storage);
 
 struct BackupSettings {
-  backup::PlaceOptions place;
+  backup::StorageOptions storage;
   std::vector<backup::Recipient> recipients;
   Schedule full, increment;
   Millis log_every{};
@@ -29,7 +29,7 @@ struct BackupSettings {
 };
 
 struct DrillSettings {
-  backup::PlaceOptions place;
+  backup::StorageOptions storage;
   std::vector<backup::SecretKey> keys;
   Schedule at;
 
@@ -39,8 +39,8 @@ struct DrillSettings {
 
 // The dependencies and limits of the backup and drill services that tests replace.
 struct Outside {
-  std::function<Result<std::unique_ptr<backup::Place>>(const backup::PlaceOptions&)> open_place =
-      backup::open_place;
+  std::function<Result<std::unique_ptr<backup::Storage>>(const backup::StorageOptions&)>
+      open_storage = backup::open_storage;
   bool threads = true;
   bool lists_repository = true;  // Enables the periodic listing in lister.hpp.
   // The disk space that a drill must leave free.

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json.hpp"
 
@@ -17,8 +17,8 @@ namespace mainstay::backup {
 using Sign = std::function<Result<std::string>(std::string_view text)>;
 
 // Writes the report, and returns its file name in the repository. `sign` may be empty. Errors:
-// those of Place::put() and of `sign`.
-Result<std::string> keep_evidence(Place& place, ClusterId cluster, WallTime at,
+// those of Storage::put() and of `sign`.
+Result<std::string> keep_evidence(Storage& storage, ClusterId cluster, WallTime at,
                                   const json::Value& evidence, const Sign& sign);
 
 }  // namespace mainstay::backup

@@ -11,15 +11,15 @@ namespace mainstay::backup {
 
 namespace {
 
-Result<void> add_end_of_log(Place& place, ClusterSeen& seen) {
-  TRY_ASSIGN(auto head, read_head(place, seen.cluster));
+Result<void> add_end_of_log(Storage& storage, ClusterSeen& seen) {
+  TRY_ASSIGN(auto head, read_head(storage, seen.cluster));
   if (head) {
-    TRY_ASSIGN(seen.mark, read_mark(place, *head));
+    TRY_ASSIGN(seen.mark, read_mark(storage, *head));
   }
   if (!seen.mark) {
     // Older releases do not always write a receipt for the last log segment, so the segments
     // themselves are listed too.
-    TRY_ASSIGN(const auto newest, newest_segment(place, seen.cluster));
+    TRY_ASSIGN(const auto newest, newest_segment(storage, seen.cluster));
     if (newest && (!head || newest->end.entry > head->end.entry)) head = newest;
   }
   if (head) {
@@ -76,11 +76,11 @@ bool ClusterSeen::replaces(const ClusterSeen& other) const {
   return has_backup && succeeds(other) && !wrote_since_restore(other, ancestry);
 }
 
-Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
+Result<ClusterSeen> survey_cluster(Storage& storage, ClusterId cluster) {
   ClusterSeen seen;
   seen.cluster = cluster;
-  TRY_ASSIGN(const SetListing listing, list_sets_of(place, cluster));
-  TRY(add_end_of_log(place, seen));
+  TRY_ASSIGN(const SetListing listing, list_sets_of(storage, cluster));
+  TRY(add_end_of_log(storage, seen));
   seen.has_backup = !listing.sets.empty();
   for (const SetName& set : listing.sets) {
     seen.first_backup = set.taken_at;  // The list ends with the oldest backup.
@@ -88,23 +88,23 @@ Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
     if (set.entry > seen.end) seen.mark.reset();
     seen.end = std::max(seen.end, set.entry);
   }
-  TRY_ASSIGN(seen.ancestry, read_ancestors(place, cluster));
-  TRY_ASSIGN(seen.copies, read_copies(place, cluster));
-  TRY_ASSIGN(const auto retirement, read_retirement(place, cluster));
+  TRY_ASSIGN(seen.ancestry, read_ancestors(storage, cluster));
+  TRY_ASSIGN(seen.copies, read_copies(storage, cluster));
+  TRY_ASSIGN(const auto retirement, read_retirement(storage, cluster));
   seen.is_retired = retirement && seen.ends_by(*retirement);
   return seen;
 }
 
-Position archived_position(Place& place, ClusterId cluster) {
-  const ClusterSeen seen = survey_cluster(place, cluster).value_or(ClusterSeen{});
+Position archived_position(Storage& storage, ClusterId cluster) {
+  const ClusterSeen seen = survey_cluster(storage, cluster).value_or(ClusterSeen{});
   return {seen.end, seen.mark ? seen.mark->revision : 0};
 }
 
-Result<Clusters> survey_clusters(Place& place) {
-  TRY_ASSIGN(const auto ids, list_clusters(place));
+Result<Clusters> survey_clusters(Storage& storage) {
+  TRY_ASSIGN(const auto ids, list_clusters(storage));
   Clusters all;
   for (const ClusterId id : ids) {
-    auto seen = survey_cluster(place, id);
+    auto seen = survey_cluster(storage, id);
     if (!seen && seen.error().code != Errc::unauthorized) return Failure{seen.error()};
     if (seen) all.push_back(*std::move(seen));
   }
@@ -132,23 +132,23 @@ const ClusterSeen* find_successor_without_backup(const Clusters& all, const Clus
   return nullptr;
 }
 
-Result<std::vector<ClusterId>> find_rivals(Place& place, ClusterId own) {
-  TRY_ASSIGN(const auto ids, list_clusters(place));
+Result<std::vector<ClusterId>> find_rivals(Storage& storage, ClusterId own) {
+  TRY_ASSIGN(const auto ids, list_clusters(storage));
   std::vector<ClusterId> rivals;
   if (ids.size() < 2) return rivals;
-  TRY_ASSIGN(const Ancestry own_ancestry, read_ancestors(place, own));
+  TRY_ASSIGN(const Ancestry own_ancestry, read_ancestors(storage, own));
   const auto is_in_line = [own, &own_ancestry](ClusterId id) {
     return id == own || own_ancestry.inherited.contains(id);
   };
   Clusters family;
   for (const ClusterId id : ids) {
-    const auto ancestry = read_ancestors(place, id);
+    const auto ancestry = read_ancestors(storage, id);
     if (!ancestry && ancestry.error().code == Errc::unauthorized) continue;
     if (!ancestry) return Failure{ancestry.error()};
     if (!is_in_line(id) &&
         std::ranges::none_of(ancestry->inherited, is_in_line, &Positions::value_type::first))
       continue;
-    TRY_ASSIGN(ClusterSeen seen, survey_cluster(place, id));
+    TRY_ASSIGN(ClusterSeen seen, survey_cluster(storage, id));
     // A restored cluster replaces its ancestor only once it has made its first backup. Until then,
     // no rivals are reported.
     if (id == own && !seen.has_backup) return rivals;

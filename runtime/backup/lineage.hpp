@@ -5,8 +5,8 @@
 // ancestor has archived no user writes since the restore, and it has not recorded the restored
 // cluster as a copy that started while it was still running. Otherwise, an operator must choose.
 //
-// No private key is needed. All functions that take a Place (the backup storage) can fail with its
-// errors.
+// No private key is needed. All functions that take a Storage (the backup storage) can fail with
+// its errors.
 #pragma once
 
 #include <optional>
@@ -38,11 +38,11 @@ struct ClusterSeen {
 };
 using Clusters = std::vector<ClusterSeen>;
 
-Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster);
+Result<ClusterSeen> survey_cluster(Storage& storage, ClusterId cluster);
 // Returns the current end of the cluster's archive, or zero if it cannot be read.
-Position archived_position(Place& place, ClusterId cluster);
+Position archived_position(Storage& storage, ClusterId cluster);
 // Surveys all clusters in the repository, except those whose folder this user may not read.
-Result<Clusters> survey_clusters(Place& place);
+Result<Clusters> survey_clusters(Storage& storage);
 
 // Returns true if the cluster is neither retired nor replaced.
 bool is_current(const Clusters& all, const ClusterSeen& one);
@@ -52,6 +52,6 @@ const ClusterSeen* find_default(const Clusters& all);
 // Returns a successor of `own` that has archived writes but has no complete backup, or null.
 const ClusterSeen* find_successor_without_backup(const Clusters& all, const ClusterSeen& own);
 // Returns the other current clusters that share a part of their history with `own`.
-Result<std::vector<ClusterId>> find_rivals(Place& place, ClusterId own);
+Result<std::vector<ClusterId>> find_rivals(Storage& storage, ClusterId own);
 
 }  // namespace mainstay::backup

@@ -15,19 +15,19 @@ void sort_newest_first(std::vector<SetName>& sets) {
 
 }  // namespace
 
-Result<bool> is_finished(Place& place, const SetName& name) {
-  TRY_ASSIGN(const auto files, place.list(name.folder()));
+Result<bool> is_finished(Storage& storage, const SetName& name) {
+  TRY_ASSIGN(const auto files, storage.list(name.folder()));
   return std::any_of(files.begin(), files.end(),
-                     [](const PlacedFile& file) { return file.name == manifest_file; });
+                     [](const StorageEntry& file) { return file.name == manifest_file; });
 }
 
-Result<SetListing> list_sets_of(Place& place, ClusterId cluster) {
+Result<SetListing> list_sets_of(Storage& storage, ClusterId cluster) {
   std::vector<SetName> all;
-  TRY_ASSIGN(const auto folders, place.list(to_string(cluster)));
-  for (const PlacedFile& folder : folders) {
+  TRY_ASSIGN(const auto folders, storage.list(to_string(cluster)));
+  for (const StorageEntry& folder : folders) {
     const auto name = SetName::parse(cluster, folder.name);
     if (!name) continue;
-    const auto finished = is_finished(place, *name);
+    const auto finished = is_finished(storage, *name);
     if (!finished && finished.error().code != Errc::unauthorized) return Failure{finished.error()};
     if (finished.value_or(true)) all.push_back(*name);
   }
@@ -43,19 +43,19 @@ Result<SetListing> list_sets_of(Place& place, ClusterId cluster) {
   return listing;
 }
 
-Result<std::vector<ClusterId>> list_clusters(Place& place) {
-  TRY_ASSIGN(const auto folders, place.list(""));
+Result<std::vector<ClusterId>> list_clusters(Storage& storage) {
+  TRY_ASSIGN(const auto folders, storage.list(""));
   std::vector<ClusterId> clusters;
-  for (const PlacedFile& folder : folders)
+  for (const StorageEntry& folder : folders)
     if (const auto words = words_of_hex(folder.name)) clusters.push_back(ClusterId{*words});
   return clusters;
 }
 
-Result<std::vector<SetName>> list_sets(Place& place, std::vector<ClusterId>* closed) {
+Result<std::vector<SetName>> list_sets(Storage& storage, std::vector<ClusterId>* closed) {
   std::vector<SetName> sets;
-  TRY_ASSIGN(const auto clusters, list_clusters(place));
+  TRY_ASSIGN(const auto clusters, list_clusters(storage));
   for (const ClusterId cluster : clusters) {
-    const auto listing = list_sets_of(place, cluster);
+    const auto listing = list_sets_of(storage, cluster);
     if (listing)
       sets.insert(sets.end(), listing->sets.begin(), listing->sets.end());
     else if (closed != nullptr && listing.error().code == Errc::unauthorized)

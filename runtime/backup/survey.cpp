@@ -13,14 +13,14 @@ using consensus::Index;
 
 namespace {
 
-const PlacedFile* file_named(const std::vector<PlacedFile>& files, std::string_view name) {
+const StorageEntry* file_named(const std::vector<StorageEntry>& files, std::string_view name) {
   const auto found = std::find_if(files.begin(), files.end(),
-                                  [name](const PlacedFile& file) { return file.name == name; });
+                                  [name](const StorageEntry& file) { return file.name == name; });
   return found == files.end() ? nullptr : &*found;
 }
 
-Result<bool> has_checksum(Place& place, const std::string& path, const FileEntry& expected) {
-  const auto content = place.get(path, std::max<std::size_t>(expected.bytes, limits::mib));
+Result<bool> has_checksum(Storage& storage, const std::string& path, const FileEntry& expected) {
+  const auto content = storage.get(path, std::max<std::size_t>(expected.bytes, limits::mib));
   if (content) return FileEntry::of(*content) == expected;
   const Errc code = content.error().code;
   if (code == Errc::not_found || code == Errc::too_large || code == Errc::io_error) return false;
@@ -29,49 +29,49 @@ Result<bool> has_checksum(Place& place, const std::string& path, const FileEntry
 
 // Checks a backup that has no catalogue file. Only the file names can be checked then, because the
 // row files are numbered without gaps.
-std::string damage_by_names(const SetName& set, const std::vector<PlacedFile>& files) {
-  const auto count = std::count_if(files.begin(), files.end(), [](const PlacedFile& file) {
+std::string damage_by_names(const SetName& set, const std::vector<StorageEntry>& files) {
+  const auto count = std::count_if(files.begin(), files.end(), [](const StorageEntry& file) {
     return file.name.starts_with("rows-") && file.name.ends_with(".age");
   });
   std::vector<std::string> names{std::string{manifest_file}, rows_file_name(0)};
   for (std::size_t i = 1; i < static_cast<std::size_t>(count); ++i)
     names.push_back(rows_file_name(i));
   for (const std::string& name : names)
-    if (const PlacedFile* file = file_named(files, name); file == nullptr || file->bytes == 0)
+    if (const StorageEntry* file = file_named(files, name); file == nullptr || file->bytes == 0)
       return "'" + set.folder() + "/" + name + "' is missing or empty";
   return {};
 }
 
-Result<std::string> damage_by_contents(Place& place, const SetName& set,
+Result<std::string> damage_by_contents(Storage& storage, const SetName& set,
                                        const SetContents& contents,
-                                       const std::vector<PlacedFile>& files, Depth depth) {
+                                       const std::vector<StorageEntry>& files, Depth depth) {
   for (const auto& [name, expected] : contents.files) {
     const std::string path = set.folder() + "/" + name;
-    const PlacedFile* file = file_named(files, name);
+    const StorageEntry* file = file_named(files, name);
     if (file == nullptr) return "'" + path + "' is missing";
     if (file->bytes != expected.bytes) return "'" + path + "' has the wrong size";
     if (depth == Depth::sizes) continue;
-    TRY_ASSIGN(const bool matches, has_checksum(place, path, expected));
+    TRY_ASSIGN(const bool matches, has_checksum(storage, path, expected));
     if (!matches) return "'" + path + "' has the wrong checksum";
   }
   return std::string{};
 }
 
-Result<SetCheck> check_own_files(Place& place, const SetName& set, Depth depth) {
+Result<SetCheck> check_own_files(Storage& storage, const SetName& set, Depth depth) {
   SetCheck check;
-  auto contents = read_contents(place, set);
+  auto contents = read_contents(storage, set);
   if (!contents && contents.error().code != Errc::corrupt) return Failure{contents.error()};
   if (!contents) {
     check.damage = contents.error().message;
     return check;
   }
   check.contents = *std::move(contents);
-  TRY_ASSIGN(const auto files, place.list(set.folder()));
+  TRY_ASSIGN(const auto files, storage.list(set.folder()));
   if (!check.contents) {
     check.damage = damage_by_names(set, files);
     return check;
   }
-  TRY_ASSIGN(check.damage, damage_by_contents(place, set, *check.contents, files, depth));
+  TRY_ASSIGN(check.damage, damage_by_contents(storage, set, *check.contents, files, depth));
   check.is_proven = check.damage.empty();
   return check;
 }
@@ -79,13 +79,13 @@ Result<SetCheck> check_own_files(Place& place, const SetName& set, Depth depth) 
 // Returns the gap between a backup and the start of the archived log, if there is one. Pruning
 // always leaves a log that begins at a backup. If the log instead begins some time after a running
 // cluster's backup, its first files have been lost.
-Result<std::optional<Hole>> gap_before_log(Place& place, const Archive& archive) {
+Result<std::optional<Hole>> gap_before_log(Storage& storage, const Archive& archive) {
   const SegmentName& first = archive.segments.front();
   const SetName* before = nullptr;
   for (const SetName& set : archive.sets) {
     if (set.entry + 1 >= first.first && set.entry <= first.end.entry) return std::optional<Hole>{};
     if (set.entry + 1 >= first.first || (before != nullptr && before->entry > set.entry)) continue;
-    const auto contents = read_contents(place, set);
+    const auto contents = read_contents(storage, set);
     if (!contents && contents.error().code == Errc::unavailable) return Failure{contents.error()};
     if (!contents || !*contents || !(*contents)->is_rescue) before = &set;
   }
@@ -95,55 +95,55 @@ Result<std::optional<Hole>> gap_before_log(Place& place, const Archive& archive)
 
 }  // namespace
 
-Result<SetCheck> check_set(Place& place, const SetName& set, Depth depth) {
-  TRY_ASSIGN(SetCheck check, check_own_files(place, set, depth));
+Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth) {
+  TRY_ASSIGN(SetCheck check, check_own_files(storage, set, depth));
   if (!check.is_proven || !check.contents || !check.contents->full) return check;
-  TRY_ASSIGN(SetCheck full, check_own_files(place, *check.contents->full, depth));
+  TRY_ASSIGN(SetCheck full, check_own_files(storage, *check.contents->full, depth));
   check.damage = std::move(full.damage);
   check.is_proven = full.is_proven;
   return check;
 }
 
-Result<bool> is_proven(Place& place, const SegmentName& segment) {
-  TRY_ASSIGN(const auto expected, read_receipt(place, segment));
+Result<bool> is_proven(Storage& storage, const SegmentName& segment) {
+  TRY_ASSIGN(const auto expected, read_receipt(storage, segment));
   if (!expected) return false;
-  return has_checksum(place, segment.path(), *expected);
+  return has_checksum(storage, segment.path(), *expected);
 }
 
-Result<void> confirm_stored(Place& place, const SegmentName& segment, const FileEntry& file) {
-  const auto is_whole = place.has_size(segment.path(), file.bytes);
+Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const FileEntry& file) {
+  const auto is_whole = storage.has_size(segment.path(), file.bytes);
   if (is_whole && *is_whole) return {};
   if (!is_whole && is_whole.error().code != Errc::not_found) return Failure{is_whole.error()};
   // A file with the wrong size is removed, because the next session would consider it archived. If
   // that fails, a receipt with the right size exposes the damage.
-  if (is_whole && !place.remove(segment.path())) TRY(write_receipt(place, segment, file));
-  return fail(Errc::corrupt, "'" + place.text() + "' accepted the file '" + segment.path() +
+  if (is_whole && !storage.remove(segment.path())) TRY(write_receipt(storage, segment, file));
+  return fail(Errc::corrupt, "'" + storage.text() + "' accepted the file '" + segment.path() +
                                  "', but the file " +
                                  (is_whole ? "has the wrong size" : "is missing") +
                                  ". Check the storage server and any proxy in front of it");
 }
 
-Result<void> add_catalogue(Place& place, ClusterId cluster, Archive& archive) {
-  TRY_ASSIGN(archive.fork, read_fork(place, cluster));
-  TRY_ASSIGN(const auto head, read_head(place, cluster));
+Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive) {
+  TRY_ASSIGN(archive.fork, read_fork(storage, cluster));
+  TRY_ASSIGN(const auto head, read_head(storage, cluster));
   if (head && !MUTANT(head_ignored)) archive.lost.push_back(*head);
   return {};
 }
 
-Result<Archive> read_archive(Place& place, ClusterId cluster, std::vector<SetName> sets) {
+Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets) {
   Archive archive{std::move(sets), {}};
   // The catalogue is read before the segments are listed. A running service keeps adding to the
   // log, so the catalogue could otherwise name a segment that the listing lacks.
-  TRY(add_catalogue(place, cluster, archive));
-  TRY_ASSIGN(archive.segments, list_segments(place, cluster));
+  TRY(add_catalogue(storage, cluster, archive));
+  TRY_ASSIGN(archive.segments, list_segments(storage, cluster));
   sort(archive.segments);
   return archive;
 }
 
-Result<std::vector<Hole>> find_gaps(Place& place, const Archive& archive) {
+Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive) {
   std::vector<Hole> gaps;
   if (!archive.segments.empty()) {
-    TRY_ASSIGN(const auto gap, gap_before_log(place, archive));
+    TRY_ASSIGN(const auto gap, gap_before_log(storage, archive));
     if (gap) gaps.push_back(*gap);
   }
   const std::vector<Stretch> stretches = stretches_of(archive.segments);
@@ -159,14 +159,14 @@ Result<std::vector<Hole>> find_gaps(Place& place, const Archive& archive) {
   return gaps;
 }
 
-Result<Base> find_base(Place& place, std::vector<SetName> sets,
+Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients) {
   std::sort(sets.begin(), sets.end(), [](const SetName& a, const SetName& b) {
     return std::tie(a.entry, a.taken_at) > std::tie(b.entry, b.taken_at);
   });
   Base base;
   for (const SetName& set : sets) {
-    const auto check = check_set(place, set, Depth::sizes);
+    const auto check = check_set(storage, set, Depth::sizes);
     if (!check && check.error().code == Errc::unauthorized) continue;  // Another user made it.
     if (!check) return Failure{check.error()};
     if (!check->contents || check->contents->is_rescue) continue;
@@ -179,13 +179,13 @@ Result<Base> find_base(Place& place, std::vector<SetName> sets,
   return base;
 }
 
-Result<std::vector<SegmentName>> list_log_since(Place& place, ClusterId cluster,
+Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId cluster,
                                                 const std::optional<SetName>& base, Index head,
                                                 SegmentSizes& sizes) {
-  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(place, cluster));
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   std::vector<SegmentName> segments;
   for (auto day = days.rbegin(); day != days.rend(); ++day) {
-    TRY_ASSIGN(const auto more, list_segments(place, cluster, *day, &sizes));
+    TRY_ASSIGN(const auto more, list_segments(storage, cluster, *day, &sizes));
     segments.insert(segments.end(), more.begin(), more.end());
     sort(segments);
     const std::vector<Stretch> stretches = stretches_of(segments);
@@ -195,7 +195,8 @@ Result<std::vector<SegmentName>> list_log_since(Place& place, ClusterId cluster,
   return segments;
 }
 
-Result<std::string> SizeCheck::find_damage(Place& place, const std::vector<SegmentName>& segments,
+Result<std::string> SizeCheck::find_damage(Storage& storage,
+                                           const std::vector<SegmentName>& segments,
                                            const SegmentSizes& listed, Index after) {
   constexpr std::uint64_t age_file_bytes_min = 200;
   int receipts_left = 32;  // The other receipts are read in later calls.
@@ -205,7 +206,7 @@ Result<std::string> SizeCheck::find_damage(Place& place, const std::vector<Segme
     const std::string name = segment->text();
     const std::uint64_t bytes = listed.at(name);
     if (!known_.contains(name) && receipts_left-- > 0) {
-      TRY_ASSIGN(const auto receipt, read_receipt(place, *segment));
+      TRY_ASSIGN(const auto receipt, read_receipt(storage, *segment));
       known_[name] = receipt ? receipt->bytes : bytes;
     }
     const auto known = known_.find(name);
@@ -220,17 +221,17 @@ Result<WallTime> restorable_until(const Archive& archive) {
   return plan.end.at;
 }
 
-Result<WallTime> current_until(Place& place, const Archive& archive,
+Result<WallTime> current_until(Storage& storage, const Archive& archive,
                                const std::vector<SecretKey>& keys) {
   TRY_ASSIGN(const Plan plan, make_plan(archive, {}));
-  if (!ends_with_rescue(place, plan)) return plan.end.at;
-  TRY_ASSIGN(const SetReader set, SetReader::open(place, plan.set, keys));
+  if (!ends_with_rescue(storage, plan)) return plan.end.at;
+  TRY_ASSIGN(const SetReader set, SetReader::open(storage, plan.set, keys));
   return std::min(plan.end.at, last_write_of(set.manifest().counters));
 }
 
-bool ends_with_rescue(Place& place, const Plan& plan) {
+bool ends_with_rescue(Storage& storage, const Plan& plan) {
   if (!plan.segments.empty() || MUTANT(rescue_counts_as_fresh)) return false;
-  const auto contents = read_contents(place, plan.set);
+  const auto contents = read_contents(storage, plan.set);
   return contents && *contents && (*contents)->is_rescue;
 }
 

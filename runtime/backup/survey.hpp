@@ -1,7 +1,7 @@
 // Determines what a backup repository can restore, without a private key. It reads the file
 // listings and the unencrypted catalogue, and leaves the decisions to the restore planner
 // (rebuild_plan.hpp). The backup service and the commands verify, prune and restore all use it. All
-// functions can fail with the errors of Place, the backup storage.
+// functions can fail with the errors of Storage, the backup storage.
 //
 // A "set" is one backup. A "segment" is one file of the archived log, and its "receipt" is the
 // catalogue file with its size and checksum. A "rescue" is a backup made from a stopped node's
@@ -28,24 +28,24 @@ struct SetCheck {
   // True if all files, including those of its full backup, were found to match the catalogue.
   bool is_proven = false;
 };
-Result<SetCheck> check_set(Place& place, const SetName& set, Depth depth);
+Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth);
 
 // Returns true if the segment has a receipt and matches it. This reads the whole file.
-Result<bool> is_proven(Place& place, const SegmentName& segment);
+Result<bool> is_proven(Storage& storage, const SegmentName& segment);
 
 // Checks that a segment that was just uploaded exists with the right size. Additional error:
 // corrupt.
-Result<void> confirm_stored(Place& place, const SegmentName& segment, const FileEntry& file);
+Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const FileEntry& file);
 
 // --- One cluster ---
 
 // Adds the catalogue's information to `archive`, which is any recorded fork and the last segment
 // that has a receipt.
-Result<void> add_catalogue(Place& place, ClusterId cluster, Archive& archive);
+Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive);
 // Returns an Archive with the given backups, all log segments and the catalogue's information.
-Result<Archive> read_archive(Place& place, ClusterId cluster, std::vector<SetName> sets);
+Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets);
 // Returns the gaps that interrupt the archived log after any of the backups, in order.
-Result<std::vector<Hole>> find_gaps(Place& place, const Archive& archive);
+Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive);
 
 // The backup that a restore would start from, according to the backup service.
 struct Base {
@@ -56,11 +56,11 @@ struct Base {
 };
 // A backup is usable if it is complete and is encrypted for exactly the public keys in
 // `recipients`.
-Result<Base> find_base(Place& place, std::vector<SetName> sets,
+Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients);
 // Lists the segments from the backup `base` to the entry `head`, or to the end of the log if that
 // is later. The folders of earlier days are not read.
-Result<std::vector<SegmentName>> list_log_since(Place& place, ClusterId cluster,
+Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId cluster,
                                                 const std::optional<SetName>& base,
                                                 consensus::Index head, SegmentSizes& sizes);
 
@@ -73,7 +73,7 @@ class SizeCheck {
   // Returns a description of a segment after the entry `after` that has the wrong size, or "" if
   // there is none. The expected size comes from note_written(), or else from the receipt, or else
   // from the first listing.
-  Result<std::string> find_damage(Place& place, const std::vector<SegmentName>& segments,
+  Result<std::string> find_damage(Storage& storage, const std::vector<SegmentName>& segments,
                                   const SegmentSizes& listed, consensus::Index after);
 
  private:
@@ -84,9 +84,9 @@ class SizeCheck {
 Result<WallTime> restorable_until(const Archive& archive);
 // Like restorable_until(), but a rescue counts only up to its last write, because its node may have
 // stopped long before the rescue was made. `keys` is needed only in that case.
-Result<WallTime> current_until(Place& place, const Archive& archive,
+Result<WallTime> current_until(Storage& storage, const Archive& archive,
                                const std::vector<SecretKey>& keys);
 // Returns true if the plan restores a rescue without any log after it.
-bool ends_with_rescue(Place& place, const Plan& plan);
+bool ends_with_rescue(Storage& storage, const Plan& plan);
 
 }  // namespace mainstay::backup

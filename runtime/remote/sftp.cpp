@@ -156,13 +156,13 @@ struct Sftp::KnownHosts {
   std::unique_ptr<sys::MemoryFile> selected;
 };
 
-Sftp::Sftp(SftpPlace place)
-    : place_{std::move(place)},
+Sftp::Sftp(SftpOptions options)
+    : options_{std::move(options)},
       handle_{std::make_unique<CurlHandle>()},
       known_hosts_{std::make_unique<KnownHosts>()} {
-  const std::size_t slash = place_.url.find('/', 7);
-  base_ = place_.url.substr(0, slash);
-  root_ = place_.url.substr(slash);
+  const std::size_t slash = options_.url.find('/', 7);
+  base_ = options_.url.substr(0, slash);
+  root_ = options_.url.substr(slash);
   while (root_.size() > 1 && root_.ends_with('/')) root_.pop_back();
 }
 
@@ -173,8 +173,8 @@ std::string Sftp::url_of(const std::string& path) const {
 }
 
 std::string Sftp::known_hosts_file() {
-  auto text = sys::read_text_file(place_.known_hosts, key_file_bytes_max);
-  if (!text) return place_.known_hosts;
+  auto text = sys::read_text_file(options_.known_hosts, key_file_bytes_max);
+  if (!text) return options_.known_hosts;
   KnownHosts& known = *known_hosts_;
   if (!known.selected || known.text != *text) {
     known.text = *std::move(text);
@@ -182,7 +182,7 @@ std::string Sftp::known_hosts_file() {
     auto selected = sys::MemoryFile::create(known.keys.lines);
     if (!selected) {
       known.selected.reset();
-      return place_.known_hosts;
+      return options_.known_hosts;
     }
     known.selected = *std::move(selected);
   }
@@ -190,18 +190,18 @@ std::string Sftp::known_hosts_file() {
 }
 
 std::string Sftp::login_advice() const {
-  const auto key = sys::read_file(place_.key_file, key_file_bytes_max);
+  const auto key = sys::read_file(options_.key_file, key_file_bytes_max);
   if (!key) return "Check the private key file: " + key.error().message;
   const std::string problem = private_key_problem(*key);
-  if (!problem.empty()) return "Check '" + place_.key_file + "'. " + problem;
-  return "Check the user name, and add the public key of '" + place_.key_file +
+  if (!problem.empty()) return "Check '" + options_.key_file + "'. " + problem;
+  return "Check the user name, and add the public key of '" + options_.key_file +
          "' to the user's authorized_keys on the server";
 }
 
 std::string Sftp::host_key_advice() const {
-  const auto text = sys::read_file(place_.known_hosts, key_file_bytes_max);
+  const auto text = sys::read_file(options_.known_hosts, key_file_bytes_max);
   if (!text) return "Check the known hosts file: " + text.error().message;
-  const std::string file = "'" + place_.known_hosts + "'";
+  const std::string file = "'" + options_.known_hosts + "'";
   const std::string scan =
       "Add the output of `ssh-keyscan -t ed25519 -p PORT HOST` to it, where PORT and HOST are "
       "those of the SFTP server";
@@ -218,9 +218,9 @@ std::string Sftp::host_key_advice() const {
 Result<void> Sftp::perform(const std::string& what, std::size_t bytes_max) {
   CurlHandle& h = *handle_;
   h.set(CURLOPT_PROTOCOLS_STR, "sftp");
-  h.limit(place_.call_timeout, place_.more_for_a_mib, bytes_max);
+  h.limit(options_.call_timeout, options_.more_for_a_mib, bytes_max);
   h.set(CURLOPT_SSH_AUTH_TYPES, static_cast<long>(CURLSSH_AUTH_PUBLICKEY));
-  h.set(CURLOPT_SSH_PRIVATE_KEYFILE, place_.key_file.c_str());
+  h.set(CURLOPT_SSH_PRIVATE_KEYFILE, options_.key_file.c_str());
   h.set(CURLOPT_SSH_KNOWNHOSTS, known_hosts_file().c_str());
   const CurlHandle::Done done = handle_->perform();
   if (done.code == CURLE_OK) return {};

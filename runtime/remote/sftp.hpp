@@ -22,7 +22,7 @@ namespace mainstay::remote {
 
 class CurlHandle;
 
-struct SftpPlace {
+struct SftpOptions {
   // For example "sftp://user@host:port/dir". A path such as "/~/dir" is relative to the user's
   // home.
   std::string url;
@@ -53,7 +53,7 @@ std::vector<SftpFile> files_of(std::string_view lines, std::string_view names);
 class Sftp {
  public:
   // REQUIRES: check_sftp_url() accepts the URL.
-  explicit Sftp(SftpPlace place);
+  explicit Sftp(SftpOptions options);
   ~Sftp();
 
   // Returns "sftp://user@host:port".
@@ -117,7 +117,7 @@ class Sftp {
   // Returns true if several uploads of this file in a row have stopped at the same size.
   bool is_out_of_space(const std::string& path, const std::string& part);
 
-  const SftpPlace place_;
+  const SftpOptions options_;
   std::string base_;  // The URL without the directory.
   std::string root_;  // The path of the directory, as used in commands.
   std::unique_ptr<CurlHandle> handle_;

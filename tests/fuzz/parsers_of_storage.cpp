@@ -24,12 +24,12 @@ namespace mainstay::fuzz {
 namespace {
 
 // A repository in which every file has the same content.
-struct OneFile final : backup::Place {
+struct OneFile final : backup::Storage {
   explicit OneFile(std::string bytes = {}) : content{std::move(bytes)} {}
   std::string text() const override { return "memory"; }
   Result<void> make() override { return {}; }
-  Result<std::vector<backup::PlacedFile>> list(const std::string&) override {
-    return std::vector<backup::PlacedFile>{{"claim-s-0000000000000001.json"}, {content}};
+  Result<std::vector<backup::StorageEntry>> list(const std::string&) override {
+    return std::vector<backup::StorageEntry>{{"claim-s-0000000000000001.json"}, {content}};
   }
   Result<std::string> get(const std::string&, std::size_t) override { return content; }
   Result<void> put(const std::string&, std::string_view bytes) override {
@@ -59,8 +59,8 @@ Result<std::string> decrypted(const std::string& file) {
 }
 
 bool feed_rows(const std::string& content) {
-  OneFile place{encrypted(content)};
-  backup::RowFiles rows{place, "", {backup::FileEntry::of(place.content)}, {backup_key}, false};
+  OneFile storage{encrypted(content)};
+  backup::RowFiles rows{storage, "", {backup::FileEntry::of(storage.content)}, {backup_key}, false};
   while (rows.advance()) {
     const auto& row = rows.row();
     if (!row) return true;
@@ -71,8 +71,8 @@ bool feed_rows(const std::string& content) {
 }
 
 bool feed_segment(const std::string& content) {
-  OneFile place{encrypted(content)};
-  return backup::read_segment(place, segment_name, {backup_key}).has_value();
+  OneFile storage{encrypted(content)};
+  return backup::read_segment(storage, segment_name, {backup_key}).has_value();
 }
 
 bool feed_digest(const std::string& content) {
@@ -98,15 +98,15 @@ std::string digest_sample(const backup::SetName& set) {
 }
 
 bool feed_catalogue(const std::string& content) {
-  OneFile place{content};
-  std::ignore = backup::read_contents(place, {});
-  std::ignore = backup::read_other_claims(place, some_cluster, "other");
-  std::ignore = backup::read_ancestors(place, some_cluster);
-  std::ignore = backup::read_copies(place, some_cluster);
-  std::ignore = backup::read_fork(place, some_cluster);
-  std::ignore = backup::read_retirement(place, some_cluster);
-  std::ignore = backup::read_receipt(place, segment_name);
-  std::ignore = backup::read_mark(place, segment_name);
+  OneFile storage{content};
+  std::ignore = backup::read_contents(storage, {});
+  std::ignore = backup::read_other_claims(storage, some_cluster, "other");
+  std::ignore = backup::read_ancestors(storage, some_cluster);
+  std::ignore = backup::read_copies(storage, some_cluster);
+  std::ignore = backup::read_fork(storage, some_cluster);
+  std::ignore = backup::read_retirement(storage, some_cluster);
+  std::ignore = backup::read_receipt(storage, segment_name);
+  std::ignore = backup::read_mark(storage, segment_name);
   const auto document = json::parse(content);
   if (document) backup::restore_plan_in(*document);
   return document || backup::SetName::parse(some_cluster, content) ||
@@ -114,17 +114,18 @@ bool feed_catalogue(const std::string& content) {
 }
 
 Samples catalogue_samples(const backup::SetName& set) {
-  OneFile place;
+  OneFile storage;
   const auto file = backup::FileEntry::of("a");
   backup::RestorePlan plan;
   plan.new_cluster = some_cluster;
   plan.nodes = {1};
-  place.written = {set.text(), segment_name.text(), json::to_text(to_json(plan))};
-  ASSERT(backup::write_contents(place, set, {{"age1"}, true, set, {{"rows-0001.age", file}}}) &&
-         backup::write_claim(place, some_cluster, "s", {1, "w", {"age1"}, 2}) &&
-         backup::write_ancestors(place, some_cluster, {{some_cluster}, {{some_cluster, {1, 2}}}}) &&
-         backup::write_receipt(place, segment_name, file, backup::Mark{1, "c", 2}));
-  return place.written;
+  storage.written = {set.text(), segment_name.text(), json::to_text(to_json(plan))};
+  ASSERT(
+      backup::write_contents(storage, set, {{"age1"}, true, set, {{"rows-0001.age", file}}}) &&
+      backup::write_claim(storage, some_cluster, "s", {1, "w", {"age1"}, 2}) &&
+      backup::write_ancestors(storage, some_cluster, {{some_cluster}, {{some_cluster, {1, 2}}}}) &&
+      backup::write_receipt(storage, segment_name, file, backup::Mark{1, "c", 2}));
+  return storage.written;
 }
 
 bool feed_store_file(const std::string& bytes) {

@@ -24,12 +24,12 @@ std::unique_ptr<Folder> take_folder(Settings& settings,
     return (std::filesystem::path{context.directory} / settings.required_text(name)).string();
   };
   if (settings.has("url")) {
-    remote::SftpPlace place{settings.required_text("url"), file("key_file"), file("known_hosts"),
-                            context.call_timeout};
+    remote::SftpOptions options{settings.required_text("url"), file("key_file"),
+                                file("known_hosts"), context.call_timeout};
     if (settings.has("directory"))
       settings.wrong("directory", "set either 'directory' or 'url', not both");
-    const auto checked = remote::check_sftp_url(place.url);
-    if (checked) return std::make_unique<SftpFolder>(std::move(place));
+    const auto checked = remote::check_sftp_url(options.url);
+    if (checked) return std::make_unique<SftpFolder>(std::move(options));
     settings.wrong("url", checked.error().message);
   }
   const std::string directory = settings.required_text("directory");

@@ -13,7 +13,7 @@ namespace mainstay::adapters {
 class SftpFolder final : public Folder {
  public:
   // REQUIRES: the URL is a valid SFTP URL.
-  explicit SftpFolder(remote::SftpPlace place) : url_{place.url}, sftp_{std::move(place)} {}
+  explicit SftpFolder(remote::SftpOptions options) : url_{options.url}, sftp_{std::move(options)} {}
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
   Result<std::string> read(const std::string& path, std::size_t bytes_max) override;

@@ -118,9 +118,9 @@ Result<void> Archiver::write(const LogPoint& before, std::vector<Entry> entries,
   if (entries.back().index == goal.entry) hash = goal.hash;
   TRY_ASSIGN(const Segment segment,
              segment_behind(parts_.cluster, before, std::move(entries), hash));
-  TRY_ASSIGN(const auto file, write_segment(*parts_.place, segment, parts_.recipients));
+  TRY_ASSIGN(const auto file, write_segment(*parts_.storage, segment, parts_.recipients));
   if (file && !MUTANT(upload_not_confirmed))
-    TRY(confirm_stored(*parts_.place, segment.name, *file));
+    TRY(confirm_stored(*parts_.storage, segment.name, *file));
   written_.push_back({segment.name, file});
   end = segment.name.end;
   return {};

@@ -16,7 +16,7 @@
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/backup/format/segment.hpp"
 #include "runtime/backup/format/set_name.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/store/node_store.hpp"
 
@@ -41,7 +41,7 @@ struct SavedLog {
 };
 
 struct ArchiverParts {
-  std::shared_ptr<Place> place;
+  std::shared_ptr<Storage> storage;
   store::NodeStore* node = nullptr;
   ClusterId cluster;
   std::vector<Recipient> recipients;
@@ -75,7 +75,7 @@ class Archiver {
     record::Revision revision = 0;  // The revision of the last commit at that time.
   };
   // Archives a limited number of files. REQUIRES: the log in the repository belongs to this
-  // cluster. Errors: those of Place.
+  // cluster. Errors: those of Storage.
   Result<Saved> save();
 
   const SavedLog& log() const { return log_; }

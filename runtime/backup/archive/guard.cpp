@@ -54,17 +54,17 @@ void Guard::forget() {
   is_incumbent_ = has_archived_ = false;
 }
 
-Result<void> Guard::look(Place& place) {
+Result<void> Guard::look(Storage& storage) {
   is_diverged_ = false;
-  TRY(identify(place));
-  TRY_ASSIGN(const auto fork, read_fork(place, parts_.cluster));
+  TRY(identify(storage));
+  TRY_ASSIGN(const auto fork, read_fork(storage, parts_.cluster));
   if (fork)
     return shared_with_copy(
-        place, fmt::format("two clusters have archived different logs after entry {}", *fork));
-  TRY_ASSIGN(last_, read_last_claim(place, parts_.cluster, parts_.service));
+        storage, fmt::format("two clusters have archived different logs after entry {}", *fork));
+  TRY_ASSIGN(last_, read_last_claim(storage, parts_.cluster, parts_.service));
   is_challenged_ = last_ && is_foreign(*last_);
   if (is_challenged_ && !is_incumbent_)
-    return shared_with_copy(place,
+    return shared_with_copy(storage,
                             "another cluster with the same ID has claimed it for its own backups");
   if (has_claim()) is_incumbent_ = true;
   // The copy has inherited the current token, so the counterclaim needs a different token.
@@ -74,21 +74,21 @@ Result<void> Guard::look(Place& place) {
   return {};
 }
 
-Result<ClaimsByService> Guard::find_other_keys(Place& place) const {
-  TRY_ASSIGN(ClaimsByService claims, read_other_claims(place, parts_.cluster, parts_.service));
+Result<ClaimsByService> Guard::find_other_keys(Storage& storage) const {
+  TRY_ASSIGN(ClaimsByService claims, read_other_claims(storage, parts_.cluster, parts_.service));
   std::erase_if(claims,
                 [this](const auto& one) { return one.second.recipients == parts_.recipients; });
   return claims;
 }
 
-Result<void> Guard::identify(Place& place) {
+Result<void> Guard::identify(Storage& storage) {
   Remembered& remembered = parts_.remembered;
-  TRY_ASSIGN(const auto root, place.list(""));
+  TRY_ASSIGN(const auto root, storage.list(""));
   const std::vector<std::string> ids = repository_ids(root);
   if (is_among(ids, remembered.repository)) return {};
   // Older releases stored no repository ID. Their repository is recognized by the cluster's folder.
   const bool is_adopted = remembered.repository.empty() &&
-                          std::any_of(root.begin(), root.end(), [this](const PlacedFile& one) {
+                          std::any_of(root.begin(), root.end(), [this](const StorageEntry& one) {
                             return one.name == to_string(parts_.cluster);
                           });
   const bool is_first_contact = accepts_any_ || (remembered.claim == 0 && remembered.head == 0);
@@ -99,8 +99,8 @@ Result<void> Guard::identify(Place& place) {
                     "unmounted, emptied or replaced. Make the original repository available "
                     "again. To use this one instead, run `mainstay backup run {} "
                     "--new-repository`",
-                    place.text(), parts_.service));
-  if (ids.empty()) TRY(write_repository_id(place, parts_.token));
+                    storage.text(), parts_.service));
+  if (ids.empty()) TRY(write_repository_id(storage, parts_.token));
   remembered.repository = ids.empty() ? parts_.token : ids.front();
   accepts_any_ = false;
   return {};
@@ -123,7 +123,7 @@ void Guard::remember_token() {
   writers.erase(writers.begin() + (oldest_is_needed ? 1 : 0));
 }
 
-Result<bool> Guard::claim(Place& place, Index applied) {
+Result<bool> Guard::claim(Storage& storage, Index applied) {
   // A copy that has just claimed the repository has not archived anything yet, so the log still
   // belongs to this instance's previous claim.
   const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
@@ -136,58 +136,59 @@ Result<bool> Guard::claim(Place& place, Index applied) {
        MUTANT(unknown_claim_continued)) &&
       (before->recipients == parts_.recipients || MUTANT(log_recipients_ignored));
   const bool must_wait = last_ && !is_incumbent_;
-  TRY(write_ancestors(place, parts_.cluster, parts_.ancestors));
-  TRY(put_claim(place, last_ ? last_->number + 1 : 1, log_continues ? before->sets_from : applied));
+  TRY(write_ancestors(storage, parts_.cluster, parts_.ancestors));
+  TRY(put_claim(storage, last_ ? last_->number + 1 : 1,
+                log_continues ? before->sets_from : applied));
   is_challenged_ = parts_.remembered.needs_backup = false;
   if (!must_wait) is_incumbent_ = true;
   return must_wait;
 }
 
-Result<void> Guard::require_sets_from(Place& place, Index entry) {
+Result<void> Guard::require_sets_from(Storage& storage, Index entry) {
   if (!mine_ || entry <= mine_->sets_from) return {};
-  return put_claim(place, mine_->number + 1, entry);
+  return put_claim(storage, mine_->number + 1, entry);
 }
 
-Result<void> Guard::put_claim(Place& place, std::uint64_t number, Index sets_from) {
+Result<void> Guard::put_claim(Storage& storage, std::uint64_t number, Index sets_from) {
   const Claim claim{number, parts_.token, parts_.recipients, sets_from};
-  TRY(write_claim(place, parts_.cluster, parts_.service, claim));
+  TRY(write_claim(storage, parts_.cluster, parts_.service, claim));
   last_ = mine_ = claim;
   parts_.remembered.claim = number;
   return {};
 }
 
-Result<bool> Guard::finds_own_claim(Place& place) const {
+Result<bool> Guard::finds_own_claim(Storage& storage) const {
   if (!mine_) return false;
-  return has_file(place, claim_path(parts_.cluster, parts_.service, mine_->number));
+  return has_file(storage, claim_path(parts_.cluster, parts_.service, mine_->number));
 }
 
-Result<bool> Guard::finds_no_later_claim(Place& place) const {
+Result<bool> Guard::finds_no_later_claim(Storage& storage) const {
   if (!mine_) return false;
   TRY_ASSIGN(const bool found,
-             has_file(place, claim_path(parts_.cluster, parts_.service, mine_->number + 1)));
+             has_file(storage, claim_path(parts_.cluster, parts_.service, mine_->number + 1)));
   return !found || MUTANT(later_claim_ignored);
 }
 
-Failure Guard::refuse_foreign_log(Place& place, Index common, const std::string& evidence) {
+Failure Guard::refuse_foreign_log(Storage& storage, Index common, const std::string& evidence) {
   if (has_archived_ && !MUTANT(fork_not_recorded)) {
-    if (const auto recorded = write_fork(place, parts_.cluster, common); !recorded)
+    if (const auto recorded = write_fork(storage, parts_.cluster, common); !recorded)
       return Failure{recorded.error()};
     // A further claim makes the other cluster check the repository immediately. If this write
     // fails, that cluster still finds the fork at its next regular check.
     if (last_)
-      static_cast<void>(write_claim(place, parts_.cluster, parts_.service,
+      static_cast<void>(write_claim(storage, parts_.cluster, parts_.service,
                                     {last_->number + 1, parts_.token, {}, 0}));
   }
-  return shared_with_copy(place, evidence);
+  return shared_with_copy(storage, evidence);
 }
 
-Failure Guard::shared_with_copy(Place& place, const std::string& evidence) {
+Failure Guard::shared_with_copy(Storage& storage, const std::string& evidence) {
   is_diverged_ = true;
   // The refusal is recorded so that a restore learns of both clusters, because a stopped original
   // cannot be distinguished from its copy. An instance whose claim was superseded is certainly the
   // copy, so it records nothing. If the write fails, the next attempt repeats it.
   if (!mine_ && !MUTANT(refusal_not_recorded))
-    static_cast<void>(write_refusal(place, parts_.cluster, parts_.remembered.head));
+    static_cast<void>(write_refusal(storage, parts_.cluster, parts_.remembered.head));
   return fail(
       Errc::conflict,
       fmt::format(
@@ -199,7 +200,7 @@ Failure Guard::shared_with_copy(Place& place, const std::string& evidence) {
           "restore cluster`. If this cluster is the "
           "copy, remove its backup service. If it is the original, stop the copy, and then move "
           "the folder {} out of the repository or configure a different repository",
-          place.text(), evidence, to_string(parts_.cluster)));
+          storage.text(), evidence, to_string(parts_.cluster)));
 }
 
 }  // namespace mainstay::backup

@@ -60,14 +60,14 @@ class Guard {
   void note_head(consensus::Index entry) { parts_.remembered.head = entry; }
 
   // Reads the repository's ID and its last claim. Errors: conflict, if it is the wrong repository
-  // or a copy of this cluster uses it, and the errors of Place.
-  Result<void> look(Place& place);
+  // or a copy of this cluster uses it, and the errors of Storage.
+  Result<void> look(Storage& storage);
   // Returns true if the last claim is this instance's. Otherwise, the caller must commit
   // remembered() to the cluster and then call claim().
   bool has_claim() const { return mine_ && mine_ == last_ && !parts_.remembered.needs_backup; }
   // Returns the last claims of this cluster's other backup services that encrypt with different
   // keys.
-  Result<ClaimsByService> find_other_keys(Place& place) const;
+  Result<ClaimsByService> find_other_keys(Storage& storage) const;
   // Returns true if a copy of the cluster has claimed the repository while this instance was
   // writing to it.
   bool is_challenged() const { return is_challenged_; }
@@ -76,28 +76,29 @@ class Guard {
   bool is_diverged() const { return is_diverged_; }
   // Writes a claim. `applied` is the last entry that the node has applied. Returns true if the
   // caller must wait and call `look()` again before it writes.
-  Result<bool> claim(Place& place, consensus::Index applied);
+  Result<bool> claim(Storage& storage, consensus::Index applied);
 
   // Returns Claim::sets_from of this instance's claim. REQUIRES for this and the following
   // functions: has_claim().
   consensus::Index sets_from() const { return mine_ ? mine_->sets_from : 0; }
-  Result<void> require_sets_from(Place& place, consensus::Index entry);
+  Result<void> require_sets_from(Storage& storage, consensus::Index entry);
   // Two quick checks that the claim still holds. If either returns false, the caller must call
   // `look()` again.
-  Result<bool> finds_own_claim(Place& place) const;
-  Result<bool> finds_no_later_claim(Place& place) const;
+  Result<bool> finds_own_claim(Storage& storage) const;
+  Result<bool> finds_no_later_claim(Storage& storage) const;
 
   // Call it when the repository holds a log that is not this cluster's. If this instance has
   // archived to it, a fork after the entry `common` is recorded, so that no restore mistakes the
   // other log for this cluster's. Returns the error to report.
-  Failure refuse_foreign_log(Place& place, consensus::Index common, const std::string& evidence);
+  Failure refuse_foreign_log(Storage& storage, consensus::Index common,
+                             const std::string& evidence);
 
  private:
-  Result<void> identify(Place& place);
+  Result<void> identify(Storage& storage);
   bool is_foreign(const Claim& claim) const;
   void remember_token();
-  Result<void> put_claim(Place& place, std::uint64_t number, consensus::Index sets_from);
-  Failure shared_with_copy(Place& place, const std::string& evidence);
+  Result<void> put_claim(Storage& storage, std::uint64_t number, consensus::Index sets_from);
+  Failure shared_with_copy(Storage& storage, const std::string& evidence);
 
   Parts parts_;
   std::optional<Claim> last_, mine_;

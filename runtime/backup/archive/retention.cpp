@@ -69,13 +69,13 @@ bool frees_files(const Archive& archive, const SetName& base) {
 // Checks the candidates for the base, newest first, and returns those that the window must not rely
 // on. Backups from older releases have no checksums that can be verified without a private key, so
 // one more full backup is then kept in reserve.
-Result<std::vector<SetName>> doubtful_sets(Place& place, const Archive& archive, WallTime now,
+Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& archive, WallTime now,
                                            std::chrono::days window, Pruning& pruning) {
   std::vector<SetName> doubtful;
   std::optional<consensus::Index> unproven_full;
   while (const SetName* base = base_of(archive, now, window, doubtful)) {
     if (!frees_files(archive, *base) || MUTANT(prune_trusts_base)) break;
-    TRY_ASSIGN(const SetCheck check, check_set(place, *base, Depth::checksums));
+    TRY_ASSIGN(const SetCheck check, check_set(storage, *base, Depth::checksums));
     const consensus::Index full = base->full_entry.value_or(base->entry);
     if (!check.damage.empty()) {
       pruning.damage.push_back("the backup " + base->text() + " is damaged: " + check.damage);
@@ -90,7 +90,7 @@ Result<std::vector<SetName>> doubtful_sets(Place& place, const Archive& archive,
 
 // Removes a segment from the deletion list `segments` if it ends after the entry `behind`, unless
 // the larger segments that hold its entries have verified checksums.
-Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::Index behind,
+Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index behind,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
   std::vector<SegmentName> going;
@@ -103,7 +103,7 @@ Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::In
     for (std::size_t i = from;
          one.end.entry > behind && i < kept.size() && kept[i].first <= one.end.entry; ++i) {
       if (!proven[i]) {
-        TRY_ASSIGN(proven[i], is_proven(place, kept[i]));
+        TRY_ASSIGN(proven[i], is_proven(storage, kept[i]));
       }
       may_go = may_go && proven[i].value_or(false);
     }
@@ -115,9 +115,9 @@ Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::In
 
 // Adds the receipts that are older than a day to `files`, except the newest receipt. They are no
 // longer needed once the small segments from their time have been deleted.
-Result<void> add_old_receipts(Place& place, ClusterId cluster, WallTime now,
+Result<void> add_old_receipts(Storage& storage, ClusterId cluster, WallTime now,
                               std::vector<std::string>& files) {
-  TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(place, cluster));
+  TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(storage, cluster));
   if (!receipts.empty()) receipts.pop_back();
   for (const SegmentName& one : receipts)
     if (one.end.at < now - settled) files.push_back(receipt_path(one));
@@ -136,25 +136,26 @@ std::vector<SetName> sets_to_keep(const std::vector<SetName>& sets, const SetNam
   return kept;
 }
 
-bool is_part(const PlacedFile& file) {
+bool is_part(const StorageEntry& file) {
   return !file.is_folder && file.name.ends_with(".part");
 }
 
 // Adds the backup's files to the deletion list. The manifest comes first, because a backup without
 // a manifest is ignored.
-Result<void> add_files(Place& place, const SetName& set, std::vector<std::string>& files) {
-  TRY_ASSIGN(std::vector<PlacedFile> found, place.list(set.folder()));
+Result<void> add_files(Storage& storage, const SetName& set, std::vector<std::string>& files) {
+  TRY_ASSIGN(std::vector<StorageEntry> found, storage.list(set.folder()));
   std::stable_partition(found.begin(), found.end(),
-                        [](const PlacedFile& one) { return one.name == manifest_file; });
-  for (const PlacedFile& one : found) files.push_back(set.folder() + "/" + one.name);
+                        [](const StorageEntry& one) { return one.name == manifest_file; });
+  for (const StorageEntry& one : found) files.push_back(set.folder() + "/" + one.name);
   return {};
 }
 
-Result<void> add_tree(Place& place, const std::string& folder, std::vector<std::string>& files) {
-  TRY_ASSIGN(const std::vector<PlacedFile> found, place.list(folder));
-  for (const PlacedFile& one : found)
-    if (one.is_folder) TRY(add_tree(place, folder + "/" + one.name, files));
-  for (const PlacedFile& one : found)
+Result<void> add_tree(Storage& storage, const std::string& folder,
+                      std::vector<std::string>& files) {
+  TRY_ASSIGN(const std::vector<StorageEntry> found, storage.list(folder));
+  for (const StorageEntry& one : found)
+    if (one.is_folder) TRY(add_tree(storage, folder + "/" + one.name, files));
+  for (const StorageEntry& one : found)
     if (!one.is_folder) files.push_back(folder + "/" + one.name);
   return {};
 }
@@ -162,17 +163,17 @@ Result<void> add_tree(Place& place, const std::string& folder, std::vector<std::
 // Returns true if a current cluster that takes the place of `former` has an intact backup from
 // before `begin`. Unless `former` is retired, that cluster must have inherited all of its writes. A
 // succession that only timestamps suggest does not justify a deletion.
-Result<bool> has_heir_since(Place& place, const Clusters& all, const ClusterSeen& former,
+Result<bool> has_heir_since(Storage& storage, const Clusters& all, const ClusterSeen& former,
                             WallTime begin) {
   for (const ClusterSeen& heir : all) {
     const auto point = heir.ancestry.inherited.find(former.cluster);
     const bool inherits = heir.replaces(former) && point != heir.ancestry.inherited.end() &&
                           former.ends_by(point->second);
     if (!is_current(all, heir) || (!former.is_retired && !inherits)) continue;
-    TRY_ASSIGN(const SetListing listing, list_sets_of(place, heir.cluster));
+    TRY_ASSIGN(const SetListing listing, list_sets_of(storage, heir.cluster));
     for (const SetName& set : listing.sets) {
       if (set.taken_at > begin) continue;
-      TRY_ASSIGN(const SetCheck check, check_set(place, set, Depth::checksums));
+      TRY_ASSIGN(const SetCheck check, check_set(storage, set, Depth::checksums));
       if (check.is_proven) return true;
     }
   }
@@ -212,43 +213,43 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
   return found;
 }
 
-Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
+Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vector<SetName>& sets,
                              WallTime now, std::chrono::days window) {
   TRY(dispensable({}, now, window));  // This only validates `window`.
-  TRY_ASSIGN(const Archive archive, read_archive(place, cluster, sets));
+  TRY_ASSIGN(const Archive archive, read_archive(storage, cluster, sets));
   if (find_fork(archive))
     return fail(Errc::conflict,
                 "two clusters with this ID have written to the repository. Run `mainstay backup "
                 "verify` for details");
   Pruning pruning;
-  TRY_ASSIGN(const auto doubtful, doubtful_sets(place, archive, now, window, pruning));
+  TRY_ASSIGN(const auto doubtful, doubtful_sets(storage, archive, now, window, pruning));
   TRY_ASSIGN(Dispensable found, dispensable(archive, now, window, doubtful));
   const SetName* base = base_of(archive, now, window, doubtful);
-  TRY(keep_unreplaced(place, archive, base == nullptr ? 0 : base->entry, found.segments));
+  TRY(keep_unreplaced(storage, archive, base == nullptr ? 0 : base->entry, found.segments));
   pruning.sets = found.sets.size();
   pruning.segments = found.segments.size();
-  for (const SetName& set : found.sets) TRY(add_files(place, set, pruning.files));
+  for (const SetName& set : found.sets) TRY(add_files(storage, set, pruning.files));
   for (const SegmentName& one : found.segments) pruning.files.push_back(one.path());
-  TRY(add_old_receipts(place, cluster, now, pruning.files));
-  TRY_ASSIGN(const auto claims, list_old_claims(place, cluster));
+  TRY(add_old_receipts(storage, cluster, now, pruning.files));
+  TRY_ASSIGN(const auto claims, list_old_claims(storage, cluster));
   pruning.files.insert(pruning.files.end(), claims.begin(), claims.end());
 
   // The rest of this function collects the leftovers of uploads that a crash interrupted.
   const WallTime begun_before = now - settled;
-  TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(to_string(cluster)));
-  for (const PlacedFile& folder : folders) {
+  TRY_ASSIGN(const std::vector<StorageEntry> folders, storage.list(to_string(cluster)));
+  for (const StorageEntry& folder : folders) {
     const auto set = SetName::parse(cluster, folder.name);
     const bool is_finished = set && std::find(sets.begin(), sets.end(), *set) != sets.end();
     if (!set || is_finished || set->taken_at >= begun_before) continue;
-    TRY(add_files(place, *set, pruning.files));
+    TRY(add_files(storage, *set, pruning.files));
     ++pruning.unfinished;
   }
-  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(place, cluster));
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   for (const std::string& day : days) {
     if (day >= log_day_of(begun_before)) continue;
     const std::string folder = log_folder(cluster) + "/" + day;
-    TRY_ASSIGN(const std::vector<PlacedFile> files, place.list(folder));
-    for (const PlacedFile& file : files) {
+    TRY_ASSIGN(const std::vector<StorageEntry> files, storage.list(folder));
+    for (const StorageEntry& file : files) {
       if (!is_part(file)) continue;
       pruning.files.push_back(folder + "/" + file.name);
       ++pruning.unfinished;
@@ -257,29 +258,29 @@ Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<
   return pruning;
 }
 
-Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
+Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all,
                                            const ClusterSeen& former, WallTime now,
                                            std::chrono::days window) {
   const WallTime begin = now - window - clocks_differ_max;
   if (former.last_activity > begin) return std::optional<Pruning>{};
-  TRY_ASSIGN(const auto fork, read_fork(place, former.cluster));
+  TRY_ASSIGN(const auto fork, read_fork(storage, former.cluster));
   if (fork && !former.is_retired) return std::optional<Pruning>{};
   Pruning pruning;
   const std::string root = to_string(former.cluster);
-  TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(root));
+  TRY_ASSIGN(const std::vector<StorageEntry> folders, storage.list(root));
   // In reverse order of names, the differential backups are deleted before the full backups.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
     if (const auto set = SetName::parse(former.cluster, folder->name)) {
-      TRY(add_files(place, *set, pruning.files));
+      TRY(add_files(storage, *set, pruning.files));
       ++pruning.sets;
     }
   const std::size_t of_sets = pruning.files.size();
-  TRY(add_tree(place, log_folder(former.cluster), pruning.files));
+  TRY(add_tree(storage, log_folder(former.cluster), pruning.files));
   pruning.segments = pruning.files.size() - of_sets;
   // The catalogue is deleted last, so that an interrupted run can be repeated.
-  TRY(add_tree(place, root + "/catalogue", pruning.files));
+  TRY(add_tree(storage, root + "/catalogue", pruning.files));
   if (pruning.files.empty()) return std::optional<Pruning>{};
-  TRY_ASSIGN(const bool has_heir, has_heir_since(place, all, former, begin));
+  TRY_ASSIGN(const bool has_heir, has_heir_since(storage, all, former, begin));
   return has_heir ? std::optional{std::move(pruning)} : std::nullopt;
 }
 

@@ -38,15 +38,15 @@ struct Pruning {
 // Applies dispensable() to the repository, and adds the leftovers of uploads that began more than a
 // day ago and never finished. `sets` lists the cluster's finished backups. A file is deleted only
 // if the catalogue proves that the files that replace it are intact. Errors: those of dispensable()
-// and of Place, and conflict if the archive is forked.
-Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
+// and of Storage, and conflict if the archive is forked.
+Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vector<SetName>& sets,
                              WallTime now, std::chrono::days window);
 
 // Returns all files of a cluster that was replaced or retired before the window, except its drill
 // reports. Returns nullopt if the cluster must be kept. That is the case if it is current, if it
 // has run within the window, or if no current cluster has an intact backup from before the window.
-// Errors: those of Place.
-Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
+// Errors: those of Storage.
+Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all,
                                            const ClusterSeen& former, WallTime now,
                                            std::chrono::days window);
 

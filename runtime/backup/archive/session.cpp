@@ -26,22 +26,22 @@ constexpr std::chrono::days displaced_notice_max{7};
 // Returns the clusters that this cluster may have displaced by accident. If all nodes start without
 // their data volumes, they form an empty cluster. The original is recognized because it used the
 // same keys, and its archive ends before this cluster's first backup.
-Result<std::vector<ClusterId>> find_displaced(Place& place, ClusterId cluster,
+Result<std::vector<ClusterId>> find_displaced(Storage& storage, ClusterId cluster,
                                               const std::vector<std::string>& recipients) {
   std::vector<ClusterId> displaced;
-  TRY_ASSIGN(const auto ids, list_clusters(place));
+  TRY_ASSIGN(const auto ids, list_clusters(storage));
   if (ids.size() < 2) return displaced;
-  TRY_ASSIGN(const ClusterSeen own, survey_cluster(place, cluster));
+  TRY_ASSIGN(const ClusterSeen own, survey_cluster(storage, cluster));
   if (!own.has_backup || !own.ancestry.clusters.empty() ||
       own.last_activity - own.first_backup > displaced_notice_max)
     return displaced;
-  TRY_ASSIGN(const Clusters all, survey_clusters(place));
+  TRY_ASSIGN(const Clusters all, survey_clusters(storage));
   for (const ClusterSeen& one : all) {
     // The times in backup names are rounded down to whole seconds.
     if (one.cluster == cluster || !one.has_backup || !is_current(all, one) ||
         std::chrono::floor<std::chrono::seconds>(one.last_activity) > own.first_backup)
       continue;
-    TRY_ASSIGN(const ClaimsByService claims, read_other_claims(place, one.cluster, ""));
+    TRY_ASSIGN(const ClaimsByService claims, read_other_claims(storage, one.cluster, ""));
     if (std::ranges::any_of(claims, [&recipients](const auto& claim) {
           return claim.second.recipients == recipients;
         }))
@@ -54,7 +54,7 @@ Result<std::vector<ClusterId>> find_displaced(Place& place, ClusterId cluster,
 
 RepositorySession::RepositorySession(ArchiverParts parts, std::shared_ptr<Guard> guard)
     : guard_{std::move(guard)},
-      place_{parts.place},
+      storage_{parts.storage},
       node_{*parts.node},
       cluster_{parts.cluster},
       recipients_{recipient_names(parts.recipients)},
@@ -62,26 +62,26 @@ RepositorySession::RepositorySession(ArchiverParts parts, std::shared_ptr<Guard>
       compared_to_{guard_->remembered().head} {}
 
 ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard) {
-  parts.before_downgrade = [guard, place = parts.place](Index entry) {
-    return MUTANT(downgrade_ignored) ? Result<void>{} : guard->require_sets_from(*place, entry);
+  parts.before_downgrade = [guard, storage = parts.storage](Index entry) {
+    return MUTANT(downgrade_ignored) ? Result<void>{} : guard->require_sets_from(*storage, entry);
   };
   return parts;
 }
 
 Result<RepositorySession::Seen> RepositorySession::look() {
-  TRY(guard_->look(*place_));
+  TRY(guard_->look(*storage_));
   Seen seen;
-  TRY_ASSIGN(seen.other_keys, guard_->find_other_keys(*place_));
-  TRY_ASSIGN(SetListing listing, list_sets_of(*place_, cluster_));
+  TRY_ASSIGN(seen.other_keys, guard_->find_other_keys(*storage_));
+  TRY_ASSIGN(SetListing listing, list_sets_of(*storage_, cluster_));
   seen.sets = std::move(listing.sets);
-  TRY_ASSIGN(seen.base, find_base(*place_, seen.sets, recipients_));
-  TRY_ASSIGN(const auto head, read_head(*place_, cluster_));
+  TRY_ASSIGN(seen.base, find_base(*storage_, seen.sets, recipients_));
+  TRY_ASSIGN(const auto head, read_head(*storage_, cluster_));
   const Index known = std::max(guard_->remembered().head, head ? head->end.entry : 0);
   SegmentSizes sizes;
-  TRY_ASSIGN(unchecked_, list_log_since(*place_, cluster_, seen.base.set, known, sizes));
+  TRY_ASSIGN(unchecked_, list_log_since(*storage_, cluster_, seen.base.set, known, sizes));
   if (seen.base.set) {
     TRY_ASSIGN(seen.base.damage,
-               size_check_.find_damage(*place_, unchecked_, sizes, seen.base.set->entry));
+               size_check_.find_damage(*storage_, unchecked_, sizes, seen.base.set->entry));
     if (!seen.base.damage.empty()) seen.base.set.reset();
   }
   archiver_.continue_after(unchecked_, seen.sets);
@@ -95,9 +95,10 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   base_ = seen.base.set;
   TRY(read_marks(head));
   // An error in another cluster's folder is ignored, so that it cannot stop this cluster's backups.
-  if (auto rivals = find_rivals(*place_, cluster_)) seen.rivals = *std::move(rivals);
+  if (auto rivals = find_rivals(*storage_, cluster_)) seen.rivals = *std::move(rivals);
   if (seen.rivals && seen.rivals->empty())
-    seen.rivals = find_displaced(*place_, cluster_, recipients_).value_or(std::vector<ClusterId>{});
+    seen.rivals =
+        find_displaced(*storage_, cluster_, recipients_).value_or(std::vector<ClusterId>{});
   return seen;
 }
 
@@ -115,7 +116,7 @@ Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& hea
   if (!added.empty()) common_ = std::min(compared_to_, added.front().first - 1);
   for (std::size_t i = 1; i <= std::min(added.size(), marks_compared_max); ++i) {
     const SegmentName& segment = added[added.size() - i];
-    TRY_ASSIGN(const auto mark, read_mark(*place_, segment));
+    TRY_ASSIGN(const auto mark, read_mark(*storage_, segment));
     if (mark) marks_.emplace_back(segment, *mark);
   }
   return {};
@@ -129,7 +130,7 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
     // The segment is remembered, because the commit that proves it foreign will expire.
     guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
-        *place_, common_,
+        *storage_, common_,
         fmt::format("the repository has a write with revision {} that this cluster never made",
                     mark.revision));
   }
@@ -138,7 +139,7 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
   const record::Counters own = view.counters();
   if (!guard_->has_claim() && base_ &&
       (base_->entry >= own.applied_index || base_->term > own.applied_term))
-    return guard_->refuse_foreign_log(*place_, compared_to_,
+    return guard_->refuse_foreign_log(*storage_, compared_to_,
                                       "this cluster never made the backup " + base_->text());
   return {};
 }
@@ -148,16 +149,16 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
 // recorded, because this cluster may be a site that restarts after it was replaced. The check runs
 // with every save(), because nothing else distinguishes a brief test restore from a real recovery.
 Result<void> RepositorySession::note_copies() {
-  TRY_ASSIGN(const auto clusters, list_clusters(*place_));
+  TRY_ASSIGN(const auto clusters, list_clusters(*storage_));
   if (!known_clusters_) known_clusters_ = clusters;
   if (MUTANT(successor_taken_for_copy)) known_clusters_->clear();
   for (const ClusterId other : clusters) {
     if (std::ranges::count(*known_clusters_, other) != 0) continue;
     // A read error is ignored, because a folder can appear before its first file, or belong to
     // another user.
-    const auto ancestry = read_ancestors(*place_, other);
+    const auto ancestry = read_ancestors(*storage_, other);
     if (!ancestry || std::ranges::count(ancestry->clusters, cluster_) == 0) continue;
-    if (!MUTANT(copy_taken_for_successor)) TRY(write_copy(*place_, cluster_, other));
+    if (!MUTANT(copy_taken_for_successor)) TRY(write_copy(*storage_, cluster_, other));
     known_clusters_->push_back(other);
   }
   return {};
@@ -174,7 +175,7 @@ Result<Index> RepositorySession::check_history() {
   const Index limit = guard_->is_challenged() ? guard_->remembered().head : applied;
   const Archive listed{{}, std::exchange(unchecked_, {})};
   if (const auto fork = find_fork(listed); fork && !MUTANT(line_not_compared))
-    return guard_->refuse_foreign_log(*place_, fork->common,
+    return guard_->refuse_foreign_log(*storage_, fork->common,
                                       "its log has two histories that contradict each other");
   for (const SegmentName& segment : listed.segments) {
     const LogPoint& end = segment.end;
@@ -195,7 +196,7 @@ Result<Index> RepositorySession::check_history() {
     // vanish once this node's log has grown past the segment.
     if (!MUTANT(foreign_segment_forgotten)) guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
-        *place_, segment.first - 1,
+        *storage_, segment.first - 1,
         fmt::format("the repository has log entry {} of term {}, but this cluster {}", end.entry,
                     end.term, here));
   }
@@ -209,19 +210,19 @@ Result<Index> RepositorySession::check_history() {
 
 Result<bool> RepositorySession::is_undisturbed() {
   if (MUTANT(checked_at_look_only)) return true;
-  TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*place_));
+  TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*storage_));
   if (!has_claim) return false;
   if (!last_receipt_.empty()) {
-    TRY_ASSIGN(const bool has_head, has_file(*place_, last_receipt_));
+    TRY_ASSIGN(const bool has_head, has_file(*storage_, last_receipt_));
     if (!has_head) return false;
   }
-  return guard_->finds_no_later_claim(*place_);
+  return guard_->finds_no_later_claim(*storage_);
 }
 
 Result<RepositorySession::Step> RepositorySession::save() {
   TRY_ASSIGN(const Index applied, check_history());
   if (!guard_->has_claim()) {
-    TRY_ASSIGN(const bool must_wait, guard_->claim(*place_, applied));
+    TRY_ASSIGN(const bool must_wait, guard_->claim(*storage_, applied));
     if (must_wait) return Step{Next::wait_a_bit};
   }
   TRY_ASSIGN(const bool undisturbed, is_undisturbed());
@@ -235,7 +236,7 @@ Result<RepositorySession::Step> RepositorySession::save() {
   if (archiver_.log().end.entry != before && !MUTANT(checked_at_look_only)) {
     // The claim is checked again, because a network share may have been unmounted while the files
     // were written.
-    TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*place_));
+    TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*storage_));
     if (!has_claim) return Step{Next::look};
   }
   return Step{saved->complete ? Next::promise : Next::save, *saved};
@@ -247,7 +248,7 @@ Result<void> RepositorySession::write_receipts(bool is_complete) {
   const auto write = [this, is_complete](const Archiver::Written& segment) -> Result<void> {
     std::optional<Mark> mark;
     if (is_complete && segment.name.end == archiver_.log().end) mark = archiver_.mark();
-    TRY(write_receipt(*place_, segment.name, segment.file, mark));
+    TRY(write_receipt(*storage_, segment.name, segment.file, mark));
     last_receipt_ = receipt_path(segment.name);
     without_receipt_.reset();
     return {};

@@ -49,7 +49,7 @@ class RepositorySession {
   };
   // Archives the next part of the log. REQUIRES: a read point was requested after `look()`
   // returned, and the node has reached it. Errors: conflict, if the repository holds the log of
-  // another cluster, and the errors of Place.
+  // another cluster, and the errors of Storage.
   Result<Step> save();
 
   struct State {
@@ -70,7 +70,7 @@ class RepositorySession {
   Result<void> write_receipts(bool is_complete);
 
   const std::shared_ptr<Guard> guard_;
-  const std::shared_ptr<Place> place_;
+  const std::shared_ptr<Storage> storage_;
   store::NodeStore& node_;
   const ClusterId cluster_;
   const std::vector<std::string> recipients_;

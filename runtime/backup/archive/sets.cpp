@@ -38,7 +38,7 @@ Result<bool> add_rows(SetWriter& set, store::LiveRows& rows, const TrackedBackup
 
 }  // namespace
 
-Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& order) {
+Result<MadeSet> make_set(Storage& storage, store::NodeStore& node, const SetOrder& order) {
   sys::let_others_to_the_disk_first();
   const auto go_on = [&order] { return !*order.stopping; };
   store::CopyPace pace;
@@ -49,7 +49,7 @@ Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& o
   SetWriter::Options options;
   options.digest = order.digest;
   if (order.increment) {
-    TRY_ASSIGN(options.full, SetWriter::find_full(place, order.digest));
+    TRY_ASSIGN(options.full, SetWriter::find_full(storage, order.digest));
   }
   if (order.uploads_in_background) options.spool = Spool{go_on};
   const bool is_tracked = options.full && order.tracked && order.tracked->changes->is_running() &&
@@ -62,7 +62,7 @@ Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& o
   MadeSet made;
   {
     TRY_ASSIGN(const auto rows, store::LiveRows::open(node, go_on_paced));
-    TRY_ASSIGN(set, SetWriter::begin(place, manifest_of(*rows, node.identity(), order),
+    TRY_ASSIGN(set, SetWriter::begin(storage, manifest_of(*rows, node.identity(), order),
                                      order.recipients, std::move(options)));
     TRY_ASSIGN(made.has_scanned, add_rows(*set, *rows, is_tracked ? &*order.tracked : nullptr));
   }

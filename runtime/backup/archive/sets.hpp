@@ -42,7 +42,7 @@ struct MadeSet {
 
 // Makes the backup. After an error, the partial backup is removed. REQUIRES: no other backup uses
 // the digest file. Errors: storage_full (on this node or in the repository), busy (retry later),
-// and the errors of Place.
-Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& order);
+// and the errors of Storage.
+Result<MadeSet> make_set(Storage& storage, store::NodeStore& node, const SetOrder& order);
 
 }  // namespace mainstay::backup

@@ -4,25 +4,25 @@
 
 namespace mainstay::backup {
 
-Uploads::Uploads(Place& place, std::string folder, std::optional<Spool> spool)
-    : place_{place}, folder_{std::move(folder)}, spool_{std::move(spool)} {}
+Uploads::Uploads(Storage& storage, std::string folder, std::optional<Spool> spool)
+    : storage_{storage}, folder_{std::move(folder)}, spool_{std::move(spool)} {}
 
 Uploads::~Uploads() {
   end_thread();
 }
 
 Result<void> Uploads::check_folder_is_new() {
-  TRY_ASSIGN(const auto files, place_.list(folder_));
+  TRY_ASSIGN(const auto files, storage_.list(folder_));
   if (files.empty()) return {};
   return fail(Errc::already_exists, "the backup '" + folder_ + "' already exists in '" +
-                                        place_.text() + "' and will not be overwritten");
+                                        storage_.text() + "' and will not be overwritten");
 }
 
 Result<void> Uploads::put_next(const std::string& content) {
   const std::string name = folder_ + "/" + rows_file_name(stored_);
-  auto put = place_.put(name, content);
+  auto put = storage_.put(name, content);
   // A failed upload may still have created the file or its folder, so they are removed.
-  if (!put && put.error().code != Errc::already_exists) static_cast<void>(place_.remove(name));
+  if (!put && put.error().code != Errc::already_exists) static_cast<void>(storage_.remove(name));
   if (put) ++stored_;
   return put;
 }
@@ -88,7 +88,7 @@ void Uploads::end_thread() {
 void Uploads::discard() {
   end_thread();
   for (std::size_t i = 0; i < stored_; ++i)
-    if (!place_.remove(folder_ + "/" + rows_file_name(i))) return;
+    if (!storage_.remove(folder_ + "/" + rows_file_name(i))) return;
 }
 
 }  // namespace mainstay::backup

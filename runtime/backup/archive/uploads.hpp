@@ -11,14 +11,14 @@
 #include <string>
 
 #include "runtime/backup/format/set.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 
 namespace mainstay::backup {
 
-// The caller must not use `place` between begin() and finish() or discard().
+// The caller must not use `storage` between begin() and finish() or discard().
 class Uploads {
  public:
-  Uploads(Place& place, std::string folder, std::optional<Spool> spool);
+  Uploads(Storage& storage, std::string folder, std::optional<Spool> spool);
   ~Uploads();
   Uploads(const Uploads&) = delete;
   Uploads& operator=(const Uploads&) = delete;
@@ -26,7 +26,7 @@ class Uploads {
   // With a Spool, an error from the repository is returned by a later call. Errors: already_exists,
   // if the folder has files.
   Result<void> begin();
-  // Adds the next file. It blocks while the queue is full. Errors: those of Place::put().
+  // Adds the next file. It blocks while the queue is full. Errors: those of Storage::put().
   Result<void> add(std::string content);
   // All files are in the repository when this succeeds.
   Result<void> finish();
@@ -39,7 +39,7 @@ class Uploads {
   Result<void> upload_queue();
   void end_thread();
 
-  Place& place_;
+  Storage& storage_;
   const std::string folder_;
   const std::optional<Spool> spool_;
   // The number of uploaded files. The upload thread owns it while it runs.

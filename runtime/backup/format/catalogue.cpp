@@ -44,11 +44,11 @@ std::optional<std::string_view> middle_of(std::string_view name, std::string_vie
 
 // Returns the numbers of the cluster's files "<prefix><16 hexadecimal digits>.json", in ascending
 // order.
-Result<std::vector<std::uint64_t>> numbered_files(Place& place, ClusterId cluster,
+Result<std::vector<std::uint64_t>> numbered_files(Storage& storage, ClusterId cluster,
                                                   const std::string& prefix) {
-  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+  TRY_ASSIGN(const auto files, storage.list(catalogue_folder(cluster)));
   std::vector<std::uint64_t> numbers;
-  for (const PlacedFile& file : files) {
+  for (const StorageEntry& file : files) {
     const auto digits = middle_of(file.name, prefix);
     if (!digits || digits->size() != 16) continue;
     std::uint64_t number = 0;
@@ -58,30 +58,30 @@ Result<std::vector<std::uint64_t>> numbered_files(Place& place, ClusterId cluste
   return numbers;
 }
 
-Result<std::set<std::string>> claiming_services(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+Result<std::set<std::string>> claiming_services(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto files, storage.list(catalogue_folder(cluster)));
   std::set<std::string> services;
-  for (const PlacedFile& file : files)
+  for (const StorageEntry& file : files)
     if (const auto rest = middle_of(file.name, "claim-"))
       services.emplace(rest->substr(0, rest->rfind('-')));
   return services;
 }
 
-Result<void> put_document(Place& place, const std::string& path, const json::Value& document) {
-  return place.put(path, json::to_text(document) + "\n");
+Result<void> put_document(Storage& storage, const std::string& path, const json::Value& document) {
+  return storage.put(path, json::to_text(document) + "\n");
 }
 
-Result<void> put_unless_present(Place& place, const std::string& path,
+Result<void> put_unless_present(Storage& storage, const std::string& path,
                                 const json::Value& document) {
-  Result<void> put = put_document(place, path, document);
+  Result<void> put = put_document(storage, path, document);
   if (!put && put.error().code == Errc::already_exists) return {};
   return put;
 }
 
 // Returns nullopt if the file does not exist. A file that is not a JSON object is returned as an
 // empty object.
-Result<std::optional<json::Value>> get_document(Place& place, const std::string& path) {
-  const auto text = place.get(path, catalogue_file_bytes_max);
+Result<std::optional<json::Value>> get_document(Storage& storage, const std::string& path) {
+  const auto text = storage.get(path, catalogue_file_bytes_max);
   if (!text && text.error().code == Errc::not_found) return std::optional<json::Value>{};
   if (!text) return Failure{text.error()};
   auto document = json::parse(*text);
@@ -114,12 +114,12 @@ std::optional<FileEntry> checksum_in(const json::Value& document) {
 }
 
 // Adds the receipts below `folder` to `found`, starting with the newest subfolder.
-Result<void> collect_receipts(Place& place, ClusterId cluster, const std::string& folder,
+Result<void> collect_receipts(Storage& storage, ClusterId cluster, const std::string& folder,
                               int levels, bool only_newest, std::vector<SegmentName>& found) {
-  TRY_ASSIGN(const auto files, place.list(folder));
+  TRY_ASSIGN(const auto files, storage.list(folder));
   for (auto file = files.rbegin(); file != files.rend(); ++file) {
     if (levels > 0 && file->is_folder) {
-      TRY(collect_receipts(place, cluster, folder + "/" + file->name, levels - 1, only_newest,
+      TRY(collect_receipts(storage, cluster, folder + "/" + file->name, levels - 1, only_newest,
                            found));
       if (only_newest && !found.empty()) break;
     } else if (const auto text = middle_of(file->name, "")) {
@@ -129,10 +129,10 @@ Result<void> collect_receipts(Place& place, ClusterId cluster, const std::string
   return {};
 }
 
-Result<std::vector<SegmentName>> sorted_receipts(Place& place, ClusterId cluster,
+Result<std::vector<SegmentName>> sorted_receipts(Storage& storage, ClusterId cluster,
                                                  bool only_newest) {
   std::vector<SegmentName> found;
-  TRY(collect_receipts(place, cluster, catalogue_folder(cluster) + "/receipts",
+  TRY(collect_receipts(storage, cluster, catalogue_folder(cluster) + "/receipts",
                        receipt_folder_levels, only_newest, found));
   std::sort(found.begin(), found.end(), [](const SegmentName& a, const SegmentName& b) {
     return std::pair{a.end.entry, a.first} < std::pair{b.end.entry, b.first};
@@ -151,27 +151,27 @@ std::vector<std::string> recipient_names(const std::vector<Recipient>& recipient
   return names;
 }
 
-std::vector<std::string> repository_ids(const std::vector<PlacedFile>& root) {
+std::vector<std::string> repository_ids(const std::vector<StorageEntry>& root) {
   std::vector<std::string> ids;
-  for (const PlacedFile& file : root)
+  for (const StorageEntry& file : root)
     if (const auto id = middle_of(file.name, "repository-"); id && words_of_hex(*id))
       ids.emplace_back(*id);
   return ids;
 }
 
-Result<void> write_repository_id(Place& place, const std::string& id) {
-  return put_unless_present(place, "repository-" + id + ".json",
+Result<void> write_repository_id(Storage& storage, const std::string& id) {
+  return put_unless_present(storage, "repository-" + id + ".json",
                             json::Value::object({{"repository", json::Value::string(id)}}));
 }
 
-Result<void> write_contents(Place& place, const SetName& set, const SetContents& contents) {
+Result<void> write_contents(Storage& storage, const SetName& set, const SetContents& contents) {
   json::Array files;
   for (const auto& [name, file] : contents.files) {
     files.push_back(checksum_document(file));
     files.back().set("name", json::Value::string(name));
   }
   return put_document(
-      place, set.folder() + "/" + std::string{contents_file},
+      storage, set.folder() + "/" + std::string{contents_file},
       json::Value::object(
           {{"recipients", string_array(contents.recipients)},
            {"rescue", json::Value::boolean(contents.is_rescue)},
@@ -179,9 +179,9 @@ Result<void> write_contents(Place& place, const SetName& set, const SetContents&
            {"files", json::Value::array(std::move(files))}}));
 }
 
-Result<std::optional<SetContents>> read_contents(Place& place, const SetName& set) {
+Result<std::optional<SetContents>> read_contents(Storage& storage, const SetName& set) {
   const std::string path = set.folder() + "/" + std::string{contents_file};
-  TRY_ASSIGN(const auto document, get_document(place, path));
+  TRY_ASSIGN(const auto document, get_document(storage, path));
   if (!document) return std::optional<SetContents>{};
   SetContents contents;
   contents.recipients = strings_at(*document, "recipients");
@@ -201,76 +201,76 @@ std::string claim_path(ClusterId cluster, const std::string& service, std::uint6
   return fmt::format("{}/claim-{}-{:016x}.json", catalogue_folder(cluster), service, number);
 }
 
-Result<void> write_claim(Place& place, ClusterId cluster, const std::string& service,
+Result<void> write_claim(Storage& storage, ClusterId cluster, const std::string& service,
                          const Claim& claim) {
   return put_document(
-      place, claim_path(cluster, service, claim.number),
+      storage, claim_path(cluster, service, claim.number),
       json::Value::object({{"writer", json::Value::string(claim.writer)},
                            {"recipients", string_array(claim.recipients)},
                            {"backups_from", json::Value::number(claim.sets_from)}}));
 }
 
-Result<std::optional<Claim>> read_last_claim(Place& place, ClusterId cluster,
+Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster,
                                              const std::string& service) {
-  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "claim-" + service + "-"));
+  TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "claim-" + service + "-"));
   if (numbers.empty()) return std::optional<Claim>{};
-  TRY_ASSIGN(const auto read, get_document(place, claim_path(cluster, service, numbers.back())));
+  TRY_ASSIGN(const auto read, get_document(storage, claim_path(cluster, service, numbers.back())));
   const json::Value document = read.value_or(json::Value::object());
   return std::optional{Claim{numbers.back(), text_of(document, "writer"),
                              strings_at(document, "recipients"),
                              json::number_at(document, "backups_from")}};
 }
 
-Result<ClaimsByService> read_other_claims(Place& place, ClusterId cluster,
+Result<ClaimsByService> read_other_claims(Storage& storage, ClusterId cluster,
                                           const std::string& service) {
-  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+  TRY_ASSIGN(const auto services, claiming_services(storage, cluster));
   ClaimsByService claims;
   for (const std::string& other : services) {
     if (other == service) continue;
-    TRY_ASSIGN(const auto claim, read_last_claim(place, cluster, other));
+    TRY_ASSIGN(const auto claim, read_last_claim(storage, cluster, other));
     if (claim) claims.emplace(other, *claim);
   }
   return claims;
 }
 
-Result<std::vector<std::string>> list_old_claims(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+Result<std::vector<std::string>> list_old_claims(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto services, claiming_services(storage, cluster));
   std::vector<std::string> paths;
   for (const std::string& service : services) {
-    TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "claim-" + service + "-"));
+    TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "claim-" + service + "-"));
     for (std::size_t i = 0; i + 2 < numbers.size(); ++i)
       paths.push_back(claim_path(cluster, service, numbers[i]));
   }
   return paths;
 }
 
-Result<Index> sets_required_from(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+Result<Index> sets_required_from(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto services, claiming_services(storage, cluster));
   Index from = 0;
   for (const std::string& service : services) {
-    TRY_ASSIGN(const auto claim, read_last_claim(place, cluster, service));
+    TRY_ASSIGN(const auto claim, read_last_claim(storage, cluster, service));
     if (claim) from = std::max(from, claim->sets_from);
   }
   return from;
 }
 
-Result<void> write_fork(Place& place, ClusterId cluster, Index common) {
-  return put_unless_present(place, numbered_path(cluster, "fork-", common),
+Result<void> write_fork(Storage& storage, ClusterId cluster, Index common) {
+  return put_unless_present(storage, numbered_path(cluster, "fork-", common),
                             json::Value::object({{"common_entry", json::Value::number(common)}}));
 }
 
-Result<std::optional<Index>> read_fork(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "fork-"));
+Result<std::optional<Index>> read_fork(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "fork-"));
   return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.front()};
 }
 
-Result<void> write_refusal(Place& place, ClusterId cluster, Index entry) {
-  return put_unless_present(place, numbered_path(cluster, "refused-", entry),
+Result<void> write_refusal(Storage& storage, ClusterId cluster, Index entry) {
+  return put_unless_present(storage, numbered_path(cluster, "refused-", entry),
                             json::Value::object());
 }
 
-Result<std::optional<Index>> read_refusal(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "refused-"));
+Result<std::optional<Index>> read_refusal(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "refused-"));
   return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.back()};
 }
 
@@ -290,21 +290,21 @@ void add_positions(const json::Value& object, const char* name, Positions& posit
                                       json::number_at(item, "revision")};
 }
 
-Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry) {
+Result<void> write_ancestors(Storage& storage, ClusterId cluster, const Ancestry& ancestry) {
   if (ancestry.clusters.empty()) return {};
-  TRY_ASSIGN(const bool is_written, has_file(place, ancestors_path(cluster)));
+  TRY_ASSIGN(const bool is_written, has_file(storage, ancestors_path(cluster)));
   if (is_written) return {};
   std::vector<std::string> ids;
   ids.reserve(ancestry.clusters.size());
   for (const ClusterId& ancestor : ancestry.clusters) ids.push_back(to_string(ancestor));
-  return put_unless_present(place, ancestors_path(cluster),
+  return put_unless_present(storage, ancestors_path(cluster),
                             json::Value::object({{"ancestors", string_array(ids)},
                                                  {"inherited", to_value(ancestry.inherited)},
                                                  {"offered", to_value(ancestry.offered)}}));
 }
 
-Result<Ancestry> read_ancestors(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto document, get_document(place, ancestors_path(cluster)));
+Result<Ancestry> read_ancestors(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto document, get_document(storage, ancestors_path(cluster)));
   Ancestry ancestry;
   if (!document) return ancestry;
   for (const std::string& id : strings_at(*document, "ancestors"))
@@ -314,30 +314,31 @@ Result<Ancestry> read_ancestors(Place& place, ClusterId cluster) {
   return ancestry;
 }
 
-Result<void> write_copy(Place& place, ClusterId cluster, ClusterId copy) {
-  return put_unless_present(place, catalogue_folder(cluster) + "/copy-" + to_string(copy) + ".json",
+Result<void> write_copy(Storage& storage, ClusterId cluster, ClusterId copy) {
+  return put_unless_present(storage,
+                            catalogue_folder(cluster) + "/copy-" + to_string(copy) + ".json",
                             json::Value::object());
 }
 
-Result<std::vector<ClusterId>> read_copies(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+Result<std::vector<ClusterId>> read_copies(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto files, storage.list(catalogue_folder(cluster)));
   std::vector<ClusterId> copies;
-  for (const PlacedFile& file : files)
+  for (const StorageEntry& file : files)
     if (const auto words = words_of_hex(middle_of(file.name, "copy-").value_or("")))
       copies.push_back(ClusterId{*words});
   return copies;
 }
 
-Result<void> write_retirement(Place& place, ClusterId cluster, const Position& end) {
-  return put_unless_present(place, numbered_path(cluster, "retired-", end.entry),
+Result<void> write_retirement(Storage& storage, ClusterId cluster, const Position& end) {
+  return put_unless_present(storage, numbered_path(cluster, "retired-", end.entry),
                             json::Value::object({{"revision", json::Value::number(end.revision)}}));
 }
 
-Result<std::optional<Position>> read_retirement(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto entries, numbered_files(place, cluster, "retired-"));
+Result<std::optional<Position>> read_retirement(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto entries, numbered_files(storage, cluster, "retired-"));
   if (entries.empty()) return std::optional<Position>{};
   TRY_ASSIGN(const auto document,
-             get_document(place, numbered_path(cluster, "retired-", entries.back())));
+             get_document(storage, numbered_path(cluster, "retired-", entries.back())));
   return std::optional{
       Position{entries.back(), document ? json::number_at(*document, "revision") : 0}};
 }
@@ -348,7 +349,7 @@ std::string receipt_path(const SegmentName& segment) {
                      entry >> 24, (entry >> 16) & 0xff, segment.text());
 }
 
-Result<void> write_receipt(Place& place, const SegmentName& segment,
+Result<void> write_receipt(Storage& storage, const SegmentName& segment,
                            const std::optional<FileEntry>& file, const std::optional<Mark>& mark) {
   json::Value document = file ? checksum_document(*file) : json::Value::object();
   if (mark) {
@@ -356,33 +357,33 @@ Result<void> write_receipt(Place& place, const SegmentName& segment,
     document.set("commit", json::Value::string(mark->commit));
     document.set("last_write", json::Value::number(mark->last_write));
   }
-  return put_unless_present(place, receipt_path(segment), document);
+  return put_unless_present(storage, receipt_path(segment), document);
 }
 
-Result<std::optional<Mark>> read_mark(Place& place, const SegmentName& segment) {
-  TRY_ASSIGN(const auto document, get_document(place, receipt_path(segment)));
+Result<std::optional<Mark>> read_mark(Storage& storage, const SegmentName& segment) {
+  TRY_ASSIGN(const auto document, get_document(storage, receipt_path(segment)));
   if (!document || json::find(*document, "last_write", json::Type::number) == nullptr)
     return std::optional<Mark>{};
   return std::optional{Mark{json::number_at(*document, "revision"), text_of(*document, "commit"),
                             json::number_at(*document, "last_write")}};
 }
 
-Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment) {
-  TRY_ASSIGN(const auto document, get_document(place, receipt_path(segment)));
+Result<std::optional<FileEntry>> read_receipt(Storage& storage, const SegmentName& segment) {
+  TRY_ASSIGN(const auto document, get_document(storage, receipt_path(segment)));
   return document ? checksum_in(*document) : std::optional<FileEntry>{};
 }
 
-Result<std::optional<SegmentName>> read_head(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const auto receipts, sorted_receipts(place, cluster, true));
+Result<std::optional<SegmentName>> read_head(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto receipts, sorted_receipts(storage, cluster, true));
   return receipts.empty() ? std::optional<SegmentName>{} : std::optional{receipts.back()};
 }
 
-Result<std::vector<SegmentName>> list_receipts(Place& place, ClusterId cluster) {
-  return sorted_receipts(place, cluster, false);
+Result<std::vector<SegmentName>> list_receipts(Storage& storage, ClusterId cluster) {
+  return sorted_receipts(storage, cluster, false);
 }
 
-Result<bool> has_file(Place& place, const std::string& path) {
-  TRY_ASSIGN(const auto document, get_document(place, path));
+Result<bool> has_file(Storage& storage, const std::string& path) {
+  TRY_ASSIGN(const auto document, get_document(storage, path));
   return document.has_value();
 }
 

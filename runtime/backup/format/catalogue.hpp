@@ -4,7 +4,7 @@
 // neither write nor read them. See docs/formats/backup.md.
 //
 // A "set" is one backup, and a "segment" is one file of the archived log. All functions can fail
-// with the errors of Place, the backup storage.
+// with the errors of Storage, the backup storage.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/backup/format/segment.hpp"
 #include "runtime/backup/format/set_name.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/json.hpp"
 
 namespace mainstay::backup {
@@ -32,8 +32,8 @@ std::vector<std::string> recipient_names(const std::vector<Recipient>& recipient
 
 // Returns the repository IDs in a listing of the root folder. There are several if two clusters
 // initialized the repository at the same time.
-std::vector<std::string> repository_ids(const std::vector<PlacedFile>& root);
-Result<void> write_repository_id(Place& place, const std::string& id);
+std::vector<std::string> repository_ids(const std::vector<StorageEntry>& root);
+Result<void> write_repository_id(Storage& storage, const std::string& id);
 
 // --- A backup ---
 
@@ -49,9 +49,9 @@ struct SetContents {
   bool operator==(const SetContents&) const = default;
 };
 
-Result<void> write_contents(Place& place, const SetName& set, const SetContents& contents);
+Result<void> write_contents(Storage& storage, const SetName& set, const SetContents& contents);
 // Returns nullopt if an older release made the backup. Additional error: corrupt.
-Result<std::optional<SetContents>> read_contents(Place& place, const SetName& set);
+Result<std::optional<SetContents>> read_contents(Storage& storage, const SetName& set);
 
 // --- A cluster ---
 
@@ -70,30 +70,30 @@ struct Claim {
 
 std::string claim_path(ClusterId cluster, const std::string& service, std::uint64_t number);
 // Additional error: already_exists.
-Result<void> write_claim(Place& place, ClusterId cluster, const std::string& service,
+Result<void> write_claim(Storage& storage, ClusterId cluster, const std::string& service,
                          const Claim& claim);
-Result<std::optional<Claim>> read_last_claim(Place& place, ClusterId cluster,
+Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster,
                                              const std::string& service);
 using ClaimsByService = std::map<std::string, Claim>;
 // Returns the last claim of each service other than `service`.
-Result<ClaimsByService> read_other_claims(Place& place, ClusterId cluster,
+Result<ClaimsByService> read_other_claims(Storage& storage, ClusterId cluster,
                                           const std::string& service);
 
 // Returns the paths of all claims except the last two of each service, oldest first.
-Result<std::vector<std::string>> list_old_claims(Place& place, ClusterId cluster);
+Result<std::vector<std::string>> list_old_claims(Storage& storage, ClusterId cluster);
 // Returns the highest Claim::sets_from in the last claims of the cluster's services, or 0 if there
 // are none.
-Result<consensus::Index> sets_required_from(Place& place, ClusterId cluster);
+Result<consensus::Index> sets_required_from(Storage& storage, ClusterId cluster);
 
 // Records that two clusters with the same ID have written different logs after `common`.
-Result<void> write_fork(Place& place, ClusterId cluster, consensus::Index common);
-Result<std::optional<consensus::Index>> read_fork(Place& place, ClusterId cluster);
+Result<void> write_fork(Storage& storage, ClusterId cluster, consensus::Index common);
+Result<std::optional<consensus::Index>> read_fork(Storage& storage, ClusterId cluster);
 
 // Records that another cluster with this ID was denied the use of the repository. That cluster had
 // archived its log up to `entry`.
-Result<void> write_refusal(Place& place, ClusterId cluster, consensus::Index entry);
+Result<void> write_refusal(Storage& storage, ClusterId cluster, consensus::Index entry);
 // Returns the highest entry that write_refusal() has recorded.
-Result<std::optional<consensus::Index>> read_refusal(Place& place, ClusterId cluster);
+Result<std::optional<consensus::Index>> read_refusal(Storage& storage, ClusterId cluster);
 
 // A position in the history of one cluster.
 struct Position {
@@ -112,16 +112,16 @@ struct Ancestry {
   Positions inherited = {};
   Positions offered = {};  // The end of each one's archive at the time of the restore.
 };
-Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry);
-Result<Ancestry> read_ancestors(Place& place, ClusterId cluster);
+Result<void> write_ancestors(Storage& storage, ClusterId cluster, const Ancestry& ancestry);
+Result<Ancestry> read_ancestors(Storage& storage, ClusterId cluster);
 
 // Records that `cluster` was still archiving when its descendant `copy` started to archive.
-Result<void> write_copy(Place& place, ClusterId cluster, ClusterId copy);
-Result<std::vector<ClusterId>> read_copies(Place& place, ClusterId cluster);
+Result<void> write_copy(Storage& storage, ClusterId cluster, ClusterId copy);
+Result<std::vector<ClusterId>> read_copies(Storage& storage, ClusterId cluster);
 
 // Records that an operator has retired the cluster, and thereby given up its writes up to `end`.
-Result<void> write_retirement(Place& place, ClusterId cluster, const Position& end);
-Result<std::optional<Position>> read_retirement(Place& place, ClusterId cluster);
+Result<void> write_retirement(Storage& storage, ClusterId cluster, const Position& end);
+Result<std::optional<Position>> read_retirement(Storage& storage, ClusterId cluster);
 
 // --- The log ---
 
@@ -137,19 +137,19 @@ struct Mark {
 std::string receipt_path(const SegmentName& segment);
 // `file` is the segment's size and checksum. It is unset if another writer stored the segment
 // first.
-Result<void> write_receipt(Place& place, const SegmentName& segment,
+Result<void> write_receipt(Storage& storage, const SegmentName& segment,
                            const std::optional<FileEntry>& file,
                            const std::optional<Mark>& mark = {});
 // Returns the Mark in the segment's receipt, or nullopt if there is no receipt or it has no Mark.
-Result<std::optional<Mark>> read_mark(Place& place, const SegmentName& segment);
+Result<std::optional<Mark>> read_mark(Storage& storage, const SegmentName& segment);
 // Returns the size and checksum in the segment's receipt, or nullopt if there is no receipt or it
 // has no checksum.
-Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment);
-Result<std::optional<SegmentName>> read_head(Place& place, ClusterId cluster);
+Result<std::optional<FileEntry>> read_receipt(Storage& storage, const SegmentName& segment);
+Result<std::optional<SegmentName>> read_head(Storage& storage, ClusterId cluster);
 // Returns the segments that have receipts, sorted by last entry.
-Result<std::vector<SegmentName>> list_receipts(Place& place, ClusterId cluster);
+Result<std::vector<SegmentName>> list_receipts(Storage& storage, ClusterId cluster);
 
 // Returns true if the file exists. It reads the file, so use it only for small catalogue files.
-Result<bool> has_file(Place& place, const std::string& path);
+Result<bool> has_file(Storage& storage, const std::string& path);
 
 }  // namespace mainstay::backup

@@ -19,7 +19,7 @@
 
 #include "runtime/backup/format/file_entry.hpp"
 #include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/limits.hpp"
 
 namespace mainstay::backup {
@@ -45,19 +45,19 @@ std::size_t bytes_of(const FiledRow& row);
 // rows is returned.
 class RowFiles {
  public:
-  // `folder` is the backup's folder, with a trailing '/'. `place` must outlive this object. If
+  // `folder` is the backup's folder, with a trailing '/'. `storage` must outlive this object. If
   // `may_be_reencrypted` is set, a file with a different checksum is accepted if it decrypts and
   // its rows are in order.
-  RowFiles(Place& place, std::string folder, std::vector<FileEntry> files,
+  RowFiles(Storage& storage, std::string folder, std::vector<FileEntry> files,
            std::vector<SecretKey> keys, bool may_be_reencrypted)
-      : place_{&place},
+      : storage_{&storage},
         folder_{std::move(folder)},
         files_{std::move(files)},
         keys_{std::move(keys)},
         may_be_reencrypted_{may_be_reencrypted} {}
 
   // Moves to the next row. The first call moves to the first row. Errors: corrupt, and those of
-  // Place::get().
+  // Storage::get().
   Result<void> advance();
   // Returns the current row, which is valid until the next advance(), or nullopt at the end.
   const std::optional<FiledRow>& row() const { return row_; }
@@ -66,7 +66,7 @@ class RowFiles {
   Failure damaged(const std::string& why) const;
   Result<void> read_file();
 
-  Place* place_;
+  Storage* storage_;
   std::string folder_;
   std::vector<FileEntry> files_;
   std::vector<SecretKey> keys_;

@@ -132,7 +132,7 @@ Result<Segment> segment_behind(ClusterId cluster, const LogPoint& before,
                  std::move(entries), state_hash};
 }
 
-Result<std::optional<FileEntry>> write_segment(Place& place, const Segment& segment,
+Result<std::optional<FileEntry>> write_segment(Storage& storage, const Segment& segment,
                                                const std::vector<Recipient>& recipients) {
   const std::string content = content_of(segment);
   if (content.size() > segment_bytes_max)
@@ -143,16 +143,16 @@ Result<std::optional<FileEntry>> write_segment(Place& place, const Segment& segm
   TRY_ASSIGN(Sealer sealer, Sealer::begin(recipients));
   sealer.write(content);
   const std::string sealed = sealer.finish();
-  const Result<void> written = place.put(segment.name.path(), sealed);
+  const Result<void> written = storage.put(segment.name.path(), sealed);
   if (written) return std::optional{FileEntry::of(sealed)};
   if (written.error().code == Errc::already_exists) return std::optional<FileEntry>{};
   return Failure{written.error()};
 }
 
-Result<Segment> read_segment(Place& place, const SegmentName& name,
+Result<Segment> read_segment(Storage& storage, const SegmentName& name,
                              const std::vector<SecretKey>& keys) {
   const std::string path = name.path();
-  TRY_ASSIGN(std::string sealed, place.get(path, 2 * segment_bytes_max));
+  TRY_ASSIGN(std::string sealed, storage.get(path, 2 * segment_bytes_max));
   TRY_ASSIGN(std::string content, open_sealed(std::move(sealed), keys, segment_bytes_max, path));
   auto segment = segment_of(name, Bytes{std::move(content)});
   if (!segment)
@@ -169,19 +169,19 @@ std::string log_day_of(WallTime time) {
   return short_millis(time).substr(0, short_day_bytes);
 }
 
-Result<std::vector<std::string>> list_log_days(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const std::vector<PlacedFile> found, place.list(log_folder(cluster)));
+Result<std::vector<std::string>> list_log_days(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const std::vector<StorageEntry> found, storage.list(log_folder(cluster)));
   std::vector<std::string> days;
-  for (const PlacedFile& one : found)
+  for (const StorageEntry& one : found)
     if (one.is_folder && one.name.size() == short_day_bytes) days.push_back(one.name);
   return days;
 }
 
-Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster,
+Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId cluster,
                                                const std::string& day, SegmentSizes* sizes) {
-  TRY_ASSIGN(const std::vector<PlacedFile> found, place.list(log_folder(cluster) + "/" + day));
+  TRY_ASSIGN(const std::vector<StorageEntry> found, storage.list(log_folder(cluster) + "/" + day));
   std::vector<SegmentName> segments;
-  for (const PlacedFile& one : found) {
+  for (const StorageEntry& one : found) {
     std::string_view text = one.name;
     if (!text.ends_with(segment_suffix)) continue;
     text.remove_suffix(segment_suffix.size());
@@ -193,20 +193,20 @@ Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster,
   return segments;
 }
 
-Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(place, cluster));
+Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   std::vector<SegmentName> segments;
   for (const std::string& day : days) {
-    TRY_ASSIGN(const std::vector<SegmentName> more, list_segments(place, cluster, day));
+    TRY_ASSIGN(const std::vector<SegmentName> more, list_segments(storage, cluster, day));
     segments.insert(segments.end(), more.begin(), more.end());
   }
   return segments;
 }
 
-Result<std::optional<SegmentName>> newest_segment(Place& place, ClusterId cluster) {
-  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(place, cluster));
+Result<std::optional<SegmentName>> newest_segment(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   for (auto day = days.rbegin(); day != days.rend(); ++day) {
-    TRY_ASSIGN(const std::vector<SegmentName> segments, list_segments(place, cluster, *day));
+    TRY_ASSIGN(const std::vector<SegmentName> segments, list_segments(storage, cluster, *day));
     const auto newest = std::max_element(
         segments.begin(), segments.end(),
         [](const SegmentName& a, const SegmentName& b) { return a.end.entry < b.end.entry; });

@@ -11,7 +11,7 @@
 
 #include "runtime/backup/format/file_entry.hpp"
 #include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/limits.hpp"
@@ -68,12 +68,12 @@ Result<Segment> segment_behind(ClusterId cluster, const LogPoint& before,
 Result<WallTime> time_behind(const consensus::Entry& entry, WallTime before);
 
 // Writes the segment to the repository. Returns the file's size and checksum, or nullopt if the
-// file already existed. Errors: too_large, and those of Place::put().
-Result<std::optional<FileEntry>> write_segment(Place& place, const Segment& segment,
+// file already existed. Errors: too_large, and those of Storage::put().
+Result<std::optional<FileEntry>> write_segment(Storage& storage, const Segment& segment,
                                                const std::vector<Recipient>& recipients);
 // Errors: unauthorized if none of the keys decrypts the file, corrupt, wrong_version, and those of
-// Place::get().
-Result<Segment> read_segment(Place& place, const SegmentName& name,
+// Storage::get().
+Result<Segment> read_segment(Storage& storage, const SegmentName& name,
                              const std::vector<SecretKey>& keys);
 
 // Returns "<cluster>/log".
@@ -82,17 +82,17 @@ std::string log_folder(ClusterId cluster);
 std::string log_day_of(WallTime time);
 // Returns the day folders of the cluster's log, oldest first. The result is empty if there is no
 // log.
-Result<std::vector<std::string>> list_log_days(Place& place, ClusterId cluster);
+Result<std::vector<std::string>> list_log_days(Storage& storage, ClusterId cluster);
 // The size of each segment's file, by SegmentName::text().
 using SegmentSizes = std::map<std::string, std::uint64_t>;
 // Returns the segments of one day, sorted by first entry. Adds their sizes to `sizes` unless it is
 // null.
-Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster,
+Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId cluster,
                                                const std::string& day,
                                                SegmentSizes* sizes = nullptr);
 // Returns the segments of all days.
-Result<std::vector<SegmentName>> list_segments(Place& place, ClusterId cluster);
+Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId cluster);
 // Returns the segment with the last entry, after which an archiver continues.
-Result<std::optional<SegmentName>> newest_segment(Place& place, ClusterId cluster);
+Result<std::optional<SegmentName>> newest_segment(Storage& storage, ClusterId cluster);
 
 }  // namespace mainstay::backup

@@ -34,16 +34,16 @@ struct OpenedManifest {
   bool may_be_reencrypted = false;
 };
 
-bool differs_from_catalogue(Place& place, const SetName& name, const FileEntry& manifest) {
-  const auto contents = read_contents(place, name);
+bool differs_from_catalogue(Storage& storage, const SetName& name, const FileEntry& manifest) {
+  const auto contents = read_contents(storage, name);
   if (!contents) return false;
   return !*contents || (*contents)->files.back().second != manifest;
 }
 
-Result<OpenedManifest> read_manifest(Place& place, const SetName& name,
+Result<OpenedManifest> read_manifest(Storage& storage, const SetName& name,
                                      const std::vector<SecretKey>& keys) {
   const std::string file = name.folder() + "/" + std::string{manifest_file};
-  TRY_ASSIGN(std::string sealed, place.get(file, manifest_bytes_max));
+  TRY_ASSIGN(std::string sealed, storage.get(file, manifest_bytes_max));
   const FileEntry stored = FileEntry::of(sealed);
   TRY_ASSIGN(const std::string text,
              open_sealed(std::move(sealed), keys, manifest_bytes_max, file));
@@ -52,27 +52,28 @@ Result<OpenedManifest> read_manifest(Place& place, const SetName& name,
   if (own != name)
     return fail(Errc::corrupt, "the manifest in '" + name.folder() +
                                    "' belongs to another backup, " + own.folder());
-  return OpenedManifest{std::move(manifest), differs_from_catalogue(place, name, stored)};
+  return OpenedManifest{std::move(manifest), differs_from_catalogue(storage, name, stored)};
 }
 
 }  // namespace
 
-Result<std::optional<DigestReader>> SetWriter::find_full(Place& place, const sys::Path& digest) {
+Result<std::optional<DigestReader>> SetWriter::find_full(Storage& storage,
+                                                         const sys::Path& digest) {
   auto reader = DigestReader::open(digest);
   if (!reader) return std::nullopt;
-  TRY_ASSIGN(const SetCheck check, check_set(place, reader->head().full, Depth::sizes));
+  TRY_ASSIGN(const SetCheck check, check_set(storage, reader->head().full, Depth::sizes));
   if (!check.is_proven) return std::nullopt;
   return std::optional{std::move(*reader)};
 }
 
-Result<std::unique_ptr<SetWriter>> SetWriter::begin(Place& place, Manifest about,
+Result<std::unique_ptr<SetWriter>> SetWriter::begin(Storage& storage, Manifest about,
                                                     std::vector<Recipient> recipients,
                                                     Options options) {
   const std::string terms = terms_of(about, recipients);
   if (options.full && !is_base_for(options.full->head(), about, terms)) options.full.reset();
   about.full = options.full ? std::optional{options.full->head().full} : std::nullopt;
   TRY_ASSIGN(Sealer file, Sealer::begin(recipients));
-  std::unique_ptr<SetWriter> writer{new SetWriter{place, std::move(about), std::move(recipients),
+  std::unique_ptr<SetWriter> writer{new SetWriter{storage, std::move(about), std::move(recipients),
                                                   std::move(file), std::move(options)}};
   if (writer->full_) {
     TRY(writer->advance_full());
@@ -84,26 +85,26 @@ Result<std::unique_ptr<SetWriter>> SetWriter::begin(Place& place, Manifest about
   return writer;
 }
 
-Result<std::unique_ptr<SetWriter>> SetWriter::create(Place& place, Manifest about,
+Result<std::unique_ptr<SetWriter>> SetWriter::create(Storage& storage, Manifest about,
                                                      std::vector<Recipient> recipients,
                                                      const sys::Path& digest) {
-  return begin(place, std::move(about), std::move(recipients), {digest, {}, {}});
+  return begin(storage, std::move(about), std::move(recipients), {digest, {}, {}});
 }
 
-Result<std::unique_ptr<SetWriter>> SetWriter::create_increment(Place& place, Manifest about,
+Result<std::unique_ptr<SetWriter>> SetWriter::create_increment(Storage& storage, Manifest about,
                                                                std::vector<Recipient> recipients,
                                                                const sys::Path& digest) {
-  TRY_ASSIGN(auto full, find_full(place, digest));
-  return begin(place, std::move(about), std::move(recipients), {digest, std::move(full), {}});
+  TRY_ASSIGN(auto full, find_full(storage, digest));
+  return begin(storage, std::move(about), std::move(recipients), {digest, std::move(full), {}});
 }
 
-SetWriter::SetWriter(Place& place, Manifest about, std::vector<Recipient> recipients, Sealer file,
-                     Options options)
-    : place_{place},
+SetWriter::SetWriter(Storage& storage, Manifest about, std::vector<Recipient> recipients,
+                     Sealer file, Options options)
+    : storage_{storage},
       folder_{SetName::of(about).folder() + "/"},
       manifest_{std::move(about)},
       recipients_{std::move(recipients)},
-      uploads_{std::make_unique<Uploads>(place, SetName::of(manifest_).folder(),
+      uploads_{std::make_unique<Uploads>(storage, SetName::of(manifest_).folder(),
                                          std::move(options.spool))},
       file_{std::move(file)},
       digest_path_{std::move(options.digest)},
@@ -119,8 +120,8 @@ SetWriter::~SetWriter() {
   // The manifest may exist even if its upload reported an error. It is removed first, because a
   // backup with a manifest but without rows would count as complete. If a removal fails, the
   // storage is probably unreachable, so the rest is skipped.
-  if (manifest_put_ && !place_.remove(folder_ + std::string{manifest_file})) return;
-  if (contents_put_ && !place_.remove(folder_ + std::string{contents_file})) return;
+  if (manifest_put_ && !storage_.remove(folder_ + std::string{manifest_file})) return;
+  if (contents_put_ && !storage_.remove(folder_ + std::string{contents_file})) return;
   uploads_->discard();
 }
 
@@ -220,7 +221,7 @@ Result<void> SetWriter::put_contents(const std::string& sealed_manifest) {
   for (std::size_t i = 0; i < manifest_.files.size(); ++i)
     contents.files.emplace_back(rows_file_name(i), manifest_.files[i]);
   contents.files.emplace_back(manifest_file, FileEntry::of(sealed_manifest));
-  Result<void> put = write_contents(place_, SetName::of(manifest_), contents);
+  Result<void> put = write_contents(storage_, SetName::of(manifest_), contents);
   contents_put_ = put || put.error().code != Errc::already_exists;
   return put;
 }
@@ -234,7 +235,7 @@ Result<Manifest> SetWriter::finish() {
   file.write(manifest_.to_text());
   const std::string sealed = file.finish();
   TRY(put_contents(sealed));
-  const auto put = place_.put(folder_ + std::string{manifest_file}, sealed);
+  const auto put = storage_.put(folder_ + std::string{manifest_file}, sealed);
   // An existing manifest is another writer's, and must not be removed.
   manifest_put_ = put || put.error().code != Errc::already_exists;
   TRY(put);
@@ -247,18 +248,20 @@ Result<Manifest> SetWriter::finish() {
   return manifest_;
 }
 
-Result<SetReader> SetReader::open(Place& place, const SetName& name, std::vector<SecretKey> keys) {
-  TRY_ASSIGN(OpenedManifest opened, read_manifest(place, name, keys));
-  RowFiles own{place, name.folder() + "/", opened.manifest.files, keys, opened.may_be_reencrypted};
+Result<SetReader> SetReader::open(Storage& storage, const SetName& name,
+                                  std::vector<SecretKey> keys) {
+  TRY_ASSIGN(OpenedManifest opened, read_manifest(storage, name, keys));
+  RowFiles own{storage, name.folder() + "/", opened.manifest.files, keys,
+               opened.may_be_reencrypted};
   SetReader reader{std::move(opened.manifest), std::move(own)};
   const auto& full_name = reader.manifest_.full;
   if (!full_name) return reader;
-  const auto full = read_manifest(place, *full_name, keys);
+  const auto full = read_manifest(storage, *full_name, keys);
   if (!full)
     return fail(full.error().code, "the differential backup '" + name.text() +
                                        "' requires the full backup '" + full_name->text() +
                                        "': " + full.error().message);
-  reader.full_.emplace(place, full_name->folder() + "/", full->manifest.files, std::move(keys),
+  reader.full_.emplace(storage, full_name->folder() + "/", full->manifest.files, std::move(keys),
                        full->may_be_reencrypted);
   return reader;
 }

@@ -43,15 +43,15 @@ class SetWriter {
   // Starts a full backup. `about` is the manifest without the fields that SetWriter sets. `digest`
   // is the local file in which to record the rows' hashes for later differential backups, or "" for
   // none. Errors: already_exists (a backup is never overwritten), invalid_argument if there are no
-  // recipients, and those of Place::list().
-  static Result<std::unique_ptr<SetWriter>> create(Place& place, Manifest about,
+  // recipients, and those of Storage::list().
+  static Result<std::unique_ptr<SetWriter>> create(Storage& storage, Manifest about,
                                                    std::vector<Recipient> recipients,
                                                    const sys::Path& digest = {});
   // Starts a differential backup, based on the full backup that `digest` describes. If the digest
   // is missing or belongs to another repository, cluster, row format or list of recipients, a full
   // backup is made instead. manifest().full shows which kind it is. Errors: those of create(), and
   // corrupt as in add().
-  static Result<std::unique_ptr<SetWriter>> create_increment(Place& place, Manifest about,
+  static Result<std::unique_ptr<SetWriter>> create_increment(Storage& storage, Manifest about,
                                                              std::vector<Recipient> recipients,
                                                              const sys::Path& digest);
 
@@ -62,8 +62,8 @@ class SetWriter {
     std::optional<Spool> spool;
   };
   // Opens the digest. Returns nullopt unless its full backup is complete in the repository.
-  static Result<std::optional<DigestReader>> find_full(Place& place, const sys::Path& digest);
-  static Result<std::unique_ptr<SetWriter>> begin(Place& place, Manifest about,
+  static Result<std::optional<DigestReader>> find_full(Storage& storage, const sys::Path& digest);
+  static Result<std::unique_ptr<SetWriter>> begin(Storage& storage, Manifest about,
                                                   std::vector<Recipient> recipients,
                                                   Options options);
   ~SetWriter();
@@ -72,8 +72,8 @@ class SetWriter {
 
   const Manifest& manifest() const { return manifest_; }
   // Adds the next row. Call it for every row, even for a differential backup. Errors: those of
-  // Place::put(), and corrupt if the row is out of order or the digest is damaged. A damaged digest
-  // is deleted, so the next backup is a full one.
+  // Storage::put(), and corrupt if the row is out of order or the digest is damaged. A damaged
+  // digest is deleted, so the next backup is a full one.
   Result<void> add(const Row& row);
   // These two replace add() if the caller has the differences from the full backup. First call
   // expect_changes() with the totals of all rows, as in Manifest. Then call add_change() for each
@@ -87,7 +87,7 @@ class SetWriter {
   Result<Manifest> finish();
 
  private:
-  SetWriter(Place& place, Manifest about, std::vector<Recipient> recipients, Sealer file,
+  SetWriter(Storage& storage, Manifest about, std::vector<Recipient> recipients, Sealer file,
             Options options);
   Result<void> put(const FiledRow& row);
   Result<void> end_file();
@@ -96,7 +96,7 @@ class SetWriter {
   Result<void> put_gone(std::pair<std::uint8_t, std::string_view> until);
   Result<bool> is_in_full(const Row& row);
 
-  Place& place_;
+  Storage& storage_;
   std::string folder_;
   Manifest manifest_;
   std::vector<Recipient> recipients_;
@@ -119,10 +119,10 @@ class SetWriter {
 // returned.
 class SetReader {
  public:
-  // `place` must outlive the reader. A differential backup also opens its full backup, and the
+  // `storage` must outlive the reader. A differential backup also opens its full backup, and the
   // error names that backup if it fails. Errors: unauthorized if none of the keys decrypts the
-  // backup, corrupt, wrong_version, and those of Place::get().
-  static Result<SetReader> open(Place& place, const SetName& name, std::vector<SecretKey> keys);
+  // backup, corrupt, wrong_version, and those of Storage::get().
+  static Result<SetReader> open(Storage& storage, const SetName& name, std::vector<SecretKey> keys);
 
   const Manifest& manifest() const { return manifest_; }
   // Returns the next row, in the order in which the rows were added. The row is valid until the

@@ -85,7 +85,7 @@ Result<void> check_loss_is_planned(const RestorePlan& plan, const std::string& l
                   "nodes with that plan");
 }
 
-Result<void> check_plan_is_unused(Place& repository, const RestorePlan& plan) {
+Result<void> check_plan_is_unused(Storage& repository, const RestorePlan& plan) {
   TRY_ASSIGN(const auto clusters, list_clusters(repository));
   if (std::ranges::count(clusters, plan.new_cluster) == 0) return {};
   return fail(Errc::conflict,

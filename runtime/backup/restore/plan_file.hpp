@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
-#include "runtime/backup/places/place.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json.hpp"
 
@@ -44,7 +44,7 @@ std::optional<RestorePlan> restore_plan_in(const json::Value& document);
 // that the plan accepted.
 Result<void> check_loss_is_planned(const RestorePlan& plan, const std::string& loss);
 // Fails with `conflict` if the cluster that the plan creates has already run and written backups.
-Result<void> check_plan_is_unused(Place& repository, const RestorePlan& plan);
+Result<void> check_plan_is_unused(Storage& repository, const RestorePlan& plan);
 // Returns the name of the repository file which records that the node with the lowest ID was
 // restored with this plan.
 std::string plan_marker(const RestorePlan& plan);

@@ -93,21 +93,21 @@ Result<void> check_data_format(const Manifest& manifest) {
                           manifest.release));
 }
 
-Rebuild::Rebuild(Place& place, std::vector<SecretKey> keys, std::vector<SetName> sets,
+Rebuild::Rebuild(Storage& storage, std::vector<SecretKey> keys, std::vector<SetName> sets,
                  Moment moment, Watcher watcher)
-    : place_{&place},
+    : storage_{&storage},
       keys_{std::move(keys)},
       moment_{std::move(moment)},
       watcher_{std::move(watcher)},
       cluster_{sets.front().cluster},
       archive_{std::move(sets), {}} {}
 
-Result<Rebuild> Rebuild::prepare(Place& place, std::vector<SecretKey> keys,
+Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
                                  std::vector<SetName> sets, Moment moment, Watcher watcher) {
   if (sets.empty())
-    return fail(Errc::not_found, "'" + place.text() + "' contains no completed backup");
-  Rebuild rebuild{place, std::move(keys), std::move(sets), std::move(moment), std::move(watcher)};
-  TRY(add_catalogue(place, rebuild.cluster_, rebuild.archive_));
+    return fail(Errc::not_found, "'" + storage.text() + "' contains no completed backup");
+  Rebuild rebuild{storage, std::move(keys), std::move(sets), std::move(moment), std::move(watcher)};
+  TRY(add_catalogue(storage, rebuild.cluster_, rebuild.archive_));
   TRY(rebuild.list_days());
   if (!rebuild.moment_.before.empty()) {
     TRY_ASSIGN(const Index found, rebuild.find_operation());
@@ -120,7 +120,7 @@ Result<Rebuild> Rebuild::prepare(Place& place, std::vector<SecretKey> keys,
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;
     const auto closed = std::ranges::partition_point(segments, [&](const SegmentName& name) {
-      const auto segment = read_segment(place, name, rebuild.keys_);
+      const auto segment = read_segment(storage, name, rebuild.keys_);
       return segment || segment.error().code != Errc::unauthorized;
     });
     if (closed == segments.end()) break;
@@ -145,7 +145,7 @@ void Rebuild::tell_progress(const char* what, std::uint64_t done, std::uint64_t 
 // can have one file per second. The days around the restore point therefore come first, then the
 // older days, and then the newer days.
 Result<void> Rebuild::list_days() {
-  TRY_ASSIGN(days_, list_log_days(*place_, cluster_));
+  TRY_ASSIGN(days_, list_log_days(*storage_, cluster_));
   WallTime until = moment_.at.value_or(WallTime::max());
   for (const SetName& set : archive_.sets)
     if (moment_.entry && set.entry >= *moment_.entry) until = std::min(until, set.taken_at);
@@ -164,7 +164,7 @@ Result<void> Rebuild::list_days() {
 Result<void> Rebuild::list_next_day() {
   const std::string day = std::move(days_.back());
   days_.pop_back();
-  TRY_ASSIGN(const std::vector<SegmentName> more, list_segments(*place_, cluster_, day));
+  TRY_ASSIGN(const std::vector<SegmentName> more, list_segments(*storage_, cluster_, day));
   archive_.segments.insert(archive_.segments.end(), more.begin(), more.end());
   return {};
 }
@@ -188,19 +188,19 @@ Result<void> Rebuild::choose() {
   while (true) {
     auto plan = plan_anew();
     if (!plan && damage_) {
-      const std::string hint = place_->recovery_hint();
+      const std::string hint = storage_->recovery_hint();
       return fail(damage_->code, damage_->message +
                                      ". The remaining backup files are not sufficient: " +
                                      plan.error().message + (hint.empty() ? "" : ". " + hint));
     }
     if (!plan) return Failure{plan.error()};
     plan_ = *std::move(plan);
-    auto set = SetReader::open(*place_, plan_.set, keys_);
+    auto set = SetReader::open(*storage_, plan_.set, keys_);
     if (!set && !is_damaged_file(set.error().code)) return Failure{set.error()};
     if (set) {
       TRY(check_data_format(set->manifest()));
       set_ = *std::move(set);
-      if (ends_with_rescue(*place_, plan_))
+      if (ends_with_rescue(*storage_, plan_))
         plan_.end.at = std::min(plan_.end.at, last_write_of(set_->manifest().counters));
       if (!moment_.at || last_write_of(set_->manifest().counters) <= *moment_.at) return {};
       // The backup has a wrong timestamp. The log shows that it is early enough.
@@ -223,7 +223,7 @@ Result<Index> Rebuild::find_operation() {
     TRY_ASSIGN(const auto found, find_operation_in(std::move(day), before));
     if (found) return *found;
   }
-  const std::string missing = "the archived log in '" + place_->text() +
+  const std::string missing = "the archived log in '" + storage_->text() +
                               "' has no operation with the idempotency key '" + moment_.before +
                               "'";
   if (damage_)
@@ -238,7 +238,7 @@ Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName>
   for (auto files = fewest(segments, 0, before - 1); !files.empty();) {
     const SegmentName name = files.back();
     files.pop_back();
-    const auto segment = read_segment(*place_, name, keys_);
+    const auto segment = read_segment(*storage_, name, keys_);
     if (!segment) {
       if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
       tell_damage(segment.error());
@@ -312,7 +312,7 @@ Result<bool> Rebuild::replay(store::RowImport& import) {
   for (std::size_t next = 0; next < plan_.segments.size() && !ended_;) {
     const SegmentName name = plan_.segments[next++];
     if (name.end.entry <= counters_.applied_index) continue;
-    const auto segment = read_segment(*place_, name, keys_);
+    const auto segment = read_segment(*storage_, name, keys_);
     if (segment) {
       TRY_ASSIGN(const bool applied, apply(import, *segment));
       if (!applied) return false;

@@ -37,11 +37,11 @@ Result<void> check_data_format(const Manifest& manifest);
 
 class Rebuild {
  public:
-  // Chooses the files to read. `place` must outlive the Rebuild. `sets` are the backups that may be
-  // used, and must all belong to one cluster.
-  // Errors: not_found (no files lead to the restore point), corrupt (the files that lead there are
-  // damaged), unauthorized, wrong_version, and the errors of Place::list().
-  static Result<Rebuild> prepare(Place& place, std::vector<SecretKey> keys,
+  // Chooses the files to read. `storage` must outlive the Rebuild. `sets` are the backups that may
+  // be used, and must all belong to one cluster. Errors: not_found (no files lead to the restore
+  // point), corrupt (the files that lead there are damaged), unauthorized, wrong_version, and the
+  // errors of Storage::list().
+  static Result<Rebuild> prepare(Storage& storage, std::vector<SecretKey> keys,
                                  std::vector<SetName> sets, Moment moment, Watcher watcher = {});
 
   // Returns the files that run() will read, unless it finds some of them damaged.
@@ -55,7 +55,7 @@ class Rebuild {
   Result<Rebuilt> run(const Begin& begin);
 
  private:
-  Rebuild(Place& place, std::vector<SecretKey> keys, std::vector<SetName> sets, Moment moment,
+  Rebuild(Storage& storage, std::vector<SecretKey> keys, std::vector<SetName> sets, Moment moment,
           Watcher watcher);
 
   // --- Choosing the files to read ---
@@ -90,7 +90,7 @@ class Rebuild {
   void tell_damage(const Error& error);
   void tell_progress(const char* what, std::uint64_t done, std::uint64_t goal) const;
 
-  Place* place_;
+  Storage* storage_;
   std::vector<SecretKey> keys_;
   Moment moment_;
   Watcher watcher_;

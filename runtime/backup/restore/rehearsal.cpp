@@ -63,10 +63,10 @@ json::Value figures_of(const Rehearsed& done, std::chrono::duration<double> took
 
 Result<Rehearsal> Rehearsal::prepare(Parts parts) {
   Rehearsal rehearsal{std::move(parts)};
-  TRY_ASSIGN(SetListing listing, list_sets_of(*rehearsal.parts_.place, rehearsal.parts_.cluster));
+  TRY_ASSIGN(SetListing listing, list_sets_of(*rehearsal.parts_.storage, rehearsal.parts_.cluster));
   rehearsal.sets_ = std::move(listing.sets);
   if (!rehearsal.sets_.empty()) return rehearsal;
-  return fail(Errc::not_found, "'" + rehearsal.parts_.place->text() +
+  return fail(Errc::not_found, "'" + rehearsal.parts_.storage->text() +
                                    "' contains no completed backup of this cluster");
 }
 
@@ -80,7 +80,7 @@ Result<Rehearsed> Rehearsal::any() {
 // After a key rotation or a downgrade, the older backups need another key or release. They are not
 // damaged, so the drill leaves them out.
 Result<std::vector<SetName>> Rehearsal::current_sets() const {
-  TRY_ASSIGN(const Index from, sets_required_from(*parts_.place, parts_.cluster));
+  TRY_ASSIGN(const Index from, sets_required_from(*parts_.storage, parts_.cluster));
   std::vector<SetName> sets = sets_;
   std::erase_if(sets, [from](const SetName& set) { return set.entry < from; });
   return sets.empty() ? sets_ : sets;
@@ -103,10 +103,10 @@ Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
   const SetName& from = sets[which];
   const SetName* const next = which == 0 ? nullptr : &sets[which - 1];
   Archive archive{{from}, {}};
-  TRY_ASSIGN(const auto days, list_log_days(*parts_.place, parts_.cluster));
+  TRY_ASSIGN(const auto days, list_log_days(*parts_.storage, parts_.cluster));
   for (const std::string& day : days) {
     if (day < log_day_of(from.taken_at)) continue;
-    TRY_ASSIGN(const auto more, list_segments(*parts_.place, parts_.cluster, day));
+    TRY_ASSIGN(const auto more, list_segments(*parts_.storage, parts_.cluster, day));
     archive.segments.insert(archive.segments.end(), more.begin(), more.end());
     // One more day is listed, because a file that ends after the next backup may begin before it.
     if (next != nullptr && day > log_day_of(next->taken_at)) break;
@@ -138,7 +138,7 @@ Result<Rehearsed> Rehearsal::rebuild(std::vector<SetName> sets, Moment moment) {
     if (done.damage.empty()) done.damage = error.message;
     if (parts_.watcher.damaged) parts_.watcher.damaged(error);
   };
-  TRY_ASSIGN(Rebuild rebuild, Rebuild::prepare(*parts_.place, parts_.keys, std::move(sets),
+  TRY_ASSIGN(Rebuild rebuild, Rebuild::prepare(*parts_.storage, parts_.keys, std::move(sets),
                                                std::move(moment), std::move(watcher)));
   const Scratch scratch{parts_.scratch};
   TRY(check_room(rebuild.manifest()));

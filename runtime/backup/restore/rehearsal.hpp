@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/places/place.hpp"
 #include "runtime/backup/restore/rebuild.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/record/types.hpp"
@@ -29,7 +29,7 @@ json::Value figures_of(const Rehearsed& done, std::chrono::duration<double> took
 class Rehearsal {
  public:
   struct Parts {
-    Place* place = nullptr;
+    Storage* storage = nullptr;
     std::vector<SecretKey> keys;
     ClusterId cluster;
     sys::Path scratch;                  // The working directory. It is deleted after each restore.

@@ -102,16 +102,16 @@ consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
 
 }  // namespace
 
-Result<Archive> read_committed_history(Place& place, ClusterId cluster) {
+Result<Archive> read_committed_history(Storage& storage, ClusterId cluster) {
   Archive history;
-  TRY_ASSIGN(history.segments, list_segments(place, cluster));
+  TRY_ASSIGN(history.segments, list_segments(storage, cluster));
   // The last segment file may be missing. The head marker that was written for it still gives its
   // name.
-  TRY_ASSIGN(const auto head, read_head(place, cluster));
+  TRY_ASSIGN(const auto head, read_head(storage, cluster));
   if (head) history.segments.push_back(*head);
-  TRY_ASSIGN(const SetListing listing, list_sets_of(place, cluster));
+  TRY_ASSIGN(const SetListing listing, list_sets_of(storage, cluster));
   for (const SetName& set : listing.sets) {
-    const auto contents = read_contents(place, set);
+    const auto contents = read_contents(storage, set);
     if (!contents && contents.error().code == Errc::unavailable) return Failure{contents.error()};
     if (!contents || !*contents || !(*contents)->is_rescue) history.sets.push_back(set);
   }
@@ -134,7 +134,7 @@ Result<Continuity> check_continuity(const Archive& history, const RescuedDisk& d
   return Continuity{kind, reached.point, end};
 }
 
-Result<Continuity> compare_with_repository(Place& repository, const std::string& data,
+Result<Continuity> compare_with_repository(Storage& repository, const std::string& data,
                                            const store::RowExport& rows) {
   TRY_ASSIGN(const Archive history, read_committed_history(repository, rows.identity().cluster));
   TRY_ASSIGN(const auto root, repository.list(""));

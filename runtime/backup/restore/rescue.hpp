@@ -6,7 +6,7 @@
 // A rescue runs without the private key, so the check uses only file names. The name of a log file
 // has the index and the term of its last entry, and the time of its last write in milliseconds. If
 // the disk has a write with that time, it is taken to be the same write. All functions can fail
-// with the errors of the backup storage (`Place`).
+// with the errors of the backup storage (`Storage`).
 #pragma once
 
 #include <functional>
@@ -42,13 +42,13 @@ struct Continuity {
 
 // Lists the backups and log segments of a cluster. Earlier rescues are left out, because they may
 // end with uncommitted entries.
-Result<Archive> read_committed_history(Place& place, ClusterId cluster);
+Result<Archive> read_committed_history(Storage& storage, ClusterId cluster);
 
 // Compares the disk with the history. The errors are those of RescuedDisk::find_entry.
 Result<Continuity> check_continuity(const Archive& history, const RescuedDisk& disk);
 // Runs check_continuity() for the data directory `data` of a stopped node. `rows` is the export of
 // that directory.
-Result<Continuity> compare_with_repository(Place& repository, const std::string& data,
+Result<Continuity> compare_with_repository(Storage& repository, const std::string& data,
                                            const store::RowExport& rows);
 
 }  // namespace mainstay::backup

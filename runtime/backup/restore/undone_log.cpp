@@ -113,7 +113,7 @@ void add_undone_command(const record::StateReader& restored, const record::Comma
 
 }  // namespace
 
-UndoneLog read_undone_log(Place& place, const std::vector<SecretKey>& keys, ClusterId cluster,
+UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
                           consensus::Index last, const Clusters& successors) {
   UndoneLog log;
@@ -121,12 +121,12 @@ UndoneLog read_undone_log(Place& place, const std::vector<SecretKey>& keys, Clus
   const auto read = [&](ClusterId id, std::optional<consensus::Index> after,
                         consensus::Index end) -> Result<void> {
     if (after >= end) return {};
-    TRY_ASSIGN(auto names, list_segments(place, id));
+    TRY_ASSIGN(auto names, list_segments(storage, id));
     sort(names);
     consensus::Index done = after.value_or(names.empty() ? end : names.front().first - 1);
     for (const SegmentName& name : fewest(names, done, end)) {
       if (name.first > done + 1) log.error = Error{Errc::not_found, "a part of it is missing"};
-      TRY_ASSIGN(const Segment segment, read_segment(place, name, keys));
+      TRY_ASSIGN(const Segment segment, read_segment(storage, name, keys));
       for (const consensus::Entry& entry : segment.entries) {
         if (entry.index <= done || entry.index > end) continue;
         done = entry.index;

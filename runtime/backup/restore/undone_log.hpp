@@ -31,7 +31,7 @@ struct UndoneLog {
 // Reads the entries of `cluster` after the state `restored` and up to `last`, and then the entries
 // of each of the `successors` in order. `moment` is the restore point that was requested for
 // `restored`.
-UndoneLog read_undone_log(Place& place, const std::vector<SecretKey>& keys, ClusterId cluster,
+UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
                           consensus::Index last, const Clusters& successors);
 

@@ -19,7 +19,7 @@ namespace mainstay::tool {
 namespace {
 
 struct BackupOptions {
-  BackupPlace place;
+  BackupSelection selection;
   std::string file, data, max_age;
   std::vector<std::string> recipients;
 };
@@ -48,8 +48,8 @@ Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
     return fail(Errc::conflict, "'" + options.data + "' is in use by process " +
                                     std::to_string(seen.holder) + ". Stop the node first");
   if (!seen.damage.empty()) return fail(Errc::corrupt, seen.damage);
-  TRY_ASSIGN(const auto place, backup::open_place(options.place.repository));
-  if (const auto checked = check_rescue_on_copy(*place, options.data); !checked) {
+  TRY_ASSIGN(const auto storage, backup::open_storage(options.selection.repository));
+  if (const auto checked = check_rescue_on_copy(*storage, options.data); !checked) {
     if (checked.error().code != Errc::storage_full) return Failure{checked.error()};
     tell_notice(run,
                 "the data was not compared with the repository, so the rescue may still be "
@@ -58,7 +58,7 @@ Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
   }
   const auto records =
       doctor::read_environment(std::filesystem::path{options.data} / "records" / "data.mdb");
-  const std::string& repository = options.place.repository.url;
+  const std::string& repository = options.selection.repository.url;
   std::string room;
   if (repository.find("://") == std::string::npos) {
     TRY_ASSIGN(const std::uint64_t free, free_bytes_at(repository));
@@ -84,7 +84,7 @@ Result<int> rescue(const Run& run, const BackupOptions& options) {
   about.counters = rows->counters();
   about.membership = rows->membership();
   about.taken_at = run.world.clock.wall();
-  TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));
+  TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   TRY(repository->make());
   TRY(check_rescue(*repository, options.data, *rows));
   TRY_ASSIGN(const auto set,
@@ -115,7 +115,7 @@ Result<int> rescue(const Run& run, const BackupOptions& options) {
 }
 
 Result<int> list_backups(const Run& run, const BackupOptions& options) {
-  TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));
+  TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   std::vector<ClusterId> closed;
   TRY_ASSIGN(const auto sets, backup::list_sets(*repository, &closed));
   for (const ClusterId cluster : closed) tell_problem(run, closed_folder(*repository, cluster));
@@ -137,7 +137,7 @@ Result<int> list_backups(const Run& run, const BackupOptions& options) {
 }
 
 // Verifies one backup against its state hash, and returns its number of records.
-Result<std::uint64_t> verify_set(const Run& run, backup::Place& repository,
+Result<std::uint64_t> verify_set(const Run& run, backup::Storage& repository,
                                  const backup::SetName& name,
                                  const std::vector<backup::SecretKey>& keys) {
   TRY_ASSIGN(backup::SetReader set, open_set(repository, name, keys));
@@ -156,7 +156,7 @@ Result<std::uint64_t> verify_set(const Run& run, backup::Place& repository,
 
 // Reports each cluster that has a folder in the repository but no complete backup, because it
 // cannot be restored.
-Result<int> verify_folders(const Run& run, backup::Place& repository,
+Result<int> verify_folders(const Run& run, backup::Storage& repository,
                            const std::vector<backup::SetName>& sets,
                            const std::vector<ClusterId>& closed) {
   TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
@@ -181,10 +181,10 @@ Result<int> verify_folders(const Run& run, backup::Place& repository,
 
 // Verifies all selected backups, and continues after a failure.
 Result<int> verify(const Run& run, const BackupOptions& options) {
-  TRY_ASSIGN(const auto keys, backup::read_key_file(options.place.identity));
-  TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));
+  TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
+  TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   std::vector<ClusterId> closed;
-  TRY_ASSIGN(const auto sets, find_sets(*repository, options.place, &closed));
+  TRY_ASSIGN(const auto sets, find_sets(*repository, options.selection, &closed));
   for (const ClusterId cluster : closed) tell_problem(run, closed_folder(*repository, cluster));
   int exit_code = closed.empty() ? 0 : exit_code_of(Errc::unauthorized);
   for (const backup::SetName& name : sets) {
@@ -197,13 +197,13 @@ Result<int> verify(const Run& run, const BackupOptions& options) {
       if (exit_code == 0) exit_code = exit_code_of(records.error().code);
     }
   }
-  if (!options.place.set.empty()) {
+  if (!options.selection.set.empty()) {
     if (options.max_age.empty()) return exit_code;
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, {sets, {}}, keys));
     TRY(check_age(run, sets.front().cluster, until, options.max_age));
     return exit_code;
   }
-  if (options.place.cluster.empty()) {
+  if (options.selection.cluster.empty()) {
     TRY_ASSIGN(const int of_folders, verify_folders(run, *repository, sets, closed));
     if (exit_code == 0) exit_code = of_folders;
   }
@@ -236,7 +236,7 @@ void add_backup_commands(CLI::App& app, Run& run) {
                              "Back up the data directory of a stopped node. Use this command to "
                              "save the data on a surviving disk when the cluster cannot start.");
   save->add_option("data", options->data, "Data directory of the stopped node.")->required();
-  add_repository(save, "--to", options->place);
+  add_repository(save, "--to", options->selection);
   save->add_option("--recipient", options->recipients,
                    "Public key to encrypt the backup with, as printed by `backup keygen`. Repeat "
                    "the option to use several keys.")
@@ -250,7 +250,7 @@ void add_backup_commands(CLI::App& app, Run& run) {
                              "List the backups in a repository, newest first. The column `ANY "
                              "MOMENT UNTIL` shows the latest point in time that you can restore "
                              "from each backup. The command needs no recovery key.");
-  add_repository(list, "repository", options->place);
+  add_repository(list, "repository", options->selection);
   on(run, list, [&run, options] { return list_backups(run, *options); });
 
   CLI::App* check = backup->add_subcommand(
@@ -259,12 +259,12 @@ void add_backup_commands(CLI::App& app, Run& run) {
       "checks its data against the state hash (checksum) stored in the backup. It also reports "
       "missing or corrupted log files, and detects if two copies of a cluster have written to the "
       "same repository.");
-  add_repository(check, "repository", options->place);
-  add_identity(check, options->place);
-  add_set(check, options->place,
+  add_repository(check, "repository", options->selection);
+  add_identity(check, options->selection);
+  add_set(check, options->selection,
           "Name of a single backup to verify, as shown by `backup list`. By default, the command "
           "verifies all backups and the archived log.");
-  add_cluster(check, options->place);
+  add_cluster(check, options->selection);
   add_max_age(check, options->max_age);
   on(run, check, [&run, options] { return verify(run, *options); });
   add_prune_command(*backup, run);

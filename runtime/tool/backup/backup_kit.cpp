@@ -78,16 +78,16 @@ Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
 // Fills in the repository's newest backup and its latest restorable time. If `cluster` is empty, it
 // is set to that backup's cluster.
 Result<void> look_at(KitRepository& one, std::string& cluster) {
-  TRY_ASSIGN(const auto place, backup::open_place(one.place));
+  TRY_ASSIGN(const auto storage, backup::open_storage(one.storage));
   std::vector<ClusterId> closed;
-  TRY_ASSIGN(std::vector<backup::SetName> sets, backup::list_sets(*place, &closed));
+  TRY_ASSIGN(std::vector<backup::SetName> sets, backup::list_sets(*storage, &closed));
   std::erase_if(sets, [&cluster](const backup::SetName& set) {
     return !cluster.empty() && to_string(set.cluster) != cluster;
   });
   if (sets.empty())
     return fail(Errc::not_found, "the repository contains no complete backup of this cluster");
   sets.resize(1);
-  TRY_ASSIGN(const auto reached, reach_of(*place, sets));
+  TRY_ASSIGN(const auto reached, reach_of(*storage, sets));
   one.newest_set = sets.front().text();
   one.any_moment_until = time_text(reached.front().at);
   cluster = to_string(sets.front().cluster);
@@ -119,7 +119,7 @@ KitRepository repository_of(const NamedDefinition& service, const std::vector<Ki
     one.problem = parsed.error().message;
     return one;
   }
-  one.place = parsed->place;
+  one.storage = parsed->storage;
   for (const backup::Recipient& recipient : parsed->recipients) {
     const std::string text = recipient.text();
     const auto at = std::find_if(known.begin(), known.end(),
@@ -185,7 +185,7 @@ json::Value document_of(const Kit& kit) {
     for (const KitKey& key : one.keys) recipients.push_back(key.recipient);
     json::Value& repository =
         repositories.emplace_back(json::Value::object({{"service", text(one.service)},
-                                                       {"repository", text(one.place.url)},
+                                                       {"repository", text(one.storage.url)},
                                                        {"recipients", texts(recipients)}}));
     if (!one.newest_set.empty()) {
       repository.set("newest_set", text(one.newest_set));

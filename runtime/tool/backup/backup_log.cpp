@@ -17,7 +17,7 @@ using backup::SetName;
 
 namespace {
 
-Result<std::map<ClusterId, Archive>> archives_of(backup::Place& repository,
+Result<std::map<ClusterId, Archive>> archives_of(backup::Storage& repository,
                                                  const std::vector<SetName>& sets) {
   std::map<ClusterId, Archive> archives;
   for (const SetName& set : sets) archives[set.cluster].sets.push_back(set);
@@ -29,7 +29,8 @@ Result<std::map<ClusterId, Archive>> archives_of(backup::Place& repository,
 
 class LogVerifier {
  public:
-  LogVerifier(const Run& run, backup::Place& repository, const std::vector<backup::SecretKey>& keys)
+  LogVerifier(const Run& run, backup::Storage& repository,
+              const std::vector<backup::SecretKey>& keys)
       : run_{run}, repository_{repository}, keys_{keys} {}
 
   int exit_code() const { return exit_code_; }
@@ -112,14 +113,14 @@ class LogVerifier {
   }
 
   const Run& run_;
-  backup::Place& repository_;
+  backup::Storage& repository_;
   const std::vector<backup::SecretKey>& keys_;
   int exit_code_ = 0;
 };
 
 }  // namespace
 
-Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
+Result<std::vector<backup::LogPoint>> reach_of(backup::Storage& repository,
                                                const std::vector<SetName>& sets) {
   TRY_ASSIGN(const auto archives, archives_of(repository, sets));
   std::map<std::string, backup::LogPoint> reached;
@@ -133,7 +134,8 @@ Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
   return found;
 }
 
-Result<int> verify_logs(const Run& run, backup::Place& repository, const std::vector<SetName>& sets,
+Result<int> verify_logs(const Run& run, backup::Storage& repository,
+                        const std::vector<SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age) {
   TRY_ASSIGN(auto archives, archives_of(repository, sets));
   // If the survey fails, every cluster counts as current, which makes the age check stricter.

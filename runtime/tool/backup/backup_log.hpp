@@ -10,12 +10,12 @@
 namespace mainstay::tool {
 
 // Returns, for each backup in `sets`, the latest point in the log up to which it can be restored.
-Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
+Result<std::vector<backup::LogPoint>> reach_of(backup::Storage& repository,
                                                const std::vector<backup::SetName>& sets);
 
 // Reads every segment of the archived logs, and checks for gaps and forks. Prints each problem and
 // returns the exit code, which is 0 if there is none. `max_age` may be empty.
-Result<int> verify_logs(const Run& run, backup::Place& repository,
+Result<int> verify_logs(const Run& run, backup::Storage& repository,
                         const std::vector<backup::SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age);
 

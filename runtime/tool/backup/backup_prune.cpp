@@ -14,7 +14,7 @@ namespace mainstay::tool {
 namespace {
 
 struct PruneOptions {
-  BackupPlace place;
+  BackupSelection selection;
   std::string keep;
 };
 
@@ -29,7 +29,7 @@ Result<std::chrono::days> window_of(const std::string& keep) {
 // Returns the time from which the retention period is counted back. This machine's clock may be
 // ahead, so the result is at most one hour after the repository's last write. Even an idle cluster
 // writes to the repository every hour.
-WallTime end_of_window(const Run& run, backup::Place& repository,
+WallTime end_of_window(const Run& run, backup::Storage& repository,
                        const std::vector<ClusterId>& clusters) {
   const WallTime now = run.world.clock.wall();
   WallTime newest{};
@@ -45,7 +45,7 @@ WallTime end_of_window(const Run& run, backup::Place& repository,
   return std::min<WallTime>(now, newest + std::chrono::hours{1});
 }
 
-Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, ClusterId cluster,
+Result<backup::Pruning> pruning_of(const Run& run, backup::Storage& repository, ClusterId cluster,
                                    const backup::Clusters& all, WallTime now,
                                    std::chrono::days window) {
   if (const auto seen = std::ranges::find(all, cluster, &backup::ClusterSeen::cluster);
@@ -68,7 +68,7 @@ Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, Cl
 
 // Plans the pruning of all clusters. A problem with one cluster sets `exit_code`, but does not
 // prevent the others from being pruned.
-Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository,
+Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& repository,
                                        std::chrono::days window, int& exit_code) {
   const auto problem = [&run, &exit_code](const Error& error) {
     tell_problem(run, error);
@@ -105,7 +105,7 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository
 
 Result<int> prune(const Run& run, const PruneOptions& options) {
   TRY_ASSIGN(const std::chrono::days window, window_of(options.keep));
-  TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));
+  TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   int exit_code = 0;
   TRY_ASSIGN(const backup::Pruning all, pruning_of_all(run, *repository, window, exit_code));
   const std::string what = std::to_string(all.sets) + " backups, " + std::to_string(all.segments) +
@@ -142,7 +142,7 @@ void add_prune_command(CLI::App& backup, Run& run) {
       "period stays restorable. The latest full backup is kept unless its cluster was replaced or "
       "retired before the period. Older backups are deleted "
       "only if the backup that replaces them passes an integrity check.");
-  add_repository(command, "repository", options->place);
+  add_repository(command, "repository", options->selection);
   command->add_option("--keep", options->keep, "Set the retention period in days, such as 35d.")
       ->required();
   add_plan(run, command);

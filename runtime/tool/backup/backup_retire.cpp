@@ -13,24 +13,25 @@ namespace mainstay::tool {
 
 namespace {
 
-Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
+Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
   using backup::ClusterSeen;
-  TRY_ASSIGN(const auto repository, backup::open_place(place.repository));
+  TRY_ASSIGN(const auto repository, backup::open_storage(selection.repository));
   TRY_ASSIGN(const backup::Clusters all, backup::survey_clusters(*repository));
-  const ClusterId id{words_of_hex(place.cluster).value_or(Hash128{})};
+  const ClusterId id{words_of_hex(selection.cluster).value_or(Hash128{})};
   const auto own = std::ranges::find(all, id, &ClusterSeen::cluster);
   if (own == all.end())
     return fail(Errc::not_found, "'" + repository->text() + "' contains no cluster " +
-                                     place.cluster + ". Run `mainstay backup list` to see the IDs");
+                                     selection.cluster +
+                                     ". Run `mainstay backup list` to see the IDs");
   if (std::ranges::none_of(all, [id](const ClusterSeen& one) {
         return one.cluster != id && one.has_backup && !one.is_retired;
       }))
     return fail(Errc::precondition_failed,
-                "cannot retire cluster " + place.cluster +
+                "cannot retire cluster " + selection.cluster +
                     ", because no other cluster would remain to be restored. Wait for the first "
                     "backup of the new cluster");
-  std::string what =
-      "cluster " + place.cluster + ", which was last backed up at " + time_text(own->last_activity);
+  std::string what = "cluster " + selection.cluster + ", which was last backed up at " +
+                     time_text(own->last_activity);
   json::Array sources;
   for (const ClusterId source : backup::current_again(all, id)) {
     what += ". This makes cluster " + to_string(source) +
@@ -40,7 +41,7 @@ Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
   if (run.plan) return tell_plan(run, "retire " + what);
   TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
-               json::Value::object({{"cluster", text(place.cluster)},
+               json::Value::object({{"cluster", text(selection.cluster)},
                                     {"entry", number(own->end)},
                                     {"current_again", json::Value::array(std::move(sources))}}),
                "retired " + what);
@@ -49,16 +50,16 @@ Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
 }  // namespace
 
 void add_retire_command(CLI::App& backup, Run& run) {
-  const auto place = std::make_shared<BackupPlace>();
+  const auto selection = std::make_shared<BackupSelection>();
   CLI::App* command = backup.add_subcommand(
       "retire",
       "Record that a cluster was only a test, or is shut down for good. A restore then uses it "
       "only with --cluster, and `backup prune` deletes its last backup after the retention period. "
       "The retirement ends if the cluster backs up new writes.");
-  add_repository(command, "repository", *place);
-  command->add_option("--cluster", place->cluster, "ID of the cluster to retire.")->required();
+  add_repository(command, "repository", *selection);
+  command->add_option("--cluster", selection->cluster, "ID of the cluster to retire.")->required();
   add_plan(run, command);
-  on(run, command, [&run, place] { return retire_cluster(run, *place); });
+  on(run, command, [&run, selection] { return retire_cluster(run, *selection); });
 }
 
 }  // namespace mainstay::tool

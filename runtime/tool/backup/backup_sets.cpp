@@ -13,8 +13,8 @@ namespace mainstay::tool {
 using backup::SetName;
 using backup::SetReader;
 
-void add_repository(CLI::App* command, const char* name, BackupPlace& place) {
-  backup::PlaceOptions& where = place.repository;
+void add_repository(CLI::App* command, const char* name, BackupSelection& selection) {
+  backup::StorageOptions& where = selection.repository;
   command
       ->add_option(name, where.url,
                    "Location of the backup repository: a directory, `sftp://USER@HOST/DIR` or "
@@ -54,19 +54,19 @@ void add_repository(CLI::App* command, const char* name, BackupPlace& place) {
                     "later deletions and overwrites.");
 }
 
-void add_identity(CLI::App* command, BackupPlace& place) {
+void add_identity(CLI::App* command, BackupSelection& selection) {
   command
-      ->add_option("--identity", place.identity,
+      ->add_option("--identity", selection.identity,
                    "File with the private key (recovery key) that decrypts the backups.")
       ->required();
 }
 
-void add_set(CLI::App* command, BackupPlace& place, const char* help) {
-  command->add_option("--backup,--set", place.set, help);
+void add_set(CLI::App* command, BackupSelection& selection, const char* help) {
+  command->add_option("--backup,--set", selection.set, help);
 }
 
-void add_cluster(CLI::App* command, BackupPlace& place) {
-  command->add_option("--cluster", place.cluster,
+void add_cluster(CLI::App* command, BackupSelection& selection) {
+  command->add_option("--cluster", selection.cluster,
                       "ID of the cluster whose backups to use, if the repository contains backups "
                       "of several clusters.");
 }
@@ -84,33 +84,34 @@ void add_max_age(CLI::App* command, std::string& max_age) {
       ->check(is_duration);
 }
 
-Result<std::vector<SetName>> find_sets(backup::Place& repository, const BackupPlace& place,
+Result<std::vector<SetName>> find_sets(backup::Storage& repository,
+                                       const BackupSelection& selection,
                                        std::vector<ClusterId>* closed) {
   std::vector<SetName> sets;
-  if (place.cluster.empty()) {
+  if (selection.cluster.empty()) {
     TRY_ASSIGN(sets, backup::list_sets(repository, closed));
-  } else if (const auto words = words_of_hex(place.cluster)) {
+  } else if (const auto words = words_of_hex(selection.cluster)) {
     TRY_ASSIGN(backup::SetListing listing, backup::list_sets_of(repository, ClusterId{*words}));
     sets = std::move(listing.sets);
   }
   const bool has_others = !sets.empty();
-  if (!place.set.empty())
-    std::erase_if(sets, [&place](const SetName& one) { return one.text() != place.set; });
+  if (!selection.set.empty())
+    std::erase_if(sets, [&selection](const SetName& one) { return one.text() != selection.set; });
   if (!sets.empty()) return sets;
   if (closed != nullptr && !closed->empty())
     return Failure{closed_folder(repository, closed->front())};
-  std::string what = "complete backup" + (place.set.empty() ? "" : " '" + place.set + "'");
-  if (!place.cluster.empty() && !has_others) what = "backup of cluster " + place.cluster;
+  std::string what = "complete backup" + (selection.set.empty() ? "" : " '" + selection.set + "'");
+  if (!selection.cluster.empty() && !has_others) what = "backup of cluster " + selection.cluster;
   return fail(Errc::not_found,
               "'" + repository.text() + "' contains no " + what + hint_of(repository));
 }
 
-std::string hint_of(backup::Place& repository) {
+std::string hint_of(backup::Storage& repository) {
   const std::string hint = repository.recovery_hint();
   return hint.empty() ? hint : ". " + hint;
 }
 
-Error closed_folder(const backup::Place& repository, ClusterId cluster) {
+Error closed_folder(const backup::Storage& repository, ClusterId cluster) {
   return {Errc::unauthorized, "this user may not read the folder of cluster " + to_string(cluster) +
                                   " in '" + repository.text() +
                                   "'. Run the command as the folder's owner, or give your group "
@@ -130,7 +131,7 @@ Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                   "only a test copy, or is shut down for good, run `mainstay backup retire`");
 }
 
-Result<SetReader> open_set(backup::Place& repository, const SetName& name,
+Result<SetReader> open_set(backup::Storage& repository, const SetName& name,
                            const std::vector<backup::SecretKey>& keys) {
   TRY_ASSIGN(SetReader set, SetReader::open(repository, name, keys));
   TRY(backup::check_data_format(set.manifest()));

@@ -13,36 +13,37 @@
 namespace mainstay::tool {
 
 // The options that locate a backup and the key that decrypts it.
-struct BackupPlace {
-  backup::PlaceOptions repository;
+struct BackupSelection {
+  backup::StorageOptions repository;
   std::string identity;  // The file with the private key.
   std::string set;       // The name of one backup, or "" if none was given.
   std::string cluster;   // The id of one cluster, or "" if none was given.
 };
 // Adds the option or argument `name` for the repository's location, and the SFTP and S3 options for
 // a remote repository.
-void add_repository(CLI::App* command, const char* name, BackupPlace& place);
-void add_identity(CLI::App* command, BackupPlace& place);
-void add_set(CLI::App* command, BackupPlace& place, const char* help);
+void add_repository(CLI::App* command, const char* name, BackupSelection& selection);
+void add_identity(CLI::App* command, BackupSelection& selection);
+void add_set(CLI::App* command, BackupSelection& selection, const char* help);
 
-void add_cluster(CLI::App* command, BackupPlace& place);
+void add_cluster(CLI::App* command, BackupSelection& selection);
 void add_max_age(CLI::App* command, std::string& max_age);
 
 // Returns the named backup, or else all complete backups, newest first. If a cluster is named, only
 // its backups count. If `closed` is given, it receives the clusters that this user may not read.
 // Fails with `not_found` if there is no such backup.
-Result<std::vector<backup::SetName>> find_sets(backup::Place& repository, const BackupPlace& place,
+Result<std::vector<backup::SetName>> find_sets(backup::Storage& repository,
+                                               const BackupSelection& selection,
                                                std::vector<ClusterId>* closed = nullptr);
 // Returns a hint to append to an error about missing files. It may be empty.
-std::string hint_of(backup::Place& repository);
-Error closed_folder(const backup::Place& repository, ClusterId cluster);
+std::string hint_of(backup::Storage& repository);
+Error closed_folder(const backup::Storage& repository, ClusterId cluster);
 // Fails with `precondition_failed` if `until` is longer ago than `max_age`. An empty `max_age`
 // disables the check, and a malformed one causes `invalid_argument`.
 Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                        const std::string& max_age);
 // Opens a backup. In addition to the errors of SetReader::open(), fails with `wrong_version` if
 // this release does not support the format of its rows.
-Result<backup::SetReader> open_set(backup::Place& repository, const backup::SetName& name,
+Result<backup::SetReader> open_set(backup::Storage& repository, const backup::SetName& name,
                                    const std::vector<backup::SecretKey>& keys);
 // Passes every row of the backup to `take`, and shows the progress. Errors of the reader and of
 // `take` are passed on.
@@ -52,4 +53,9 @@ Result<void> read_rows(const Run& run, backup::SetReader& set,
 // Returns the free space of the disk that holds `path`, or that will hold it once it is created.
 Result<std::uint64_t> free_bytes_at(std::filesystem::path path);
 
+}  // namespace mainstay::tool
+
+// Released names that remain for compatibility.
+namespace mainstay::tool {
+using BackupPlace = BackupSelection;
 }  // namespace mainstay::tool

@@ -17,17 +17,17 @@ constexpr const char* kept_at = "kept at: ______________________________";
 
 // Returns the options for accessing the repository. They use this node's paths, because the page
 // instructs the reader to copy the files to their original paths.
-std::string flags_of(const backup::PlaceOptions& place) {
+std::string flags_of(const backup::StorageOptions& storage) {
   std::string words;
-  for (const auto& [option, value] : {std::pair{"--sftp-key", &place.key_file},
-                                      {"--sftp-known-hosts", &place.known_hosts},
-                                      {"--s3-endpoint", &place.endpoint},
-                                      {"--s3-region", &place.region},
-                                      {"--s3-ca", &place.ca_file},
-                                      {"--s3-profile", &place.profile},
-                                      {"--s3-addressing", &place.addressing},
-                                      {"--s3-proxy", &place.proxy},
-                                      {"--s3-credentials", &place.credentials_file}})
+  for (const auto& [option, value] : {std::pair{"--sftp-key", &storage.key_file},
+                                      {"--sftp-known-hosts", &storage.known_hosts},
+                                      {"--s3-endpoint", &storage.endpoint},
+                                      {"--s3-region", &storage.region},
+                                      {"--s3-ca", &storage.ca_file},
+                                      {"--s3-profile", &storage.profile},
+                                      {"--s3-addressing", &storage.addressing},
+                                      {"--s3-proxy", &storage.proxy},
+                                      {"--s3-credentials", &storage.credentials_file}})
     if (!value->empty()) words.append(" ").append(option).append(" ").append(shell_word(*value));
   return words;
 }
@@ -84,7 +84,7 @@ std::string keys_of(const std::vector<KitKey>& keys) {
 
 std::string repository_text(const KitRepository& one) {
   std::string text = fmt::format("[ ] The repository of the service {}: {}{}\n", one.service,
-                                 one.place.url, flags_of(one.place));
+                                 one.storage.url, flags_of(one.storage));
   if (!one.problem.empty()) text += "     The repository could not be read: " + one.problem + "\n";
   if (!one.newest_set.empty())
     text += fmt::format(
@@ -132,8 +132,8 @@ std::string seal_command(const Kit& kit) {
 std::string steps(const Kit& kit) {
   const std::string repository = kit.repositories.empty()
                                      ? "REPOSITORY"
-                                     : shell_word(kit.repositories.front().place.url) +
-                                           flags_of(kit.repositories.front().place);
+                                     : shell_word(kit.repositories.front().storage.url) +
+                                           flags_of(kit.repositories.front().storage);
   std::string recipients;
   if (!kit.repositories.empty())
     for (const KitKey& key : kit.repositories.front().keys)

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/config/values.hpp"
 
 namespace mainstay::tool {
@@ -19,7 +19,7 @@ struct KitKey {
 // The repository to which one backup service writes.
 struct KitRepository {
   std::string service;
-  backup::PlaceOptions place;
+  backup::StorageOptions storage;
   std::vector<KitKey> keys;
   // The newest backup and its latest restorable time, or "" if they are unknown.
   std::string newest_set, any_moment_until;

@@ -100,11 +100,11 @@ Result<std::optional<Deployment>> look_at_other_region(const Run& run, const Dep
 }
 
 Result<void> confirm_protection(const Run& run, DeployedSite& site,
-                                const backup::PlaceOptions& place) {
+                                const backup::StorageOptions& storage) {
   save_context(run, site.directory);
   const bool is_first = site.cluster.empty();
   tell_notice(run, "waiting for a backup");
-  TRY(confirm_backup(run, site, place));
+  TRY(confirm_backup(run, site, storage));
   tell_notice(run, "the cluster is backed up");
   if (is_first)
     tell_notice(run,
@@ -114,8 +114,8 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site,
 }
 
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
-                        const backup::PlaceOptions& place) {
-  const bool has_backup = !place.url.empty();
+                        const backup::StorageOptions& storage) {
+  const bool has_backup = !storage.url.empty();
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   TRY(own.look_at_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site));
@@ -134,10 +134,10 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   print(run, document, own.report() + (peer ? "\n" + peer->report() : ""));
   TRY(own.check_none_left_out());
   if (!run.plan) TRY(own.wait_until_ready());
-  if (!run.plan && has_backup) TRY(confirm_protection(run, site, place));
+  if (!run.plan && has_backup) TRY(confirm_protection(run, site, storage));
   for (const SiteBackup& one : shares)
-    if (!run.plan && !site.shares.contains(one.place.url))
-      TRY(confirm_protection(run, site, one.place));
+    if (!run.plan && !site.shares.contains(one.storage.url))
+      TRY(confirm_protection(run, site, one.storage));
   if (!other) return fail(other.error().code, "in the other region: " + other.error().message);
   if (peer) TRY(peer->check_none_left_out());
   return 0;
@@ -168,7 +168,7 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
   // The playbook does not wait for a backup, so the shares are recorded as confirmed on the basis
   // of the hosts' own checks.
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
-  for (const SiteBackup& one : shares) site.shares.insert(one.place.url);
+  for (const SiteBackup& one : shares) site.shares.insert(one.storage.url);
   TRY(site.save());
   return own.write_playbook();
 }
@@ -184,10 +184,10 @@ Result<int> deploy(Run& run, DeployOptions options) {
   if (!options.output.empty()) options.directory = options.output;
   if (options.directory.empty()) options.directory = options.settings.cluster;
   const RebuildOptions& rebuild = options.rebuild;
-  options.settings.backup = rebuild.source.place.repository;
+  options.settings.backup = rebuild.source.selection.repository;
   options.settings.is_rebuilt = rebuild.restore || !rebuild.join.empty();
   if (!options.settings.is_rebuilt &&
-      (rebuild.replace || rebuild.source.accept_loss || !rebuild.source.place.identity.empty()))
+      (rebuild.replace || rebuild.source.accept_loss || !rebuild.source.selection.identity.empty()))
     return fail(Errc::invalid_argument,
                 "--replace, --accept-loss and --identity require --join or --restore");
   auto done = deploy_site(run, options);
@@ -205,8 +205,8 @@ std::string require_deploy_value(const std::string& value) {
   return value.empty() ? "the value must not be empty" : "";
 }
 
-void add_backup_options(CLI::App* command, BackupPlace& place) {
-  add_repository(command, "--backup", place);
+void add_backup_options(CLI::App* command, BackupSelection& selection) {
+  add_repository(command, "--backup", selection);
   for (const char* reading : {"--s3-as-of", "--s3-original-versions"})
     command->remove_option(command->get_option(reading));
   CLI::Option* repository = command->get_option("--backup");
@@ -244,11 +244,11 @@ void add_rebuild_options(CLI::App* command, RebuildOptions& options) {
   command->add_flag("--resume", options.resume,
                     "After --restore, resume the adapters and services. Make sure first that the "
                     "old site is shut down.");
-  command->add_option("--identity", options.source.place.identity,
+  command->add_option("--identity", options.source.selection.identity,
                       "File with the recovery key for --join or --restore. No host gets it. "
                       "Default: the key in the deployment directories.");
   command
-      ->add_option("--from-cluster", options.source.place.cluster,
+      ->add_option("--from-cluster", options.source.selection.cluster,
                    "ID of the cluster whose backups --restore uses. Default: the cluster that was "
                    "last deployed from the directory.")
       ->check(require_deploy_value);
@@ -294,7 +294,7 @@ void add_deploy_command(CLI::App& app, Run& run) {
                           "Directory to write an Ansible playbook and the cluster's files to. With "
                           "this option, the command does not change any host.");
   add_site_options(command, options->settings.sites);
-  add_backup_options(command, options->rebuild.source.place);
+  add_backup_options(command, options->rebuild.source.selection);
   add_rebuild_options(command, options->rebuild);
   add_plan(run, command);
   output->excludes("--dry-run");

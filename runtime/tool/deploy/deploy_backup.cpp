@@ -27,27 +27,27 @@ constexpr const char* recovery_key_names[] = {"recovery.key", "spare.key"};
 
 struct RepositorySetting {
   const char* name;
-  std::string backup::PlaceOptions::*member;
+  std::string backup::StorageOptions::*member;
   bool is_file = false;
 };
 constexpr RepositorySetting repository_settings[] = {
-    {"sftp_key", &backup::PlaceOptions::key_file, true},
-    {"sftp_known_hosts", &backup::PlaceOptions::known_hosts, true},
-    {"s3_ca", &backup::PlaceOptions::ca_file, true},
-    {"s3_credentials", &backup::PlaceOptions::credentials_file, true},
-    {"s3_endpoint", &backup::PlaceOptions::endpoint},
-    {"s3_region", &backup::PlaceOptions::region},
-    {"s3_profile", &backup::PlaceOptions::profile},
-    {"s3_addressing", &backup::PlaceOptions::addressing},
-    {"s3_proxy", &backup::PlaceOptions::proxy},
-    {"repository", &backup::PlaceOptions::url}};
+    {"sftp_key", &backup::StorageOptions::key_file, true},
+    {"sftp_known_hosts", &backup::StorageOptions::known_hosts, true},
+    {"s3_ca", &backup::StorageOptions::ca_file, true},
+    {"s3_credentials", &backup::StorageOptions::credentials_file, true},
+    {"s3_endpoint", &backup::StorageOptions::endpoint},
+    {"s3_region", &backup::StorageOptions::region},
+    {"s3_profile", &backup::StorageOptions::profile},
+    {"s3_addressing", &backup::StorageOptions::addressing},
+    {"s3_proxy", &backup::StorageOptions::proxy},
+    {"repository", &backup::StorageOptions::url}};
 
-bool writes_to(const SiteBackup& service, const backup::PlaceOptions& place) {
+bool writes_to(const SiteBackup& service, const backup::StorageOptions& storage) {
   using cluster::backups::is_same_repository;
-  const backup::PlaceOptions& own = service.place;
-  return is_same_repository(own.url, place.url) &&
-         (own.endpoint.empty() || place.endpoint.empty() ||
-          is_same_repository(own.endpoint, place.endpoint));
+  const backup::StorageOptions& own = service.storage;
+  return is_same_repository(own.url, storage.url) &&
+         (own.endpoint.empty() || storage.endpoint.empty() ||
+          is_same_repository(own.endpoint, storage.endpoint));
 }
 
 Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& service,
@@ -59,7 +59,7 @@ Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& ser
     const fs::path below = fs::path{value}.lexically_relative(node.services_directory);
     if (setting.is_file && !below.empty() && !below.string().starts_with('.'))
       value = folder / "services" / below;
-    found.place.*setting.member = std::move(value);
+    found.storage.*setting.member = std::move(value);
   }
   return found;
 }
@@ -126,7 +126,7 @@ Result<void> take_new_backup(const Run& run, const SiteClient& client, const std
 // Returns true if the directory must keep the ID of its previous cluster. A cluster that started
 // empty must not become the one that --restore selects, unless the previous cluster has been
 // retired.
-bool keeps_previous_cluster(const DeployedSite& site, backup::Place& repository,
+bool keeps_previous_cluster(const DeployedSite& site, backup::Storage& repository,
                             ClusterId running) {
   if (site.cluster.empty() || site.cluster == to_string(running) || !site.unfinished.empty())
     return false;
@@ -143,7 +143,7 @@ bool keeps_previous_cluster(const DeployedSite& site, backup::Place& repository,
 }  // namespace
 
 Result<std::vector<SiteBackup>> backups_in(const fs::path& folder,
-                                           const backup::PlaceOptions& preferred) {
+                                           const backup::StorageOptions& preferred) {
   std::vector<SiteBackup> all;
   std::error_code error;
   for (fs::directory_iterator at{folder / "services", error}, end; !error && at != end;
@@ -166,41 +166,41 @@ Result<std::vector<SiteBackup>> backups_in(const fs::path& folder,
   return all;
 }
 
-Result<SiteBackup> backup_in(const fs::path& folder, const backup::PlaceOptions& preferred) {
+Result<SiteBackup> backup_in(const fs::path& folder, const backup::StorageOptions& preferred) {
   TRY_ASSIGN(const auto all, backups_in(folder, preferred));
   return all.front();
 }
 
 Result<void> check_repository_is_kept(const Run& run, const fs::path& folder,
-                                      const backup::PlaceOptions& place, bool is_rebuilt) {
-  const auto all = backups_in(folder, place);
+                                      const backup::StorageOptions& storage, bool is_rebuilt) {
+  const auto all = backups_in(folder, storage);
   if (!all && all.error().code != Errc::not_found) return Failure{all.error()};
-  if (!all || writes_to(all->front(), place)) return {};
+  if (!all || writes_to(all->front(), storage)) return {};
   const SiteBackup& known = all->front();
   if (!is_rebuilt || all->size() > 1)
     return fail(Errc::conflict,
                 fmt::format("--backup names a new repository, but {}.toml backs up to {}. To move "
                             "the backups, first change the repository in that file and in its "
                             "drill. To use both repositories, change it in a copy of that file",
-                            (folder / "services" / known.service).string(), known.place.url));
+                            (folder / "services" / known.service).string(), known.storage.url));
   tell_notice(run, fmt::format("service {} will back up to {}, and no longer to {}. If you have a "
                                "drill, change its repository too",
-                               known.service, place.url, known.place.url));
+                               known.service, storage.url, known.storage.url));
   return {};
 }
 
-Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
+Result<std::vector<std::string>> define_backup(const backup::StorageOptions& storage,
                                                const fs::path& folder, const fs::path& peer,
                                                const fs::path& original) {
   std::vector<std::string> written;
   TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
-  SiteBackup known = backup_in(folder, place).value_or(SiteBackup{"backup", {}, {}});
+  SiteBackup known = backup_in(folder, storage).value_or(SiteBackup{"backup", {}, {}});
   if (known.recipients.empty()) {
     TRY_ASSIGN(known.recipients, choose_recipients(folder, peer, written));
   }
   json::Object settings{{"recipients", json::Value::array(known.recipients)}};
   for (const RepositorySetting& setting : repository_settings) {
-    std::string value = place.*setting.member;
+    std::string value = storage.*setting.member;
     if (value.empty()) continue;
     if (setting.is_file) {
       std::string name = deployed_name_of(value, original.empty() ? folder : original);
@@ -220,11 +220,11 @@ Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place
   return written;
 }
 
-Result<void> check_repository(const backup::PlaceOptions& place) {
-  if (!place.url.starts_with('/') && place.url.find("://") == std::string::npos)
+Result<void> check_repository(const backup::StorageOptions& storage) {
+  if (!storage.url.starts_with('/') && storage.url.find("://") == std::string::npos)
     return fail(Errc::invalid_argument,
-                "--backup: '" + place.url + "' must be a URL, or the absolute path of a share");
-  TRY_ASSIGN(const auto repository, backup::open_place(place));
+                "--backup: '" + storage.url + "' must be a URL, or the absolute path of a share");
+  TRY_ASSIGN(const auto repository, backup::open_storage(storage));
   const auto listed = repository->list("");
   if (listed) return {};
   return fail(
@@ -237,12 +237,12 @@ Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site, const fs
   std::vector<SiteBackup> shares;
   if (!site.has_backups && site.cluster.empty()) return shares;
   for (const SiteBackup& one : backups_in(folder).value_or(std::vector<SiteBackup>{})) {
-    if (!one.place.url.starts_with('/') || site.shares.contains(one.place.url)) continue;
-    if (std::error_code error; !fs::is_directory(one.place.url, error))
+    if (!one.storage.url.starts_with('/') || site.shares.contains(one.storage.url)) continue;
+    if (std::error_code error; !fs::is_directory(one.storage.url, error))
       return fail(Errc::conflict,
                   fmt::format("service {} backs up to {}, which this machine does not have. Mount "
                               "the same share here and on every host, or remove that service",
-                              one.service, one.place.url));
+                              one.service, one.storage.url));
     shares.push_back(one);
   }
   return shares;
@@ -251,10 +251,10 @@ Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site, const fs
 // The directory is listed by a child process with a timeout, because a dead share may block
 // forever.
 std::string share_mark_of(const SiteBackup& backup) {
-  if (!backup.place.url.starts_with('/')) return {};
+  if (!backup.storage.url.starts_with('/')) return {};
   const auto ran = sys::run_program(
       {"/bin/sh", "-c", R"(set -- "$0"/repository-*.json; [ -e "$1" ] && printf %s "$1")",
-       backup.place.url},
+       backup.storage.url},
       share_listing_max);
   return ran && ran->exit_code == 0 ? ran->output : "";
 }
@@ -272,7 +272,7 @@ Result<std::string> find_recovery_key(const std::string& given, const DeployedSi
         return (directory / name).string();
   return fail(Errc::invalid_argument,
               "no recovery key in the deployment directories can decrypt the backups in " +
-                  backup.place.url + ". Give the file with the private key as --identity");
+                  backup.storage.url + ". Give the file with the private key as --identity");
 }
 
 Result<bool> has_own_backup(const DeployedSite& site, const fs::path& folder) {
@@ -280,7 +280,7 @@ Result<bool> has_own_backup(const DeployedSite& site, const fs::path& folder) {
     const auto file = find_recovery_key("", site, one);
     if (!file) continue;
     TRY_ASSIGN(const auto keys, backup::read_key_file(*file));
-    TRY_ASSIGN(const auto repository, backup::open_place(one.place));
+    TRY_ASSIGN(const auto repository, backup::open_storage(one.storage));
     std::vector<ClusterId> closed;
     TRY_ASSIGN(const auto sets, backup::list_sets(*repository, &closed));
     std::set<std::string> foreign;
@@ -295,13 +295,13 @@ Result<bool> has_own_backup(const DeployedSite& site, const fs::path& folder) {
 }
 
 Result<void> confirm_backup(const Run& run, DeployedSite& site,
-                            const backup::PlaceOptions& preferred) {
+                            const backup::StorageOptions& preferred) {
   TRY_ASSIGN(const SiteBackup own, backup_in(site.directory, preferred));
   TRY_ASSIGN(const SiteClient client, SiteClient::open(run, site.directory));
   TRY(take_new_backup(run, client, own.service));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(client.run()));
-  TRY_ASSIGN(const auto repository, backup::open_place(own.place));
-  const BackupPlace wanted{own.place, "", "", to_string(view.cluster)};
+  TRY_ASSIGN(const auto repository, backup::open_storage(own.storage));
+  const BackupSelection wanted{own.storage, "", "", to_string(view.cluster)};
   if (const auto found = find_sets(*repository, wanted); !found)
     return fail(found.error().code,
                 "the cluster has taken a backup, but this machine cannot read it: " +
@@ -318,7 +318,7 @@ Result<void> confirm_backup(const Run& run, DeployedSite& site,
   TRY(site.save());
   if (const std::string mark = share_mark_of(own); !mark.empty())
     for (const DeployHost& host : site.hosts) TRY(run_data_script(host, {"check-share", mark}));
-  if (own.place.url.starts_with('/')) site.shares.insert(own.place.url);
+  if (own.storage.url.starts_with('/')) site.shares.insert(own.storage.url);
   return site.save();
 }
 

@@ -13,36 +13,36 @@ namespace mainstay::tool {
 
 struct SiteBackup {
   std::string service;
-  backup::PlaceOptions place;  // The repository, with file paths as this machine sees them.
+  backup::StorageOptions storage;  // The repository, with file paths as this machine sees them.
   json::Array recipients;
 };
 // Returns the backup services that the deployment directory defines. The service that writes to
 // `preferred` comes first, or else the service named "backup". Fails with `not_found` if there is
 // none.
 Result<std::vector<SiteBackup>> backups_in(const std::filesystem::path& folder,
-                                           const backup::PlaceOptions& preferred = {});
+                                           const backup::StorageOptions& preferred = {});
 // Returns the first service of backups_in().
 Result<SiteBackup> backup_in(const std::filesystem::path& folder,
-                             const backup::PlaceOptions& preferred = {});
+                             const backup::StorageOptions& preferred = {});
 
-// Fails with `conflict` if `place` is not one of the site's repositories, because it could be meant
-// as either an addition or a replacement. As an exception, a rebuild may replace a site's only
-// repository.
+// Fails with `conflict` if `storage` is not one of the site's repositories, because it could be
+// meant as either an addition or a replacement. As an exception, a rebuild may replace a site's
+// only repository.
 Result<void> check_repository_is_kept(const Run& run, const std::filesystem::path& folder,
-                                      const backup::PlaceOptions& place, bool is_rebuilt);
+                                      const backup::StorageOptions& storage, bool is_rebuilt);
 
 // Defines the backup service in `folder`, and keeps its other settings. A new service gets the
 // public keys of the deployment directory `peer`, or else two new keys. Credential files are copied
 // to services/ unless they are already there. If `folder` is a temporary copy for a dry run,
 // `original` names the real directory, which is used for that check. Returns the files that were
 // written.
-Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
+Result<std::vector<std::string>> define_backup(const backup::StorageOptions& storage,
                                                const std::filesystem::path& folder,
                                                const std::filesystem::path& peer,
                                                const std::filesystem::path& original = {});
 
 // Checks that this machine can read the repository, which every restore needs.
-Result<void> check_repository(const backup::PlaceOptions& place);
+Result<void> check_repository(const backup::StorageOptions& storage);
 
 // Returns the shares that `folder` defines and that no deployment has checked yet. Fails with
 // `conflict` if one of them does not exist on this machine.
@@ -66,6 +66,6 @@ Result<bool> has_own_backup(const DeployedSite& site, const std::filesystem::pat
 // Makes the running cluster take a backup, checks that this machine can read it, and saves the
 // cluster's ID.
 Result<void> confirm_backup(const Run& run, DeployedSite& site,
-                            const backup::PlaceOptions& preferred = {});
+                            const backup::StorageOptions& preferred = {});
 
 }  // namespace mainstay::tool

@@ -57,7 +57,7 @@ Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
 // record them.
 json::Array last_recipients(const RestoreSource& source, const std::string& service) {
   json::Array recipients;
-  const auto repository = backup::open_place(source.place.repository);
+  const auto repository = backup::open_storage(source.selection.repository);
   if (!repository) return recipients;
   const auto sets = sets_of(**repository, source);
   if (!sets || sets->empty()) return recipients;
@@ -127,9 +127,9 @@ Result<void> SiteRebuild::check_hosts(const HostSurveys& others) const {
 Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
                                              const std::string& cluster) const {
   RestoreSource source = options.source;
-  source.place.repository = backup.place;
-  if (source.place.cluster.empty()) source.place.cluster = cluster;
-  const SiteBackup last{backup.service, backup.place, last_recipients(source, backup.service)};
+  source.selection.repository = backup.storage;
+  if (source.selection.cluster.empty()) source.selection.cluster = cluster;
+  const SiteBackup last{backup.service, backup.storage, last_recipients(source, backup.service)};
   if (options.restore && !last.recipients.empty() &&
       !std::ranges::is_permutation(last.recipients, backup.recipients))
     tell_notice(run, fmt::format("warning: the latest backups are encrypted for {}, but {}.toml "
@@ -138,9 +138,9 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
                                  "tokens and old definitions. Use the current directory",
                                  json::to_text(json::Value::array(last.recipients)),
                                  (site.directory / "services" / backup.service).string()));
-  auto key = find_recovery_key(source.place.identity, site, last);
-  if (!key) key = find_recovery_key(source.place.identity, site, backup);
-  TRY_ASSIGN(source.place.identity, std::move(key));
+  auto key = find_recovery_key(source.selection.identity, site, last);
+  if (!key) key = find_recovery_key(source.selection.identity, site, backup);
+  TRY_ASSIGN(source.selection.identity, std::move(key));
   return source;
 }
 
@@ -154,7 +154,7 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
     if (auto reach = repository_reach(*this, one, cluster))
       found.push_back(*std::move(reach));
     else
-      doubts += "\n  " + one.place.url + ": " + reach.error().message;
+      doubts += "\n  " + one.storage.url + ": " + reach.error().message;
   }
   if (found.empty()) return fail(Errc::not_found, "no repository can be used:" + doubts);
   const RepositoryReach& best = *std::ranges::max_element(found, &RepositoryReach::ends_before);
@@ -162,9 +162,9 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
     const bool has_later_log = one.plan.hole && one.plan.hole->next > best.plan.end.entry;
     const std::string later = has_later_log ? one.plan.hole->text() : one.successor;
     if (&one != &best && !later.empty())
-      doubts += "\n  " + one.source.place.repository.url + ": " + later;
+      doubts += "\n  " + one.source.selection.repository.url + ": " + later;
   }
-  const std::string& url = best.source.place.repository.url;
+  const std::string& url = best.source.selection.repository.url;
   if (!doubts.empty() && !best.has_restore_point && !options.source.accept_loss)
     return fail(Errc::precondition_failed, "another repository may have later writes than " + url +
                                                ". To continue without them, add --accept-loss" +

@@ -21,7 +21,7 @@ std::string restore_request_of(const RestoreSource& source) {
   if (!source.at.empty()) request += " --at " + shell_word(source.at);
   if (!source.before.empty()) request += " --before " + shell_word(source.before);
   if (source.entry != 0) request += " --entry " + std::to_string(source.entry);
-  if (!source.place.cluster.empty()) request += " --from-cluster " + source.place.cluster;
+  if (!source.selection.cluster.empty()) request += " --from-cluster " + source.selection.cluster;
   return request;
 }
 

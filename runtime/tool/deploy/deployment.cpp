@@ -142,9 +142,9 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   if (defines_backup)
     TRY(note_written(define_backup(settings.backup, folder_, site_.peer, site_.directory)));
   for (const SiteBackup& one : backups_in(folder_).value_or(std::vector<SiteBackup>{})) {
-    if (!one.place.url.starts_with('/')) continue;
-    if (one.place.url == settings.backup.url) asked_share_ = one.place.url;
-    shares_ += (shares_.empty() ? "" : "\n") + one.place.url;
+    if (!one.storage.url.starts_with('/')) continue;
+    if (one.storage.url == settings.backup.url) asked_share_ = one.storage.url;
+    shares_ += (shares_.empty() ? "" : "\n") + one.storage.url;
     if (const std::string mark = share_mark_of(one); !mark.empty()) share_marks_ += mark + "\n";
   }
   return {};

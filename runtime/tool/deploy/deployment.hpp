@@ -17,7 +17,7 @@ namespace mainstay::tool {
 struct DeploySettings {
   std::string cluster = "mainstay", packages = {};
   SiteOptions sites = {};
-  backup::PlaceOptions backup = {};  // If it has no URL, no backup service is defined.
+  backup::StorageOptions backup = {};  // If it has no URL, no backup service is defined.
   // True if the site joins a pair or is restored, and may therefore have new addresses.
   bool is_rebuilt = false;
 };

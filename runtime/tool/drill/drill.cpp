@@ -44,10 +44,10 @@ Result<void> keep_evidence(const Run& run, const DrillOptions& options, WallTime
   evidence.set("host", text(host_name()));
   evidence.set("release", text(run.version));
   TRY_ASSIGN(const backup::Sign sign, signature_of(run, options.configuration));
-  TRY_ASSIGN(const auto place, backup::open_place(options.source.place.repository));
-  TRY_ASSIGN(const auto sets, sets_of(*place, options.source));
+  TRY_ASSIGN(const auto storage, backup::open_storage(options.source.selection.repository));
+  TRY_ASSIGN(const auto sets, sets_of(*storage, options.source));
   TRY_ASSIGN(const std::string name,
-             backup::keep_evidence(*place, sets.front().cluster, began, evidence, sign));
+             backup::keep_evidence(*storage, sets.front().cluster, began, evidence, sign));
   tell_notice(run, "saved the drill report in the repository: " + name);
   return {};
 }
@@ -55,8 +55,8 @@ Result<void> keep_evidence(const Run& run, const DrillOptions& options, WallTime
 }  // namespace
 
 void add_drill_options(CLI::App* command, DrillOptions& options) {
-  add_repository(command, "--from", options.source.place);
-  add_identity(command, options.source.place);
+  add_repository(command, "--from", options.source.selection);
+  add_identity(command, options.source.selection);
   add_cluster(command, options.source);
   add_max_age(command, options.source.max_age);
   command->add_option("--scratch", options.scratch,
@@ -72,7 +72,7 @@ void add_drill_options(CLI::App* command, DrillOptions& options) {
 }
 
 void add_evidence_options(CLI::App* command, DrillOptions& options) {
-  add_repository(command, "--evidence", options.source.place);
+  add_repository(command, "--evidence", options.source.selection);
   command->get_option("--evidence")
       ->required(false)
       ->description(
@@ -86,14 +86,14 @@ void add_evidence_options(CLI::App* command, DrillOptions& options) {
 }
 
 Result<void> prepare_evidence(Run& run, DrillOptions& options) {
-  options.evidence = !options.source.place.repository.url.empty();
+  options.evidence = !options.source.selection.repository.url.empty();
   if (!options.evidence) return {};
   TRY_ASSIGN(const backup::Sign sign, signature_of(run, options.configuration));
   if (sign) TRY(sign("test"));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-  options.source.place.cluster = to_string(view.cluster);
-  TRY_ASSIGN(const auto place, backup::open_place(options.source.place.repository));
-  TRY(find_sets(*place, options.source.place));
+  options.source.selection.cluster = to_string(view.cluster);
+  TRY_ASSIGN(const auto storage, backup::open_storage(options.source.selection.repository));
+  TRY(find_sets(*storage, options.source.selection));
   return {};
 }
 

@@ -18,8 +18,8 @@ bool asks_for_moment(const OpenedSource& source) {
 Result<backup::Rehearsed> practise_moment(const Run& run, const DrillOptions& options,
                                           const OpenedSource& source, const Scratch& scratch) {
   backup::Rehearsal::Parts parts;
-  parts.place = source.repository.get();
-  TRY_ASSIGN(parts.keys, backup::read_key_file(options.source.place.identity));
+  parts.storage = source.repository.get();
+  TRY_ASSIGN(parts.keys, backup::read_key_file(options.source.selection.identity));
   parts.cluster = source.rebuild.plan().set.cluster;
   parts.scratch = scratch.path() / "data";
   parts.left_free_bytes = left_disk_bytes;

@@ -205,7 +205,7 @@ std::vector<record::Action> pause_actions(const Run& run, const config::Config& 
 }
 
 // Returns the clusters that earlier restores created from `origin`, oldest first.
-backup::Clusters successors_of(backup::Place& repository, ClusterId origin) {
+backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
   const auto all = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const auto own = std::ranges::find(all, origin, &backup::ClusterSeen::cluster);
   backup::Clusters later;
@@ -226,7 +226,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
                                                       const record::StateReader& restored,
                                                       consensus::Index last, bool is_alone,
                                                       std::string& loss) {
-  TRY_ASSIGN(const auto keys, backup::read_key_file(options.place.identity));
+  TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
   // A plan does not fix where the later clusters' logs end, so its nodes could read different rows.
@@ -483,11 +483,11 @@ Result<int> write_restore_plan(const Run& run, const RestoreOptions& options) {
 
 // Adds the options that `restore cluster` and `restore plan` share.
 void add_restore_options(CLI::App* command, RestoreOptions& options, const char* config_help) {
-  add_repository(command, "--from", options.source.place);
-  add_identity(command, options.source.place);
+  add_repository(command, "--from", options.source.selection);
+  add_identity(command, options.source.selection);
   command->add_option("--config", options.configuration, config_help);
   add_moment(command, options.source);
-  add_set(command, options.source.place,
+  add_set(command, options.source.selection,
           "Name of the backup to restore, as shown by `backup list`. To also restore later writes, "
           "add --at, --entry or --before. By default, the command uses the latest backup before "
           "the restore point.");

@@ -227,10 +227,10 @@ void add_restore_open_command(CLI::App& restore, Run& run) {
       restore.add_subcommand("open",
                              "Serve a backup as a read-only API until you press Ctrl-C. Use it to "
                              "inspect the data of an earlier point in time.");
-  add_repository(open, "--from", options->source.place);
-  add_identity(open, options->source.place);
+  add_repository(open, "--from", options->source.selection);
+  add_identity(open, options->source.selection);
   add_moment(open, options->source);
-  add_set(open, options->source.place,
+  add_set(open, options->source.selection,
           "Name of the backup to open, as shown by `backup list`. To also see later writes, add "
           "--at, --entry or --before. By default, the command uses the latest backup before the "
           "restore point.");

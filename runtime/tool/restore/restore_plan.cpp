@@ -54,7 +54,7 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   plan.offered = backup::archived_position(*source.repository, files.set.cluster);
   plan.region = options.as_region;
   // A new region does not need the latest backup, because its peer replicates the later writes.
-  plan.is_latest = plan.region.empty() && options.place.set.empty() &&
+  plan.is_latest = plan.region.empty() && options.selection.set.empty() &&
                    (moment_text(source.moment).empty() || ends_before_time(source));
   plan.loss = std::move(loss);
   plan.defined = defined_on_host(config);
@@ -78,8 +78,8 @@ Result<RestorePlan> read_restore_plan(const std::string& file, const config::Con
 }
 
 RestoreSource as_planned(RestoreSource options, const RestorePlan& plan) {
-  options.place.cluster = plan.cluster;
-  options.place.set = plan.set;
+  options.selection.cluster = plan.cluster;
+  options.selection.set = plan.set;
   options.entry = plan.entry;
   options.at = plan.at;
   options.before = plan.before;
@@ -99,7 +99,7 @@ std::string missing_since_plan(const RestorePlan& plan, const OpenedSource& sour
 Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
                                      RestoreSource options) {
   if (!plan.is_latest) return std::string{};
-  options.place.set.clear();
+  options.selection.set.clear();
   options.entry = 0;
   TRY_ASSIGN(const OpenedSource latest, open_source(run, options));
   const backup::Plan& files = latest.rebuild.plan();
@@ -110,14 +110,14 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
   return files.hole ? loss_text(latest, files.hole) : latest.successor;
 }
 
-Result<void> check_founder_is_new(backup::Place& repository, const std::string& file,
+Result<void> check_founder_is_new(backup::Storage& repository, const std::string& file,
                                   const RestorePlan& plan, std::uint64_t node) {
   if (node != *plan.nodes.begin()) return {};
   const auto marker = sys::read_file(file + ".used", restore_plan_bytes_max);
   if (!marker && marker.error().code != Errc::not_found) return Failure{marker.error()};
   TRY_ASSIGN(const auto root, repository.list(""));
   const bool is_in_repository =
-      std::ranges::count(root, plan_marker(plan), &backup::PlacedFile::name) != 0;
+      std::ranges::count(root, plan_marker(plan), &backup::StorageEntry::name) != 0;
   if (!is_in_repository && (!marker || !marker->starts_with(to_string(plan.new_cluster))))
     return {};
   return fail(
@@ -130,7 +130,7 @@ Result<void> check_founder_is_new(backup::Place& repository, const std::string& 
                   is_in_repository ? repository.text() + "/" + plan_marker(plan) : file + ".used"));
 }
 
-void mark_founder_restored(const Run& run, backup::Place& repository, const std::string& file,
+void mark_founder_restored(const Run& run, backup::Storage& repository, const std::string& file,
                            const RestorePlan& plan, std::uint64_t node) {
   if (node != *plan.nodes.begin()) return;
   const auto shared = repository.put(plan_marker(plan), to_string(plan.new_cluster) + "\n");

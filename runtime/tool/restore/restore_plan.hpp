@@ -33,9 +33,9 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
 // lowest ID, the founder, can create the cluster. Its restore leaves a marker next to the plan file
 // and another in the repository, because either location may be read-only. The check fails with
 // `conflict` if it finds a marker.
-Result<void> check_founder_is_new(backup::Place& repository, const std::string& file,
+Result<void> check_founder_is_new(backup::Storage& repository, const std::string& file,
                                   const RestorePlan& plan, std::uint64_t node);
-void mark_founder_restored(const Run& run, backup::Place& repository, const std::string& file,
+void mark_founder_restored(const Run& run, backup::Storage& repository, const std::string& file,
                            const RestorePlan& plan, std::uint64_t node);
 
 }  // namespace mainstay::tool

@@ -89,7 +89,7 @@ Failure history_failure(const Error& why) {
 }
 
 bool names_backup(const RecordsOptions& options) {
-  return !options.source.place.repository.url.empty();
+  return !options.source.selection.repository.url.empty();
 }
 
 // Limits the backups to those of the running cluster and of the clusters that it was restored from.
@@ -111,7 +111,7 @@ Result<RecordsOptions> with_related(Run& run, RecordsOptions options) {
 
 // Returns true if the requested time is after the running cluster's last archived write.
 Result<bool> is_after_own_backup(const Run& run, const RecordsOptions& options) {
-  if (options.source.at.empty() || !options.source.place.set.empty()) return false;
+  if (options.source.at.empty() || !options.source.selection.set.empty()) return false;
   TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
   return source.rebuild.plan().set.cluster == options.source.related.front() &&
          !end_text(source).empty();
@@ -339,7 +339,7 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
     tell_of_late_peer(run, options, view);
     view.scan_records(options.collection, "", "", visit);
     // A named cluster may be the other region, which has its own revisions.
-    if (options.source.place.cluster.empty()) past.revision = view.counters().revision;
+    if (options.source.selection.cluster.empty()) past.revision = view.counters().revision;
   }));
   TRY(read);
   for (const auto& [key, hash] : now) past.created.push_back(key);
@@ -512,10 +512,10 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
 
 void add_records_source(CLI::App* command, RecordsOptions& options) {
   add_moment(command, options.source);
-  add_repository(command, "--from", options.source.place);
-  add_identity(command, options.source.place);
+  add_repository(command, "--from", options.source.selection);
+  add_identity(command, options.source.selection);
   for (const char* option : {"--from", "--identity"}) command->get_option(option)->required(false);
-  add_set(command, options.source.place,
+  add_set(command, options.source.selection,
           "Name of the backup to restore from, as shown by `backup list`. By default, the command "
           "uses the latest backup before the restore point.");
   add_cluster(command, options.source);

@@ -17,7 +17,7 @@ namespace mainstay::tool {
 namespace {
 
 // `rows` is the export of `opened`, which is `data` or a copy of it.
-Result<void> check_opened_disk(backup::Place& repository, const std::string& data,
+Result<void> check_opened_disk(backup::Storage& repository, const std::string& data,
                                const std::string& opened, const store::RowExport& rows) {
   constexpr const char* way_out =
       "Nothing was saved. To save the node's data separately, give an empty directory with --to. "
@@ -66,12 +66,12 @@ Result<void> copy_node_data(const std::filesystem::path& from, const std::filesy
 
 }  // namespace
 
-Result<void> check_rescue(backup::Place& repository, const std::string& data,
+Result<void> check_rescue(backup::Storage& repository, const std::string& data,
                           const store::RowExport& rows) {
   return check_opened_disk(repository, data, data, rows);
 }
 
-Result<void> check_rescue_on_copy(backup::Place& repository, const std::string& data) {
+Result<void> check_rescue_on_copy(backup::Storage& repository, const std::string& data) {
   // The rescue creates a missing repository, and an empty one has nothing to compare.
   const auto root = repository.list("");
   if (root ? root->empty() : root.error().code == Errc::not_found) return {};

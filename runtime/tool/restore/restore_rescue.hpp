@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/storage/storage.hpp"
 #include "runtime/store/row_export.hpp"
 
 namespace mainstay::tool {
@@ -13,11 +13,11 @@ namespace mainstay::tool {
 // Checks that the data directory `data` continues the history in the repository. `rows` is the open
 // export of that directory. Fails with `conflict` if it does not, or if that cannot be proven.
 // Errors of the repository are passed on.
-Result<void> check_rescue(backup::Place& repository, const std::string& data,
+Result<void> check_rescue(backup::Storage& repository, const std::string& data,
                           const store::RowExport& rows);
 // Runs the same check for a dry run. Opening a data directory changes it, so this opens a temporary
 // copy. It can also fail with `storage_full` if there is no room for the copy, and with the errors
 // of RowExport::open().
-Result<void> check_rescue_on_copy(backup::Place& repository, const std::string& data);
+Result<void> check_rescue_on_copy(backup::Storage& repository, const std::string& data);
 
 }  // namespace mainstay::tool

@@ -70,7 +70,7 @@ constexpr const char* retire_advice =
 
 // Adds a notice if the repository has clusters that are newer than the chosen one. A recovery kit
 // that was printed before an earlier restore still names the old cluster.
-void note_later_clusters(backup::Place& repository, const backup::Clusters& all,
+void note_later_clusters(backup::Storage& repository, const backup::Clusters& all,
                          ChosenCluster& chosen) {
   const auto own = std::ranges::find(all, chosen.sets.front().cluster, &ClusterSeen::cluster);
   if (own == all.end()) return;
@@ -111,7 +111,7 @@ std::string refused_cluster_text(std::uint64_t common) {
               : fmt::format(". To restore a state that both clusters had, add --entry {}", common));
 }
 
-Result<void> keep_related(const backup::Place& repository, const RestoreSource& source,
+Result<void> keep_related(const backup::Storage& repository, const RestoreSource& source,
                           std::vector<SetName>& sets) {
   const std::vector<ClusterId>& related = source.related;
   if (related.empty()) return {};
@@ -164,7 +164,7 @@ void add_moment(CLI::App* command, RestoreSource& source) {
 }
 
 void add_cluster(CLI::App* command, RestoreSource& source) {
-  add_cluster(command, source.place);
+  add_cluster(command, source.selection);
   command
       ->add_option("--history", source.history,
                    "Choose which log to use if two copies of a cluster wrote different logs to the "
@@ -197,12 +197,12 @@ std::string moment_text(const backup::Moment& moment) {
   return moment.before.empty() ? "" : "the moment before " + moment.before;
 }
 
-Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSource& source) {
+Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreSource& source) {
   ChosenCluster chosen;
   std::vector<ClusterId> closed;
-  TRY_ASSIGN(chosen.sets, find_sets(repository, source.place, &closed));
+  TRY_ASSIGN(chosen.sets, find_sets(repository, source.selection, &closed));
   const auto all = backup::survey_clusters(repository);
-  if (!source.place.cluster.empty()) {
+  if (!source.selection.cluster.empty()) {
     // The other clusters are only a hint, so their problems do not stop a restore.
     if (all)
       note_later_clusters(repository, *all, chosen);
@@ -240,7 +240,7 @@ Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSou
   return chosen;
 }
 
-Result<std::vector<SetName>> sets_of(backup::Place& repository, const RestoreSource& source) {
+Result<std::vector<SetName>> sets_of(backup::Storage& repository, const RestoreSource& source) {
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(repository, source));
   return std::move(chosen.sets);
 }
@@ -248,8 +248,8 @@ Result<std::vector<SetName>> sets_of(backup::Place& repository, const RestoreSou
 Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
                                  const std::function<void()>& look) {
   TRY_ASSIGN(const backup::Moment asked, moment_of(run, source));
-  TRY_ASSIGN(std::vector<backup::SecretKey> keys, backup::read_key_file(source.place.identity));
-  TRY_ASSIGN(auto repository, backup::open_place(source.place.repository));
+  TRY_ASSIGN(std::vector<backup::SecretKey> keys, backup::read_key_file(source.selection.identity));
+  TRY_ASSIGN(auto repository, backup::open_storage(source.selection.repository));
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
   if (!chosen.notice.empty()) tell_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
@@ -264,9 +264,9 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   backup::Moment moment = asked;
   if (source.history != 0) moment.history = source.history;
   const bool is_set_alone = moment_text(asked).empty();
-  const bool misses_successor = chosen.succeeded_at && source.place.set.empty() &&
+  const bool misses_successor = chosen.succeeded_at && source.selection.set.empty() &&
                                 (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
-  if (!source.place.set.empty() && is_set_alone) moment.entry = sets.front().entry;
+  if (!source.selection.set.empty() && is_set_alone) moment.entry = sets.front().entry;
   const auto last_entry = moment.entry;
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, look);

@@ -1,5 +1,5 @@
 // Selects and opens the backup that a restore command reads, and shows the progress. In this file,
-// a "moment" is a restore point, a "set" is one backup, and a backup::Place is the storage of a
+// a "moment" is a restore point, a "set" is one backup, and a backup::Storage is the storage of a
 // repository.
 #pragma once
 
@@ -17,7 +17,7 @@ namespace mainstay::tool {
 
 // The command-line options that select a repository, a backup and a restore point.
 struct RestoreSource {
-  BackupPlace place;
+  BackupSelection selection;
   std::string at, before;
   std::uint64_t entry = 0;    // The value of --entry, or 0 if it was not given.
   std::uint64_t history = 0;  // The value of --history, or 0 if it was not given.
@@ -49,9 +49,9 @@ struct ChosenCluster {
 // Chooses the cluster whose backups are used. This is the named cluster, or else the only cluster
 // in the repository, or else the only current one (see runtime/backup/lineage.hpp). Fails with
 // `not_found`, or with `invalid_argument` if the user must choose.
-Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSource& source);
+Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreSource& source);
 // Returns the backups of the cluster that choose_cluster() selects.
-Result<std::vector<backup::SetName>> sets_of(backup::Place& repository,
+Result<std::vector<backup::SetName>> sets_of(backup::Storage& repository,
                                              const RestoreSource& source);
 
 // Returns a watcher that shows progress bars and reports corrupted files. `look` is called at every
@@ -59,7 +59,7 @@ Result<std::vector<backup::SetName>> sets_of(backup::Place& repository,
 backup::Watcher watcher_of(const Run& run, const std::function<void()>& look);
 
 struct OpenedSource {
-  std::unique_ptr<backup::Place> repository;
+  std::unique_ptr<backup::Storage> repository;
   backup::Moment moment;  // The requested restore point.
   backup::Rebuild rebuild;
   // The error of the first file that was skipped as unusable, or "" if none was.

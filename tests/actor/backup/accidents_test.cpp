@@ -206,11 +206,11 @@ TEST_F(AccidentTest, ARestoreKnowsWhenTheLastFileIsMissing) {
 }
 
 TEST_F(AccidentTest, EveryPromiseHasAReceiptUnderContinuousWrites) {
-  MemoryPlace place{repository};
+  MemoryStorage storage{repository};
   for (int round = 0; round < 60; ++round) {
     write();
     wait(1);
-    ASSERT_GE(backup::read_head(place, cluster.id()).value().value().end.entry,
+    ASSERT_GE(backup::read_head(storage, cluster.id()).value().value().end.entry,
               std::stoull(told("archived_entry")));
   }
 }
@@ -218,16 +218,16 @@ TEST_F(AccidentTest, EveryPromiseHasAReceiptUnderContinuousWrites) {
 // After the snapshot, the host archived a log entry that it no longer has. That entry came from the
 // same service instance, with the same claim on the repository and the same term.
 TEST_F(AccidentTest, AHostThatResumesFromAMemorySnapshotNoticesItsLostLog) {
-  MemoryPlace place{repository};
+  MemoryStorage storage{repository};
   const consensus::Index next = cluster.past.size() + 1;
   const backup::SegmentName lost{
       cluster.id(), next, {next, cluster.term, clock.wall() + Millis{7}}};
-  ASSERT_TRUE(place.put(lost.path(), std::string(300, 'x')));
+  ASSERT_TRUE(storage.put(lost.path(), std::string(300, 'x')));
   ASSERT_TRUE(
-      backup::write_receipt(place, lost, {}, backup::Mark{cluster.revision() + 1, "lost", 0}));
+      backup::write_receipt(storage, lost, {}, backup::Mark{cluster.revision() + 1, "lost", 0}));
   save(35);
   EXPECT_THAT(told("problem_cause"), HasSubstr("repository_diverged"));
-  EXPECT_LT(backup::read_fork(place, cluster.id()).value().value(), next);
+  EXPECT_LT(backup::read_fork(storage, cluster.id()).value().value(), next);
 }
 
 TEST_F(AccidentTest, ARunningOriginalShutsItsCopyOut) {
@@ -312,9 +312,9 @@ TEST_F(AccidentTest, ARepositoryThatAnOlderReleaseHasMovedToIsAdopted) {
 
 TEST_F(AccidentTest, TheClaimOfACopyIsAnsweredInTheRoundThatFindsIt) {
   const std::size_t claims = repository.names("/claim-").size();
-  MemoryPlace place{repository};
+  MemoryStorage storage{repository};
   ASSERT_TRUE(
-      backup::write_claim(place, store::test_cluster, "vault", {claims + 1, "copy", {}, 0}));
+      backup::write_claim(storage, store::test_cluster, "vault", {claims + 1, "copy", {}, 0}));
   wait(1);
   EXPECT_EQ(repository.names("/claim-").size(), claims + 2);
 }

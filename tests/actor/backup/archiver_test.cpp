@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/backup/restore/rebuild_plan.hpp"
-#include "tests/actor/backup/memory_place.hpp"
+#include "tests/actor/backup/memory_storage.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 
 namespace mainstay::services {
@@ -30,16 +30,16 @@ class ArchiverTest : public store::StoreTest {
   }
   std::unique_ptr<backup::Archiver> make() {
     backup::ArchiverParts parts;
-    parts.place = std::make_unique<MemoryPlace>(repository);
+    parts.storage = std::make_unique<MemoryStorage>(repository);
     parts.node = node_.get();
     parts.cluster = store::test_cluster;
     parts.recipients = {log_key.recipient()};
     parts.stopping = &stopping;
     parts.file_bytes = file_bytes;
     auto made = std::make_unique<backup::Archiver>(std::move(parts));
-    MemoryPlace place{repository};
-    made->continue_after(backup::list_segments(place, store::test_cluster).value(),
-                         backup::list_sets(place).value());
+    MemoryStorage storage{repository};
+    made->continue_after(backup::list_segments(storage, store::test_cluster).value(),
+                         backup::list_sets(storage).value());
     return made;
   }
   Error save() {
@@ -50,8 +50,8 @@ class ArchiverTest : public store::StoreTest {
   }
   // Returns the range of log entries in each archived file, such as "3-5".
   std::vector<std::string> files() {
-    MemoryPlace place{repository};
-    const auto names = backup::list_segments(place, store::test_cluster).value();
+    MemoryStorage storage{repository};
+    const auto names = backup::list_segments(storage, store::test_cluster).value();
     std::vector<std::string> all;
     all.reserve(names.size());
     for (const SegmentName& one : names)
@@ -59,9 +59,9 @@ class ArchiverTest : public store::StoreTest {
     return all;
   }
   backup::Segment read(std::size_t which) {
-    MemoryPlace place{repository};
-    const auto names = backup::list_segments(place, store::test_cluster).value();
-    return backup::read_segment(place, names.at(which), {log_key}).value();
+    MemoryStorage storage{repository};
+    const auto names = backup::list_segments(storage, store::test_cluster).value();
+    return backup::read_segment(storage, names.at(which), {log_key}).value();
   }
 
   Repository repository;

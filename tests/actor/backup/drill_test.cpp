@@ -210,19 +210,19 @@ TEST_F(DrillTest, WhileAFormerLifeIsAtItNothingIsJudged) {
 // them. The state hash is then known only at the end of that file.
 TEST_F(DrillTest, AMomentDrawnAtRandomIsHeldAgainstAStateHash) {
   stop(vault);
-  MemoryPlace place{repository};
-  const auto names = backup::list_segments(place, store::test_cluster).value();
+  MemoryStorage storage{repository};
+  const auto names = backup::list_segments(storage, store::test_cluster).value();
   ASSERT_GT(names.size(), 20U);
-  backup::Segment all = backup::read_segment(place, names.front(), {proof}).value();
+  backup::Segment all = backup::read_segment(storage, names.front(), {proof}).value();
   for (std::size_t i = 1; i < names.size(); ++i) {
-    const auto next = backup::read_segment(place, names[i], {proof}).value();
+    const auto next = backup::read_segment(storage, names[i], {proof}).value();
     all.entries.insert(all.entries.end(), next.entries.begin(), next.entries.end());
   }
   all.name.end = names.back().end;
   all.state_hash = Hash128{1, 2};
-  ASSERT_TRUE(backup::write_segment(place, all, {proof.recipient()}));
+  ASSERT_TRUE(backup::write_segment(storage, all, {proof.recipient()}));
   backup::Rehearsal::Parts parts;
-  parts.place = &place;
+  parts.storage = &storage;
   parts.keys = {proof};
   parts.cluster = store::test_cluster;
   parts.scratch = cluster.directory.path() / "scratch";

@@ -63,7 +63,7 @@ class LineageTest : public PlantTest {
   Result<backup::Rebuilt> rebuild(ClusterId id, std::optional<consensus::Index> entry,
                                   const store::StoreOptions& options) {
     TRY_ASSIGN(auto files,
-               backup::Rebuild::prepare(place, keys, backup::list_sets_of(place, id)->sets,
+               backup::Rebuild::prepare(storage, keys, backup::list_sets_of(storage, id)->sets,
                                         {{}, entry, {}}));
     return files.run([&] { return store::RowImport::begin(options, random); });
   }
@@ -86,7 +86,7 @@ class LineageTest : public PlantTest {
   Plan plan_from(const Site& site) {
     const History& history = histories.at(site.host.id());
     return {site.host.id(), ClusterId{{99, ++numbers}}, history.points.back(),
-            backup::archived_position(place, site.host.id()), history.orders};
+            backup::archived_position(storage, site.host.id()), history.orders};
   }
   void add_orders(Site& site, int count = 1) {
     for (int i = 0; i < count; ++i)
@@ -102,8 +102,8 @@ class LineageTest : public PlantTest {
     if (site.running) stop(std::exchange(site.running, {}));
   }
   void retire(ClusterId id) {
-    const auto seen = backup::survey_cluster(place, id).value();
-    ASSERT_TRUE(backup::write_retirement(place, id, {seen.end, seen.mark.value().revision}));
+    const auto seen = backup::survey_cluster(storage, id).value();
+    ASSERT_TRUE(backup::write_retirement(storage, id, {seen.end, seen.mark.value().revision}));
     histories.at(id).is_retired = true;
   }
 
@@ -156,7 +156,7 @@ class LineageTest : public PlantTest {
   // Returns the cluster that a restore selects by default, or a zero ID if the operator must
   // choose.
   ClusterId default_cluster() {
-    const backup::Clusters all = backup::survey_clusters(place).value();
+    const backup::Clusters all = backup::survey_clusters(storage).value();
     const backup::ClusterSeen* found = backup::find_default(all);
     return found != nullptr ? found->cluster : ClusterId{};
   }
@@ -175,14 +175,14 @@ class LineageTest : public PlantTest {
     return left.size() == 1 ? left.front() : ClusterId{};
   }
   bool expires(const Site& site, int days_later) {
-    return backup::plan_expiry(place, backup::survey_clusters(place).value(),
-                               backup::survey_cluster(place, site.host.id()).value(),
+    return backup::plan_expiry(storage, backup::survey_clusters(storage).value(),
+                               backup::survey_cluster(storage, site.host.id()).value(),
                                clock.wall() + std::chrono::days{days_later}, std::chrono::days{35})
         .value()
         .has_value();
   }
 
-  MemoryPlace place{repository, false};
+  MemoryStorage storage{repository, false};
   std::list<Site> sites;
   std::map<ClusterId, History> histories;
   std::uint64_t numbers = 0;
@@ -199,7 +199,7 @@ TEST_F(LineageTest, TheSecondClusterFromAPlanDoesNotContinueTheLogOfTheFirst) {
   boot(plant);
   EXPECT_FALSE(is_protected(plant));
   EXPECT_NE(json::to_text(row_of(plant)).find("repository_diverged"), std::string::npos);
-  EXPECT_TRUE(backup::read_refusal(place, plan.to).value());
+  EXPECT_TRUE(backup::read_refusal(storage, plan.to).value());
   check_restores();
 }
 
@@ -237,7 +237,7 @@ TEST_F(LineageTest, AnOldSiteThatBootsStaysReplacedUntilItTakesAWrite) {
   wait(31);
   EXPECT_TRUE(json::items_at(row_of(plant), "rivals").empty());
   EXPECT_TRUE(expires(old, 36));
-  erase_files(backup::list_sets_of(place, plant.host.id())->sets.front().folder() + "/rows-");
+  erase_files(backup::list_sets_of(storage, plant.host.id())->sets.front().folder() + "/rows-");
   EXPECT_FALSE(expires(old, 36)) << "its successor cannot be restored";
 }
 
@@ -287,7 +287,7 @@ struct RetirementTest : LineageTest {
   }
   // Retires the site's cluster. Returns the clusters that become current again as a result.
   std::vector<ClusterId> retire_site(const Site& site) {
-    auto named = backup::current_again(backup::survey_clusters(place).value(), site.host.id());
+    auto named = backup::current_again(backup::survey_clusters(storage).value(), site.host.id());
     retire(site.host.id());
     return named;
   }

@@ -31,13 +31,13 @@ class ListerTest : public PlantTest {
             .value_or(json::Value::object()));
   }
   Listing listed() {
-    MemoryPlace place{repository, false};
-    return list_repository(place, cluster.id(), clock.wall(), std::atomic<bool>{false}).value();
+    MemoryStorage storage{repository, false};
+    return list_repository(storage, cluster.id(), clock.wall(), std::atomic<bool>{false}).value();
   }
   // Removes the archived log files that contain this entry.
   void erase_entry(std::uint64_t entry) {
-    MemoryPlace place{repository, false};
-    const auto segments = backup::list_segments(place, cluster.id()).value();
+    MemoryStorage storage{repository, false};
+    const auto segments = backup::list_segments(storage, cluster.id()).value();
     for (const backup::SegmentName& segment : segments)
       if (segment.first <= entry && entry <= segment.end.entry)
         repository.files.erase(segment.path());

@@ -30,31 +30,31 @@ struct Mood {
   std::string late;  // The name of the latest file while listings still omit it.
 };
 
-class MoodyPlace final : public backup::Place {
+class UnreliableStorage final : public backup::Storage {
  public:
-  MoodyPlace(Repository& repository, Mood& mood) : place_{repository}, mood_{mood} {}
+  UnreliableStorage(Repository& repository, Mood& mood) : storage_{repository}, mood_{mood} {}
 
-  std::string text() const override { return place_.text(); }
+  std::string text() const override { return storage_.text(); }
   Result<void> make() override { return begin(); }
-  Result<std::vector<backup::PlacedFile>> list(const std::string& folder) override {
+  Result<std::vector<backup::StorageEntry>> list(const std::string& folder) override {
     TRY(begin());
-    TRY_ASSIGN(std::vector<backup::PlacedFile> found, place_.list(folder));
+    TRY_ASSIGN(std::vector<backup::StorageEntry> found, storage_.list(folder));
     std::erase_if(found, [&](const auto& one) { return folder + "/" + one.name == mood_.late; });
     return found;
   }
   Result<std::string> get(const std::string& name, std::size_t bytes_max) override {
     TRY(begin());
-    return place_.get(name, bytes_max);
+    return storage_.get(name, bytes_max);
   }
   Result<void> put(const std::string& name, std::string_view content) override {
     TRY(begin());
-    TRY(place_.put(name, content));
+    TRY(storage_.put(name, content));
     mood_.late = mood_.lists_late && mood_.draws(4) ? name : "";
     return end();
   }
   Result<void> remove(const std::string& name) override {
     TRY(begin());
-    TRY(place_.remove(name));
+    TRY(storage_.remove(name));
     return end();
   }
 
@@ -69,7 +69,7 @@ class MoodyPlace final : public backup::Place {
     return {};
   }
 
-  MemoryPlace place_;
+  MemoryStorage storage_;
   Mood& mood_;
 };
 
@@ -95,10 +95,10 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
     }
   }
 
-  std::unique_ptr<backup::Place> place_at(const std::string& url) override {
+  std::unique_ptr<backup::Storage> storage_at(const std::string& url) override {
     for (Vault& vault : vaults)
       if (url == "/" + vault.name)
-        return std::make_unique<MoodyPlace>(repositories[url], vault.mood);
+        return std::make_unique<UnreliableStorage>(repositories[url], vault.mood);
     return nullptr;
   }
   void start(Vault& vault) {
@@ -158,11 +158,12 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
 
   // Checks that `entry` can be restored from the repository alone.
   void check_restore(const Vault& vault, Index entry) {
-    MemoryPlace place{repositories["/" + vault.name]};
+    MemoryStorage storage{repositories["/" + vault.name]};
     backup::Watcher watcher;
     watcher.damaged = [](const Error& error) { ADD_FAILURE() << error.message; };
-    auto rebuild = backup::Rebuild::prepare(place, {model_key}, backup::list_sets(place).value(),
-                                            {{}, entry, {}}, std::move(watcher));
+    auto rebuild =
+        backup::Rebuild::prepare(storage, {model_key}, backup::list_sets(storage).value(),
+                                 {{}, entry, {}}, std::move(watcher));
     ASSERT_TRUE(rebuild) << vault.name << " " << entry << ": " << to_string(rebuild.error());
     const auto rebuilt = rebuild->run([this] {
       return store::RowImport::begin(store::test_options(cluster.directory.path() / "rebuilt"),
@@ -172,8 +173,8 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
     ASSERT_EQ(rebuilt->counters, cluster.past[entry - 1].counters) << vault.name << " " << entry;
   }
   void check_restores(const Vault& vault) {
-    MemoryPlace place{repositories["/" + vault.name]};
-    const auto sets = backup::list_sets(place).value();
+    MemoryStorage storage{repositories["/" + vault.name]};
+    const auto sets = backup::list_sets(storage).value();
     const Index last = promised(vault);
     ASSERT_GE(last, sets.back().entry);
     check_restore(vault, last);

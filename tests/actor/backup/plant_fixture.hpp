@@ -121,10 +121,10 @@ class PlantTest : public ServiceTest {
   };
   // Restores from the repository alone, using the private key `with`.
   Result<Restored> restore(const backup::SecretKey& with, backup::Moment moment = {}) {
-    MemoryPlace place{repository, false};
-    TRY_ASSIGN(auto listing, backup::list_sets_of(place, cluster.id()));
-    TRY_ASSIGN(auto rebuild,
-               backup::Rebuild::prepare(place, {with}, std::move(listing.sets), std::move(moment)));
+    MemoryStorage storage{repository, false};
+    TRY_ASSIGN(auto listing, backup::list_sets_of(storage, cluster.id()));
+    TRY_ASSIGN(auto rebuild, backup::Rebuild::prepare(storage, {with}, std::move(listing.sets),
+                                                      std::move(moment)));
     TRY_ASSIGN(const auto rebuilt, rebuild.run([this] {
       return store::RowImport::begin(store::test_options(cluster.directory.path() / "rebuilt"),
                                      random);

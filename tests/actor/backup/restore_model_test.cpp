@@ -54,10 +54,10 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     stop(service);
     const ClusterId former = cluster.id();
     const consensus::Formed formed{ClusterId{{draw.next(), draw.next()}}, store::members({1, 2})};
-    MemoryPlace place{repository, false};
-    const auto sets = backup::list_sets_of(place, former).value().sets;
+    MemoryStorage storage{repository, false};
+    const auto sets = backup::list_sets_of(storage, former).value().sets;
     cluster.replace_by_restored([&](const store::StoreOptions& options) {
-      auto rebuild = backup::Rebuild::prepare(place, current_keys, sets, {}).value();
+      auto rebuild = backup::Rebuild::prepare(storage, current_keys, sets, {}).value();
       const auto rebuilt =
           rebuild.run([&] { return store::RowImport::begin(options, random); }).value();
       EXPECT_TRUE(rebuilt.import->finish(formed, [](const record::StateReader& view) {
@@ -83,15 +83,15 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     repository.log_uploads = Repository::Uploads::kept;
     const std::atomic<bool> never{false};
     backup::ArchiverParts parts;
-    parts.place = std::make_shared<MemoryPlace>(repository, false);
+    parts.storage = std::make_shared<MemoryStorage>(repository, false);
     parts.node = cluster.node.get();
     parts.cluster = cluster.id();
     parts.recipients = {(draws(2) ? keys.front() : key(draw.between(0, 2))).recipient()};
     parts.stopping = &never;
     backup::Archiver archiver{parts};
-    auto segments = backup::list_segments(*parts.place, parts.cluster).value();
+    auto segments = backup::list_segments(*parts.storage, parts.cluster).value();
     backup::sort(segments);
-    archiver.continue_after(segments, backup::list_sets_of(*parts.place, parts.cluster)->sets);
+    archiver.continue_after(segments, backup::list_sets_of(*parts.storage, parts.cluster)->sets);
     auto row =
         record::find_value(*cluster.view().value(), cluster::backups::states, "vault").value();
     for (int i = seconds(3); i > 0; --i) {
@@ -116,7 +116,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     order.stopping = parts.stopping;
     // The service also creates this directory.
     std::filesystem::create_directories(order.digest.parent_path());
-    const auto made = backup::make_set(*parts.place, *cluster.node, order);
+    const auto made = backup::make_set(*parts.storage, *cluster.node, order);
     ASSERT_TRUE(made) << to_string(made.error());
     erase_files(backup::SetName::of(made->manifest).folder() + "/contents.json");
   }
@@ -181,10 +181,10 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     if (draws(2)) cluster.append(store::noop(cluster.past.size() + 1, ++cluster.term));
   }
   void prune() {
-    MemoryPlace place{repository, false};
-    const auto pruning =
-        backup::plan_pruning(place, cluster.id(), backup::list_sets_of(place, cluster.id())->sets,
-                             clock.wall(), std::chrono::days{1});
+    MemoryStorage storage{repository, false};
+    const auto pruning = backup::plan_pruning(storage, cluster.id(),
+                                              backup::list_sets_of(storage, cluster.id())->sets,
+                                              clock.wall(), std::chrono::days{1});
     if (!pruning) {
       EXPECT_EQ(pruning.error().code, Errc::conflict) << pruning.error().message;
       return;

@@ -12,7 +12,7 @@
 #include "actors/storage/log_holds.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/record/rows.hpp"
-#include "tests/actor/backup/memory_place.hpp"
+#include "tests/actor/backup/memory_storage.hpp"
 #include "tests/actor/backup/store_cluster.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -82,12 +82,13 @@ class ServiceTest : public testing::ActorTest {
   }
   Outside outside(bool is_copy) {
     Outside outside;
-    outside.open_place =
-        [this,
-         is_copy](const backup::PlaceOptions& place) -> Result<std::unique_ptr<backup::Place>> {
+    outside.open_storage =
+        [this, is_copy](
+            const backup::StorageOptions& storage) -> Result<std::unique_ptr<backup::Storage>> {
       // A copy of the host can reach the repository even while the original cannot.
-      if (is_copy) return std::make_unique<MemoryPlace>(repository, false);
-      return place_at(place.endpoint.empty() ? place.url : place.endpoint + "/" + place.url);
+      if (is_copy) return std::make_unique<MemoryStorage>(repository, false);
+      return storage_at(storage.endpoint.empty() ? storage.url
+                                                 : storage.endpoint + "/" + storage.url);
     };
     outside.threads = false;
     outside.lists_repository = lists_repository;
@@ -97,8 +98,8 @@ class ServiceTest : public testing::ActorTest {
     return outside;
   }
 
-  virtual std::unique_ptr<backup::Place> place_at(const std::string& url) {
-    return std::make_unique<MemoryPlace>(repositories[url]);
+  virtual std::unique_ptr<backup::Storage> storage_at(const std::string& url) {
+    return std::make_unique<MemoryStorage>(repositories[url]);
   }
 
   void pass(Millis time) {

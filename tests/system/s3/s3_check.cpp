@@ -8,7 +8,7 @@
 
 #include "runtime/backup/format/set.hpp"
 #include "tests/unit/backup/manifest_fixture.hpp"
-#include "tests/unit/backup/place_rules.hpp"
+#include "tests/unit/backup/storage_rules.hpp"
 
 namespace mainstay::backup {
 namespace {
@@ -20,8 +20,8 @@ std::string env(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-PlaceOptions options_of(const std::string& url) {
-  PlaceOptions options;
+StorageOptions options_of(const std::string& url) {
+  StorageOptions options;
   options.url = url;
   options.endpoint = env("S3_ENDPOINT");
   options.region = env("S3_REGION");
@@ -30,21 +30,21 @@ PlaceOptions options_of(const std::string& url) {
   return options;
 }
 
-std::unique_ptr<Place> bucket(const std::string& url) {
-  return open_place(options_of(url)).value();
+std::unique_ptr<Storage> bucket(const std::string& url) {
+  return open_storage(options_of(url)).value();
 }
 
-std::unique_ptr<Place> impatient(const std::string& url) {
-  PlaceOptions options = options_of(url);
+std::unique_ptr<Storage> impatient(const std::string& url) {
+  StorageOptions options = options_of(url);
   options.retry_for = Millis{200};
-  return open_place(options).value();
+  return open_storage(options).value();
 }
 
 // Writes `count` files, and returns their names and sizes in the format of names_in().
-std::vector<std::string> fill(Place& place, int count) {
+std::vector<std::string> fill(Storage& storage, int count) {
   std::vector<std::string> names;
   for (int i = 10; i < 10 + count; ++i) {
-    EXPECT_EQ(code_of(place.put("many/" + std::to_string(i), "x")), std::nullopt) << i;
+    EXPECT_EQ(code_of(storage.put("many/" + std::to_string(i), "x")), std::nullopt) << i;
     names.push_back(std::to_string(i) + ":1");
   }
   return names;
@@ -58,74 +58,74 @@ TEST(S3, ABucketKeepsTheRules) {
 }
 
 TEST(S3, WhoeverHasNoRightIsRefused) {
-  PlaceOptions options = options_of("s3://plain");
+  StorageOptions options = options_of("s3://plain");
   options.credentials_file = env("S3_OTHER_CREDENTIALS");
-  EXPECT_EQ(code_of(open_place(options).value()->list("")), Errc::unauthorized);
+  EXPECT_EQ(code_of(open_storage(options).value()->list("")), Errc::unauthorized);
   EXPECT_EQ(code_of(bucket("s3://missing")->make()), Errc::not_found);
 }
 
 // The S3StandIn tests run only against the project's own mock server. The s3rver emulator does not
 // list a folder that contains only folders.
 TEST(S3StandIn, HoldsABackup) {
-  const auto place = bucket("s3://v1/backups");
+  const auto storage = bucket("s3://v1/backups");
   const SecretKey key = SecretKey::generate();
   {
-    const auto writer = SetWriter::create(*place, some_manifest(), {key.recipient()}).value();
+    const auto writer = SetWriter::create(*storage, some_manifest(), {key.recipient()}).value();
     ASSERT_TRUE(writer->add({0, "key", "value"}) && writer->finish());
   }
-  const auto sets = list_sets(*place).value();
+  const auto sets = list_sets(*storage).value();
   ASSERT_EQ(sets.size(), 1U);
-  SetReader reader = SetReader::open(*place, sets.front(), {key}).value();
+  SetReader reader = SetReader::open(*storage, sets.front(), {key}).value();
   EXPECT_EQ(reader.next().value()->value, "value");
 }
 
 TEST(S3StandIn, TheServersWordsReachPeople) {
-  PlaceOptions options = options_of("s3://plain");
+  StorageOptions options = options_of("s3://plain");
   options.region = "elsewhere-1";
-  const auto listed = open_place(options).value()->list("");
+  const auto listed = open_storage(options).value()->list("");
   EXPECT_EQ(code_of(listed), Errc::unauthorized);
   EXPECT_THAT(listed.error().message, HasSubstr("expecting 'here-1'"));
 }
 
 TEST(S3StandIn, ALockedBucketKeepsWhatItHas) {
-  const auto place = bucket("s3://locked");
-  ASSERT_EQ(code_of(place->put("file", "x")), std::nullopt);
-  EXPECT_EQ(code_of(place->remove("file")), Errc::unauthorized);
-  EXPECT_EQ(place->get("file", 1).value(), "x");
-  EXPECT_EQ(code_of(place->put("file", "y")), Errc::already_exists);
+  const auto storage = bucket("s3://locked");
+  ASSERT_EQ(code_of(storage->put("file", "x")), std::nullopt);
+  EXPECT_EQ(code_of(storage->remove("file")), Errc::unauthorized);
+  EXPECT_EQ(storage->get("file", 1).value(), "x");
+  EXPECT_EQ(code_of(storage->put("file", "y")), Errc::already_exists);
 }
 
 TEST(S3StandIn, AServerWithoutConditionsIsWrittenToAnyway) {
-  const auto place = bucket("s3://old");
-  EXPECT_EQ(code_of(place->put("one", "1")), std::nullopt);
-  EXPECT_EQ(code_of(place->put("two", "2")), std::nullopt);
-  EXPECT_EQ(code_of(place->put("two", "3")), Errc::already_exists);
-  EXPECT_EQ(place->get("two", 1).value(), "2");
+  const auto storage = bucket("s3://old");
+  EXPECT_EQ(code_of(storage->put("one", "1")), std::nullopt);
+  EXPECT_EQ(code_of(storage->put("two", "2")), std::nullopt);
+  EXPECT_EQ(code_of(storage->put("two", "3")), Errc::already_exists);
+  EXPECT_EQ(storage->get("two", 1).value(), "2");
 }
 
 TEST(S3StandIn, LaterAndNeverAreDifferent) {
   EXPECT_EQ(code_of(bucket("s3://full")->put("file", "x")), Errc::storage_full);
   EXPECT_EQ(code_of(impatient("s3://busy")->put("file", "x")), Errc::unavailable);
-  PlaceOptions options = options_of("s3://silent");
+  StorageOptions options = options_of("s3://silent");
   options.retry_for = Millis{0};
   options.call_timeout = Millis{300};
   const auto begin = std::chrono::steady_clock::now();
-  EXPECT_EQ(code_of(open_place(options).value()->put("file", "x")), Errc::deadline_exceeded);
+  EXPECT_EQ(code_of(open_storage(options).value()->put("file", "x")), Errc::deadline_exceeded);
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds{10});
 }
 
 TEST(S3StandIn, ThrottlingAndBrokenConnectionsAreRetried) {
-  const auto place = bucket("s3://flaky");
-  expect_the_rules(*place);
+  const auto storage = bucket("s3://flaky");
+  expect_the_rules(*storage);
   // The listing needs more pages than the server serves between two injected faults.
-  const std::vector<std::string> names = fill(*place, 14);
-  EXPECT_EQ(names_in(*place, "many"), names);
+  const std::vector<std::string> names = fill(*storage, 14);
+  EXPECT_EQ(names_in(*storage, "many"), names);
 }
 
 TEST(S3StandIn, AServerThatListsByMarkersIsListedCompletely) {
-  const auto place = bucket("s3://v1");
-  const std::vector<std::string> names = fill(*place, 10);
-  EXPECT_EQ(names_in(*place, "many"), names);
+  const auto storage = bucket("s3://v1");
+  const std::vector<std::string> names = fill(*storage, 10);
+  EXPECT_EQ(names_in(*storage, "many"), names);
 }
 
 TEST(S3StandIn, AnErrorWithStatus200IsNotAWrite) {
@@ -135,10 +135,10 @@ TEST(S3StandIn, AnErrorWithStatus200IsNotAWrite) {
 }
 
 TEST(S3StandIn, AListingThatStallsFails) {
-  PlaceOptions options = options_of("s3://silent");
+  StorageOptions options = options_of("s3://silent");
   options.call_timeout = Millis{300};
   options.retry_for = Millis{0};
-  const auto listed = open_place(options).value()->list("");
+  const auto listed = open_storage(options).value()->list("");
   ASSERT_EQ(code_of(listed), Errc::deadline_exceeded);
   EXPECT_THAT(listed.error().message, HasSubstr("stalled"));
 }
@@ -151,11 +151,11 @@ TEST(S3StandIn, RedirectsAreFollowedOrExplained) {
 }
 
 TEST(S3StandIn, AVirtualHostIsReachedThroughAProxyWithANamedProfile) {
-  PlaceOptions options = options_of("s3://plain/virtual");
+  StorageOptions options = options_of("s3://plain/virtual");
   options.proxy = options.endpoint;
   options.endpoint = "http://localhost:1";  // Nothing listens there.
   options.addressing = "virtual";
-  const auto refused = open_place(options).value()->list("");
+  const auto refused = open_storage(options).value()->list("");
   ASSERT_EQ(code_of(refused), Errc::unauthorized);
   EXPECT_THAT(refused.error().message, HasSubstr("proxy_password"));
 
@@ -165,29 +165,29 @@ TEST(S3StandIn, AVirtualHostIsReachedThroughAProxyWithANamedProfile) {
       << std::ifstream{env("S3_OTHER_CREDENTIALS")}.rdbuf()
       << "[backup]\naws_access_key_id = KEYID\naws_secret_access_key = secret/with+signs\n"
          "proxy_user = user\nproxy_password = pass word";
-  expect_the_rules(*open_place(options).value());
+  expect_the_rules(*open_storage(options).value());
 }
 
 TEST(S3StandIn, MissingCredentialsAreNotAMissingFile) {
-  PlaceOptions options = options_of("s3://plain");
+  StorageOptions options = options_of("s3://plain");
   options.credentials_file = env("S3_SCRATCH") + "/none";
-  EXPECT_EQ(code_of(open_place(options).value()->get("file", 1)), Errc::unauthorized);
+  EXPECT_EQ(code_of(open_storage(options).value()->get("file", 1)), Errc::unauthorized);
 }
 
 TEST(S3StandIn, EarlierVersionsAreReadOnly) {
-  PlaceOptions options = options_of("s3://plain");
+  StorageOptions options = options_of("s3://plain");
   options.original_versions = true;
-  const auto place = open_place(options).value();
-  EXPECT_EQ(code_of(place->put("file", "x")), Errc::invalid_argument);
-  EXPECT_EQ(code_of(place->remove("file")), Errc::invalid_argument);
+  const auto storage = open_storage(options).value();
+  EXPECT_EQ(code_of(storage->put("file", "x")), Errc::invalid_argument);
+  EXPECT_EQ(code_of(storage->remove("file")), Errc::invalid_argument);
 }
 
 TEST(S3StandIn, OnlyATrustedServerIsAsked) {
-  PlaceOptions options = options_of("s3://plain");
+  StorageOptions options = options_of("s3://plain");
   options.endpoint = env("S3_TLS_ENDPOINT");
-  EXPECT_EQ(code_of(open_place(options).value()->list("")), Errc::unauthorized);
+  EXPECT_EQ(code_of(open_storage(options).value()->list("")), Errc::unauthorized);
   options.ca_file = env("S3_CA");
-  expect_the_rules(*open_place(options).value());
+  expect_the_rules(*open_storage(options).value());
 }
 
 }  // namespace

@@ -22,8 +22,8 @@ class SftpTest : public ::testing::Test {
     const std::string name = "case " + std::to_string(++number);
     root_ = std::filesystem::path{env("SFTP_ROOT")} / name;
     std::filesystem::create_directories(root_ / "in");
-    place_ = {env("SFTP_URL") + root_.string(), env("SFTP_KEY"), env("SFTP_KNOWN_HOSTS"),
-              Millis{10'000}};
+    options_ = {env("SFTP_URL") + root_.string(), env("SFTP_KEY"), env("SFTP_KNOWN_HOSTS"),
+                Millis{10'000}};
   }
   static std::string env(const char* name) {
     const char* value = std::getenv(name);
@@ -49,20 +49,20 @@ class SftpTest : public ::testing::Test {
     context.settings = json_of(R"({"arrival":"rename","done_directory":"done",
       "in":[{"type":"order","pattern":"*.csv","format":"csv","split":"row"}],
       "out":[{"type":"shipment","name":"{key}.json","format":"json"}]})");
-    context.settings.set("url", json::Value::string(place_.url));
-    context.settings.set("key_file", json::Value::string(place_.key_file));
-    context.settings.set("known_hosts", json::Value::string(place_.known_hosts));
+    context.settings.set("url", json::Value::string(options_.url));
+    context.settings.set("key_file", json::Value::string(options_.key_file));
+    context.settings.set("known_hosts", json::Value::string(options_.known_hosts));
     auto made = make_file_adapter(context);
     EXPECT_TRUE(made) << to_string(made.error());
     return std::move(*made);
   }
 
   std::filesystem::path root_;
-  remote::SftpPlace place_;
+  remote::SftpOptions options_;
 };
 
 TEST_F(SftpTest, FilesAreListedReadWrittenAndMoved) {
-  SftpFolder folder{place_};
+  SftpFolder folder{options_};
   write("in/b c.csv", "12345");
   write("in/a'\".csv", "x");
   const auto list = folder.list("in");
@@ -92,7 +92,7 @@ TEST_F(SftpTest, FilesAreListedReadWrittenAndMoved) {
 }
 
 TEST_F(SftpTest, AFileThatWasReplacedIsNotMoved) {
-  SftpFolder folder{place_};
+  SftpFolder folder{options_};
   ASSERT_TRUE(folder.make_directory("archive"));
   write("in/a.csv", "1");
   ASSERT_TRUE(folder.read("in/a.csv", 10));
@@ -125,7 +125,7 @@ TEST_F(SftpTest, TheNextFileWithTheSameNameSizeAndTimeIsRead) {
 TEST_F(SftpTest, ALinkIsReported) {
   std::filesystem::create_symlink("elsewhere", root_ / "in/a.csv");
   std::vector<std::string> others;
-  EXPECT_THAT(remote::Sftp{place_}.list("in", &others).value(), IsEmpty());
+  EXPECT_THAT(remote::Sftp{options_}.list("in", &others).value(), IsEmpty());
   EXPECT_THAT(others, ElementsAre("a.csv"));
 }
 
@@ -143,22 +143,22 @@ TEST_F(SftpTest, NothingIsWrittenWhileTheServersShareIsAway) {
 TEST_F(SftpTest, AnUnknownHostIsNotTrusted) {
   const std::string nobody = (root_ / "nobody").string();
   std::ofstream{nobody} << "";
-  place_.known_hosts = nobody;
-  SftpFolder folder{place_};
+  options_.known_hosts = nobody;
+  SftpFolder folder{options_};
   const auto list = folder.list("in");
   ASSERT_FALSE(list);
   EXPECT_EQ(list.error().code, Errc::unauthorized) << to_string(list.error());
 }
 
 TEST_F(SftpTest, AnotherHostsKeyIsNotTrusted) {
-  place_.known_hosts = env("SFTP_OTHER_HOSTS");
-  SftpFolder folder{place_};
+  options_.known_hosts = env("SFTP_OTHER_HOSTS");
+  SftpFolder folder{options_};
   EXPECT_EQ(folder.list("in").error().code, Errc::unauthorized);
 }
 
 TEST_F(SftpTest, AnotherKeyIsNotLetIn) {
-  place_.key_file = env("SFTP_OTHER_KEY");
-  SftpFolder folder{place_};
+  options_.key_file = env("SFTP_OTHER_KEY");
+  SftpFolder folder{options_};
   EXPECT_EQ(folder.list("in").error().code, Errc::unauthorized);
 }
 

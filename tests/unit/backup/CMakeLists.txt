@@ -1,14 +1,14 @@
 mainstay_test(backup_test
   SOURCES format/age_file_test.cpp format/codings_test.cpp format/crypto_test.cpp evidence_test.cpp increment_test.cpp format/keys_test.cpp
-          format/manifest_test.cpp places/place_test.cpp repository_test.cpp places/s3_signature_test.cpp format/sealed_file_test.cpp
+          format/manifest_test.cpp storage/storage_test.cpp repository_test.cpp storage/s3_signature_test.cpp format/sealed_file_test.cpp
           format/set_test.cpp
   DEPENDS mainstay_backup)
 mainstay_test(backup_remote_test
-  SOURCES places/place_retries_test.cpp places/s3_address_test.cpp places/s3_credentials_test.cpp places/s3_errors_test.cpp
-          places/s3_listing_test.cpp
+  SOURCES storage/retries_test.cpp storage/s3_address_test.cpp storage/s3_credentials_test.cpp storage/s3_errors_test.cpp
+          storage/s3_listing_test.cpp
   DEPENDS mainstay_backup)
 mainstay_test(backup_log_test
-  SOURCES format/catalogue_test.cpp archive/guard_test.cpp survey_test.cpp places/watched_place_test.cpp restore/rebuild_plan_test.cpp
+  SOURCES format/catalogue_test.cpp archive/guard_test.cpp survey_test.cpp storage/watched_storage_test.cpp restore/rebuild_plan_test.cpp
           restore/rebuild_test.cpp archive/retention_test.cpp format/segment_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
           restore/log_time_test.cpp restore/rescue_test.cpp archive/tracked_changes_test.cpp archive/uploads_test.cpp
   DEPENDS mainstay_backup mainstay_store)
@@ -19,7 +19,7 @@ mainstay_mutation_gate(mainstay-backup-mutants
   LAYERS backup placement store actors_backup
   MUTANTS tests/unit/backup/mutants.def
   SOURCES
-    places/place_retries_test.cpp places/s3_errors_test.cpp places/s3_listing_test.cpp increment_test.cpp restore/rebuild_plan_test.cpp
+    storage/retries_test.cpp storage/s3_errors_test.cpp storage/s3_listing_test.cpp increment_test.cpp restore/rebuild_plan_test.cpp
     restore/rebuild_test.cpp ../placement/pause_test.cpp ../store/row_import_test.cpp ../store/store_fixture.cpp
     ${services}/archiver_test.cpp ${services}/backup_test.cpp ${services}/model_test.cpp restore/rescue_test.cpp archive/guard_test.cpp
     survey_test.cpp ${services}/accidents_test.cpp ${services}/restore_model_test.cpp archive/tracked_changes_test.cpp

@@ -11,7 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/places/directory_place.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
 
@@ -51,7 +51,7 @@ class BackupTest : public ::testing::Test {
   std::filesystem::path file(const std::string& name) const { return directory_.path() / name; }
 
   testing::TemporaryDirectory directory_;
-  DirectoryPlace place_{directory_.path()};
+  DirectoryStorage storage_{directory_.path()};
   const SecretKey key_ = SecretKey::generate();
 };
 

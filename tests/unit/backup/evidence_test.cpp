@@ -8,7 +8,7 @@ namespace {
 class EvidenceTest : public BackupTest {
  protected:
   Result<std::string> keep(const Sign& sign, Millis later = {}) {
-    return keep_evidence(place_, ClusterId{{1, 2}}, WallTime{Millis{1'700'000'000'000}} + later,
+    return keep_evidence(storage_, ClusterId{{1, 2}}, WallTime{Millis{1'700'000'000'000}} + later,
                          json::Value::object({{"passed", json::Value::boolean(true)}}), sign);
   }
 };

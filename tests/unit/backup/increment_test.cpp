@@ -29,17 +29,17 @@ class IncrementTest : public BackupTest {
   }
   Result<Manifest> write_full(const State& state, std::uint64_t entry) {
     TRY_ASSIGN(const auto writer,
-               SetWriter::create(place_, about(entry), {key_.recipient()}, file("digest")));
+               SetWriter::create(storage_, about(entry), {key_.recipient()}, file("digest")));
     return write(*writer, state);
   }
   Result<Manifest> write_increment(const State& state, const Manifest& about) {
     TRY_ASSIGN(const auto writer,
-               SetWriter::create_increment(place_, about, {key_.recipient()}, file("digest")));
+               SetWriter::create_increment(storage_, about, {key_.recipient()}, file("digest")));
     return write(*writer, state);
   }
 
   Result<State> read(const Manifest& manifest) {
-    TRY_ASSIGN(SetReader reader, SetReader::open(place_, SetName::of(manifest), {key_}));
+    TRY_ASSIGN(SetReader reader, SetReader::open(storage_, SetName::of(manifest), {key_}));
     State state;
     std::pair<std::uint8_t, std::string> last;
     while (true) {
@@ -87,7 +87,7 @@ TEST_F(IncrementTest, ReadsAsIfItWereAFullSet) {
     ASSERT_EQ(written->removed, removed);
     ASSERT_EQ(read(*written).value(), state) << "seed " << seed;
   }
-  EXPECT_EQ(list_sets(place_).value().size(), 80U);
+  EXPECT_EQ(list_sets(storage_).value().size(), 80U);
 }
 
 TEST_F(IncrementTest, IsAFullSetWhereNoDigestFits) {
@@ -114,7 +114,7 @@ TEST_F(IncrementTest, IsAFullSetWhereNoDigestFits) {
   EXPECT_TRUE(is_full(about(9))) << "its full set was deleted";
   const SecretKey second = SecretKey::generate();
   const auto writer = SetWriter::create_increment(
-      place_, about(10), {key_.recipient(), second.recipient()}, file("digest"));
+      storage_, about(10), {key_.recipient(), second.recipient()}, file("digest"));
   EXPECT_FALSE(writer.value()->manifest().full) << "the second key could not open the full set";
 }
 
@@ -159,7 +159,7 @@ TEST_F(IncrementTest, WithoutItsFullSetIsRefusedByName) {
 TEST_F(IncrementTest, OnlyAFinishedFullSetLeavesADigest) {
   const State state{{{0, "a"}, "1"}};
   ASSERT_TRUE(write_full(state, 1));
-  { ASSERT_TRUE(SetWriter::create(place_, about(2), {key_.recipient()}, file("digest"))); }
+  { ASSERT_TRUE(SetWriter::create(storage_, about(2), {key_.recipient()}, file("digest"))); }
   EXPECT_FALSE(std::filesystem::exists(file("digest.new")));
   EXPECT_EQ(write_increment(state, about(3)).value().full->entry, 1U);
 }

@@ -67,7 +67,7 @@ TEST_F(RepositoryTest, ListsFinishedSetsNewestFirst) {
   orphan.full_entry = old.entry + 1;
   make(increment.folder(), true);
   make(orphan.folder(), true);
-  EXPECT_EQ(list_sets(place_).value(), (std::vector{increment, newer, old}));
+  EXPECT_EQ(list_sets(storage_).value(), (std::vector{increment, newer, old}));
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ class SurveyTest : public BackupTest {
     about.counters.applied_index = entry;
     about.counters.applied_term = 1;
     about.taken_at = ago(days_ago);
-    const auto writer = SetWriter::create(place_, about, {key_.recipient()}).value();
+    const auto writer = SetWriter::create(storage_, about, {key_.recipient()}).value();
     if (is_rescue) writer->mark_as_rescue();
     EXPECT_TRUE(writer->add({0, "key", "value"}) && writer->finish());
     return SetName::of(about);
@@ -25,13 +25,16 @@ class SurveyTest : public BackupTest {
   SegmentName segment(consensus::Index first, consensus::Index last, int days_ago = 0,
                       consensus::Term term = 1) {
     const SegmentName name{cluster_, first, {last, term, ago(days_ago)}};
-    EXPECT_TRUE(place_.put(name.path(), "entries"));
+    EXPECT_TRUE(storage_.put(name.path(), "entries"));
     return name;
   }
-  Archive archive() { return read_archive(place_, cluster_, list_sets(place_).value()).value(); }
-  std::size_t gaps() { return find_gaps(place_, archive()).value().size(); }
+  Archive archive() {
+    return read_archive(storage_, cluster_, list_sets(storage_).value()).value();
+  }
+  std::size_t gaps() { return find_gaps(storage_, archive()).value().size(); }
   Pruning pruning() {
-    return plan_pruning(place_, cluster_, list_sets(place_).value(), ago(0), std::chrono::days{5})
+    return plan_pruning(storage_, cluster_, list_sets(storage_).value(), ago(0),
+                        std::chrono::days{5})
         .value();
   }
   void flip(const std::string& name) {
@@ -45,9 +48,9 @@ class SurveyTest : public BackupTest {
 
 TEST_F(SurveyTest, ARescueIsAsOldAsItsLastWrite) {
   full(3, 2);
-  EXPECT_EQ(current_until(place_, archive(), {key_}).value(), ago(2));
+  EXPECT_EQ(current_until(storage_, archive(), {key_}).value(), ago(2));
   full(4, 1, true);
-  EXPECT_EQ(current_until(place_, archive(), {key_}).value(), WallTime{});
+  EXPECT_EQ(current_until(storage_, archive(), {key_}).value(), WallTime{});
 }
 
 TEST_F(SurveyTest, TheLogMustConnectToABackupAndReachItsHead) {
@@ -56,12 +59,12 @@ TEST_F(SurveyTest, TheLogMustConnectToABackupAndReachItsHead) {
   const SegmentName first = segment(11, 12);
   segment(13, 14);
   const SegmentName last = segment(15, 16);
-  ASSERT_TRUE(write_receipt(place_, last, std::nullopt));
+  ASSERT_TRUE(write_receipt(storage_, last, std::nullopt));
   EXPECT_EQ(gaps(), 0U) << "no log follows a rescue";
-  ASSERT_TRUE(place_.remove(last.path()));
+  ASSERT_TRUE(storage_.remove(last.path()));
   EXPECT_EQ(gaps(), 1U);
   segment(15, 16);
-  ASSERT_TRUE(place_.remove(first.path()));
+  ASSERT_TRUE(storage_.remove(first.path()));
   EXPECT_EQ(gaps(), 1U);
   full(16, 0);
   EXPECT_EQ(gaps(), 1U) << "a later backup does not bring these moments back";
@@ -101,7 +104,7 @@ TEST_F(SurveyTest, PruningReliesOnlyOnABackupThatIsProvenIntact) {
   flip(newer.folder() + "/rows-0001.age");
   EXPECT_EQ(pruning().sets, 0U);
   EXPECT_EQ(pruning().damage.size(), 1U);
-  ASSERT_TRUE(place_.remove(newer.folder() + "/contents.json"));
+  ASSERT_TRUE(storage_.remove(newer.folder() + "/contents.json"));
   EXPECT_EQ(pruning().sets, 0U) << "an older release leaves nothing to compare with";
   full(30, 8, true);
   EXPECT_EQ(pruning().sets, 0U) << "a rescue may have other keys";
@@ -113,7 +116,7 @@ TEST_F(SurveyTest, SmallSegmentsGoOnlyIfTheLargeOneIsProvenIntact) {
   segment(13, 14, 3);
   const SegmentName large = segment(11, 14, 3);
   EXPECT_EQ(pruning().segments, 0U);
-  ASSERT_TRUE(write_receipt(place_, large, FileEntry::of("entries")));
+  ASSERT_TRUE(write_receipt(storage_, large, FileEntry::of("entries")));
   EXPECT_EQ(pruning().segments, 2U);
   flip(large.path());
   EXPECT_EQ(pruning().segments, 0U);
@@ -128,19 +131,19 @@ TEST_F(SurveyTest, ABackupThatWasEncryptedAgainOpensWithTheNewKey) {
     sealer.write(open_sealed(read_whole(path), {key_}, limits::mib, name).value());
     write_whole(path, sealer.finish());
   }
-  SetReader reader = SetReader::open(place_, set, {next}).value();
+  SetReader reader = SetReader::open(storage_, set, {next}).value();
   EXPECT_EQ(reader.next().value().value().value, "value");
   EXPECT_FALSE(reader.next().value());
 }
 
 TEST_F(SurveyTest, ASuccessorIsFoundEvenIfItsBackupsAreMissing) {
   const auto is_found = [this](const ClusterSeen& own) {
-    return find_successor_without_backup(survey_clusters(place_).value(), own) != nullptr;
+    return find_successor_without_backup(survey_clusters(storage_).value(), own) != nullptr;
   };
   const ClusterSeen earlier{ClusterId{{1, 2}}, {}, ago(9), ago(5)};
-  ASSERT_TRUE(write_receipt(place_, segment(11, 12, 1), std::nullopt));
+  ASSERT_TRUE(write_receipt(storage_, segment(11, 12, 1), std::nullopt));
   EXPECT_FALSE(is_found(earlier)) << "it is unrelated";
-  ASSERT_TRUE(write_ancestors(place_, cluster_, {{earlier.cluster}}));
+  ASSERT_TRUE(write_ancestors(storage_, cluster_, {{earlier.cluster}}));
   EXPECT_TRUE(is_found(earlier));
   EXPECT_FALSE(is_found({earlier.cluster, {}, ago(9), ago(0)})) << "it still runs";
   full(10, 2);

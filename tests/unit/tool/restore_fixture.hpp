@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/backup/format/catalogue.hpp"
-#include "runtime/backup/places/directory_place.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/document.hpp"
@@ -57,9 +57,9 @@ class RestoreTest : public store::StoreTest {
     const auto at = [&](Index index) { return log_.begin() + static_cast<std::ptrdiff_t>(index); };
     const auto segment = backup::segment_behind(store::test_cluster, {first - 1, 1, {}},
                                                 {at(first - 1), at(last)}, {});
-    backup::DirectoryPlace place{path("backups")};
+    backup::DirectoryStorage storage{path("backups")};
     const auto key = backup::read_key_file(path("key")).value().front();
-    EXPECT_TRUE(backup::write_segment(place, segment.value(), {key.recipient()}));
+    EXPECT_TRUE(backup::write_segment(storage, segment.value(), {key.recipient()}));
     return path("backups/" + segment->name.path());
   }
 

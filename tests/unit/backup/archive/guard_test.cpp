@@ -19,7 +19,7 @@ class GuardTest : public BackupTest {
   Guard claimed(const Remembered& remembered, consensus::Index applied,
                 const std::string& recipient = "age1a") {
     Guard guard = instance(remembered, recipient);
-    EXPECT_TRUE(guard.look(place_) && guard.claim(place_, applied) && guard.look(place_));
+    EXPECT_TRUE(guard.look(storage_) && guard.claim(storage_, applied) && guard.look(storage_));
     EXPECT_TRUE(guard.has_claim());
     return guard;
   }
@@ -31,7 +31,7 @@ TEST_F(GuardTest, ASuccessorContinuesUnlessTheKeysHaveChanged) {
   const Guard first = claimed({}, 10);
   const Guard second = claimed(first.remembered(), 20);
   EXPECT_EQ(second.sets_from(), 10U);
-  EXPECT_FALSE(first.finds_no_later_claim(place_).value());
+  EXPECT_FALSE(first.finds_no_later_claim(storage_).value());
   EXPECT_EQ(claimed(second.remembered(), 30, "age1b").sets_from(), 30U);
 }
 
@@ -39,7 +39,7 @@ TEST_F(GuardTest, ManyInstancesThatNeverClaimDoNotDisplaceTheLastWriter) {
   Remembered remembered = claimed({}, 10).remembered();
   for (int i = 0; i < 20; ++i) {
     Guard guard = instance(remembered);
-    ASSERT_TRUE(guard.look(place_)) << i;
+    ASSERT_TRUE(guard.look(storage_)) << i;
     remembered = guard.remembered();
   }
   EXPECT_LE(remembered.writers.size(), 8U);
@@ -48,17 +48,17 @@ TEST_F(GuardTest, ManyInstancesThatNeverClaimDoNotDisplaceTheLastWriter) {
 TEST_F(GuardTest, ACopyIsRefusedOnceTheOriginalHasAnswered) {
   Guard original = claimed({}, 10);
   Guard copy = instance(original.remembered());
-  ASSERT_TRUE(copy.look(place_));
-  EXPECT_TRUE(copy.claim(place_, 12).value()) << "it must wait";
-  ASSERT_TRUE(original.look(place_));
+  ASSERT_TRUE(copy.look(storage_));
+  EXPECT_TRUE(copy.claim(storage_, 12).value()) << "it must wait";
+  ASSERT_TRUE(original.look(storage_));
   EXPECT_TRUE(original.is_challenged());
-  EXPECT_FALSE(original.claim(place_, 11).value());
+  EXPECT_FALSE(original.claim(storage_, 11).value());
   EXPECT_EQ(original.sets_from(), 10U);
-  const auto refused = copy.look(place_);
+  const auto refused = copy.look(storage_);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::conflict);
   copy.forget();
-  EXPECT_FALSE(copy.look(place_)) << "accepting a new repository does not override a claim";
+  EXPECT_FALSE(copy.look(storage_)) << "accepting a new repository does not override a claim";
 }
 
 }  // namespace

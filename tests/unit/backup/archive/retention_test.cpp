@@ -119,14 +119,15 @@ TEST_F(PruningTest, FindsTheFilesAndWhatACrashLeft) {
                 running = named(taken(0, 40));
   for (const SetName& one : {old, last, spare})
     for (const std::string file : {"rows-0001.age", "manifest.age"})
-      ASSERT_TRUE(place_.put(one.folder() + "/" + file, "x"));
+      ASSERT_TRUE(storage_.put(one.folder() + "/" + file, "x"));
   for (const SetName& one : {begun, running})
-    ASSERT_TRUE(place_.put(one.folder() + "/rows-0001.age", "x"));
+    ASSERT_TRUE(storage_.put(one.folder() + "/rows-0001.age", "x"));
   SegmentName segment{cluster, 11, {20, 0, now - days{20}}};
-  ASSERT_TRUE(place_.put(segment.path(), "x"));
+  ASSERT_TRUE(storage_.put(segment.path(), "x"));
   const std::string part = segment.path() + ".12.part";
-  ASSERT_TRUE(place_.put(part, "x"));
-  const Pruning pruning = plan_pruning(place_, cluster, {spare, last, old}, now, days{10}).value();
+  ASSERT_TRUE(storage_.put(part, "x"));
+  const Pruning pruning =
+      plan_pruning(storage_, cluster, {spare, last, old}, now, days{10}).value();
   EXPECT_EQ(pruning.files,
             (std::vector{old.folder() + "/manifest.age", old.folder() + "/rows-0001.age",
                          segment.path(), begun.folder() + "/rows-0001.age", part}));

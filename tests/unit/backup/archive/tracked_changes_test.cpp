@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "runtime/backup/places/directory_place.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "tests/unit/store/random_commands.hpp"
 
 namespace mainstay::backup {
@@ -14,12 +14,12 @@ class TrackedChangesTest : public store::StoreTest {
 
   void SetUp() override {
     formed();
-    ASSERT_TRUE(place_.make());
+    ASSERT_TRUE(storage_.make());
     run({store::batch_entry(++last_, 1, {store::command_of("l", {commands_.ledger()})})});
     write(200);
     tracker_.emplace(records(), directory_.path() / "notes", 16 * limits::mib);
     const auto rows = open_rows();
-    const auto set = SetWriter::create(place_, about(*rows), {key_.recipient()}, digest_).value();
+    const auto set = SetWriter::create(storage_, about(*rows), {key_.recipient()}, digest_).value();
     ASSERT_TRUE(rows->read([&set](const store::StoredRow& row) {
       return set->add({row.table, row.key, row.value});
     }));
@@ -47,10 +47,10 @@ class TrackedChangesTest : public store::StoreTest {
     return manifest;
   }
   std::unique_ptr<SetWriter> differential(const store::LiveRows& rows) {
-    return SetWriter::create_increment(place_, about(rows), {key_.recipient()}, digest_).value();
+    return SetWriter::create_increment(storage_, about(rows), {key_.recipient()}, digest_).value();
   }
   Result<Rows> restored(const Manifest& manifest) {
-    TRY_ASSIGN(SetReader reader, SetReader::open(place_, SetName::of(manifest), {key_}));
+    TRY_ASSIGN(SetReader reader, SetReader::open(storage_, SetName::of(manifest), {key_}));
     for (Rows rows;;) {
       TRY_ASSIGN(const auto row, reader.next());
       if (!row) return rows;
@@ -58,7 +58,7 @@ class TrackedChangesTest : public store::StoreTest {
     }
   }
 
-  DirectoryPlace place_{directory_.path() / "repository"};
+  DirectoryStorage storage_{directory_.path() / "repository"};
   const sys::Path digest_ = directory_.path() / "digest";
   const SecretKey key_ = SecretKey::generate();
   store::RandomCommands commands_{5};

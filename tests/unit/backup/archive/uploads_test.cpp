@@ -29,7 +29,7 @@ class UploadsTest : public BackupTest {
 };
 
 TEST_F(UploadsTest, TheReaderWaitsForARepositoryThatHangsOnceTheSpoolIsFull) {
-  Uploads uploads{place_, "set", spool(1)};
+  Uploads uploads{storage_, "set", spool(1)};
   const auto reader = std::async(std::launch::async, [this, &uploads] { add_five(uploads); });
   EXPECT_EQ(reader.wait_for(Millis{50}), std::future_status::timeout);
   gate_.set_value();
@@ -42,20 +42,20 @@ TEST_F(UploadsTest, TheReaderWaitsForARepositoryThatHangsOnceTheSpoolIsFull) {
 TEST_F(UploadsTest, NothingIsLeftOfAnUploadThatWasStopped) {
   uploads_max_ = 2;
   {
-    Uploads uploads{place_, "set", spool()};
+    Uploads uploads{storage_, "set", spool()};
     add_five(uploads);
     gate_.set_value();
     EXPECT_EQ(uploads.finish().error().code, Errc::busy);
-    EXPECT_EQ(place_.list("set").value().size(), 2U);
+    EXPECT_EQ(storage_.list("set").value().size(), 2U);
     uploads.discard();
   }
   EXPECT_TRUE(std::filesystem::is_empty(directory_.path()));
 }
 
 TEST_F(UploadsTest, TheFilesOfAnotherBackupStay) {
-  ASSERT_TRUE(place_.put("set/" + rows_file_name(0), "another's"));
+  ASSERT_TRUE(storage_.put("set/" + rows_file_name(0), "another's"));
   gate_.set_value();
-  Uploads uploads{place_, "set", spool()};
+  Uploads uploads{storage_, "set", spool()};
   ASSERT_TRUE(uploads.begin());
   EXPECT_EQ(uploads.finish().error().code, Errc::already_exists);
   EXPECT_FALSE(uploads.add("ours"));

@@ -27,7 +27,7 @@ class SegmentTest : public BackupTest {
   static Segment segment(std::optional<Hash128> hash = Hash128{5, 6}) {
     return segment_behind(cluster, {7, 2, at(1000)}, entries(), hash).value();
   }
-  Result<Segment> read(const SegmentName& name) { return read_segment(place_, name, {key_}); }
+  Result<Segment> read(const SegmentName& name) { return read_segment(storage_, name, {key_}); }
 };
 
 TEST_F(SegmentTest, IsNamedByWhatItHolds) {
@@ -66,8 +66,8 @@ TEST_F(SegmentTest, EntriesThatDoNotFollowAreRefused) {
 TEST_F(SegmentTest, GivesBackWhatWasWritten) {
   for (const std::optional<Hash128> hash : {std::optional<Hash128>{}, {Hash128{5, 6}}}) {
     const Segment written = segment(hash);
-    ASSERT_TRUE(place_.remove(written.name.path()));
-    ASSERT_TRUE(write_segment(place_, written, {key_.recipient()}));
+    ASSERT_TRUE(storage_.remove(written.name.path()));
+    ASSERT_TRUE(write_segment(storage_, written, {key_.recipient()}));
     const auto read = this->read(written.name);
     ASSERT_TRUE(read) << to_string(read.error());
     EXPECT_EQ(read->name, written.name);
@@ -77,49 +77,49 @@ TEST_F(SegmentTest, GivesBackWhatWasWritten) {
     for (std::size_t i = 0; i < written.entries.size(); ++i)
       EXPECT_TRUE(store::same(read->entries[i], written.entries[i])) << i;
   }
-  EXPECT_TRUE(write_segment(place_, segment(), {key_.recipient()})) << "another archiver's";
+  EXPECT_TRUE(write_segment(storage_, segment(), {key_.recipient()})) << "another archiver's";
 }
 
 TEST_F(SegmentTest, ListsDaysAndFindsWhereTheLogEnds) {
-  EXPECT_TRUE(list_segments(place_, cluster)->empty());
-  EXPECT_EQ(newest_segment(place_, cluster).value(), std::nullopt);
+  EXPECT_TRUE(list_segments(storage_, cluster)->empty());
+  EXPECT_EQ(newest_segment(storage_, cluster).value(), std::nullopt);
   const Segment first = segment();
   const Segment next =
       segment_behind(cluster, first.name.end,
                      {store::batch_entry(11, 4, {}, then_millis + 24 * 3'600'000)}, {})
           .value();
-  ASSERT_TRUE(write_segment(place_, next, {key_.recipient()}));
-  ASSERT_TRUE(write_segment(place_, first, {key_.recipient()}));
-  ASSERT_TRUE(place_.put(log_folder(cluster) + "/20261223/notes", "somebody's"));
-  EXPECT_EQ(list_segments(place_, cluster).value(), (std::vector{first.name, next.name}));
-  EXPECT_EQ(newest_segment(place_, cluster).value(), next.name);
-  EXPECT_TRUE(list_segments(place_, ClusterId{{1, 1}})->empty());
+  ASSERT_TRUE(write_segment(storage_, next, {key_.recipient()}));
+  ASSERT_TRUE(write_segment(storage_, first, {key_.recipient()}));
+  ASSERT_TRUE(storage_.put(log_folder(cluster) + "/20261223/notes", "somebody's"));
+  EXPECT_EQ(list_segments(storage_, cluster).value(), (std::vector{first.name, next.name}));
+  EXPECT_EQ(newest_segment(storage_, cluster).value(), next.name);
+  EXPECT_TRUE(list_segments(storage_, ClusterId{{1, 1}})->empty());
 }
 
 TEST_F(SegmentTest, DamageAndStrangersAreRefused) {
   const SegmentName name = segment().name;
   EXPECT_EQ(read(name).error().code, Errc::not_found);
-  ASSERT_TRUE(write_segment(place_, segment(), {key_.recipient()}));
-  EXPECT_EQ(read_segment(place_, name, {SecretKey::generate()}).error().code, Errc::unauthorized);
+  ASSERT_TRUE(write_segment(storage_, segment(), {key_.recipient()}));
+  EXPECT_EQ(read_segment(storage_, name, {SecretKey::generate()}).error().code, Errc::unauthorized);
   SegmentName other = name;
   other.end.entry += 1;
-  const std::string sealed = place_.get(name.path(), limits::mib).value();
-  ASSERT_TRUE(place_.put(other.path(), sealed));
+  const std::string sealed = storage_.get(name.path(), limits::mib).value();
+  ASSERT_TRUE(storage_.put(other.path(), sealed));
   EXPECT_EQ(read(other).error().code, Errc::corrupt) << "under another name";
 }
 
 // Anyone who has the public key can encrypt arbitrary content, so the reader must validate it.
 TEST_F(SegmentTest, WhatIsNoSegmentIsRefused) {
   const SegmentName name = segment().name;
-  ASSERT_TRUE(write_segment(place_, segment(), {key_.recipient()}));
+  ASSERT_TRUE(write_segment(storage_, segment(), {key_.recipient()}));
   const std::string content =
-      open_sealed(place_.get(name.path(), limits::mib).value(), {key_}, limits::mib, name.path())
+      open_sealed(storage_.get(name.path(), limits::mib).value(), {key_}, limits::mib, name.path())
           .value();
   const auto error_of = [&](const std::string& changed) {
-    EXPECT_TRUE(place_.remove(name.path()));
+    EXPECT_TRUE(storage_.remove(name.path()));
     Sealer sealer = Sealer::begin({key_.recipient()}).value();
     sealer.write(changed);
-    EXPECT_TRUE(place_.put(name.path(), sealer.finish()));
+    EXPECT_TRUE(storage_.put(name.path(), sealer.finish()));
     const auto read = this->read(name);
     return read ? std::nullopt : std::optional{read.error().code};
   };

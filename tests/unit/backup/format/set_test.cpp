@@ -13,7 +13,7 @@ using Rows = std::map<std::pair<std::uint8_t, std::string>, std::string>;
 class SetTest : public BackupTest {
  protected:
   Manifest write(const Rows& rows, const Manifest& about = some_manifest()) {
-    auto writer = SetWriter::create(place_, about, {key_.recipient()});
+    auto writer = SetWriter::create(storage_, about, {key_.recipient()});
     EXPECT_TRUE(writer) << writer.error().message;
     for (const auto& [key, value] : rows)
       EXPECT_TRUE((*writer)->add({key.first, key.second, value}));
@@ -21,7 +21,7 @@ class SetTest : public BackupTest {
   }
 
   Result<Rows> read() {
-    TRY_ASSIGN(SetReader reader, SetReader::open(place_, name_, {key_}));
+    TRY_ASSIGN(SetReader reader, SetReader::open(storage_, name_, {key_}));
     Rows rows;
     while (true) {
       TRY_ASSIGN(const auto row, reader.next());
@@ -54,7 +54,7 @@ TEST_F(SetTest, HoldsEveryRow) {
     for (const std::uint64_t of_table : written.rows) count += of_table;
     ASSERT_EQ(count, rows.size());
     ASSERT_EQ(read().value(), rows);
-    const auto reader = SetReader::open(place_, name_, {key_});
+    const auto reader = SetReader::open(storage_, name_, {key_});
     ASSERT_EQ(reader.value().manifest(), written);
     std::filesystem::remove_all(folder_);
   }
@@ -62,72 +62,72 @@ TEST_F(SetTest, HoldsEveryRow) {
 
 TEST_F(SetTest, IsNeverOverwritten) {
   write({{{0, "key"}, "value"}});
-  EXPECT_EQ(SetWriter::create(place_, some_manifest(), {key_.recipient()}).error().code,
+  EXPECT_EQ(SetWriter::create(storage_, some_manifest(), {key_.recipient()}).error().code,
             Errc::already_exists);
   EXPECT_EQ(read().value().size(), 1U);
 }
 
 TEST_F(SetTest, LeavesNothingUnlessItIsFinished) {
   {
-    auto writer = SetWriter::create(place_, some_manifest(), {key_.recipient()});
+    auto writer = SetWriter::create(storage_, some_manifest(), {key_.recipient()});
     ASSERT_TRUE(writer && (*writer)->add({1, "b", ""}));
     EXPECT_EQ((*writer)->add({1, "b", ""}).error().code, Errc::corrupt);
     EXPECT_EQ((*writer)->add({0, "c", ""}).error().code, Errc::corrupt);
     EXPECT_EQ((*writer)->add({8, "c", ""}).error().code, Errc::corrupt);
-    EXPECT_TRUE(list_sets(place_).value().empty());
+    EXPECT_TRUE(list_sets(storage_).value().empty());
   }
   EXPECT_FALSE(std::filesystem::exists(folder_));
-  EXPECT_EQ(SetWriter::create(place_, some_manifest(), {}).error().code, Errc::invalid_argument);
+  EXPECT_EQ(SetWriter::create(storage_, some_manifest(), {}).error().code, Errc::invalid_argument);
   EXPECT_FALSE(std::filesystem::exists(folder_));
 }
 
 // Backup storage that stores every file, but reports a timeout for files of one kind.
-class SlowPlace final : public Place {
+class SlowStorage final : public Storage {
  public:
-  explicit SlowPlace(Place& place) : place_{place} {}
-  std::string text() const override { return place_.text(); }
-  Result<void> make() override { return place_.make(); }
-  Result<std::vector<PlacedFile>> list(const std::string& folder) override {
-    return place_.list(folder);
+  explicit SlowStorage(Storage& storage) : storage_{storage} {}
+  std::string text() const override { return storage_.text(); }
+  Result<void> make() override { return storage_.make(); }
+  Result<std::vector<StorageEntry>> list(const std::string& folder) override {
+    return storage_.list(folder);
   }
   Result<std::string> get(const std::string& name, std::size_t bytes_max) override {
-    return place_.get(name, bytes_max);
+    return storage_.get(name, bytes_max);
   }
   Result<void> put(const std::string& name, std::string_view content) override {
-    TRY(place_.put(name, content));
+    TRY(storage_.put(name, content));
     if (name.ends_with(silent_for)) return fail(Errc::deadline_exceeded, "no answer");
     return {};
   }
   Result<void> remove(const std::string& name) override {
     if (is_away) return fail(Errc::unavailable, "away");
     is_away = away_after_one;
-    return place_.remove(name);
+    return storage_.remove(name);
   }
   std::string silent_for{manifest_file};
   bool away_after_one = false;
   bool is_away = false;
 
  private:
-  Place& place_;
+  Storage& storage_;
 };
 
 TEST_F(SetTest, WhatNobodyConfirmedIsTakenBackAndNeverHalfOfIt) {
-  SlowPlace slow{place_};
+  SlowStorage slow{storage_};
   for (slow.away_after_one = false;; slow.away_after_one = true) {
     {
       auto writer = SetWriter::create(slow, some_manifest(), {key_.recipient()});
       ASSERT_TRUE(writer && (*writer)->add({1, "b", ""}));
       EXPECT_EQ((*writer)->finish().error().code, Errc::deadline_exceeded);
-      EXPECT_EQ(list_sets(place_).value().size(), 1U);
+      EXPECT_EQ(list_sets(storage_).value().size(), 1U);
     }
-    EXPECT_TRUE(list_sets(place_).value().empty());
+    EXPECT_TRUE(list_sets(storage_).value().empty());
     EXPECT_EQ(std::filesystem::exists(folder_), slow.away_after_one);
     if (slow.away_after_one) break;
   }
 }
 
 TEST_F(SetTest, RowsThatNobodyConfirmedAreTakenBack) {
-  SlowPlace slow{place_};
+  SlowStorage slow{storage_};
   slow.silent_for = rows_file_name(0);
   auto writer = SetWriter::create(slow, some_manifest(), {key_.recipient()});
   ASSERT_TRUE(writer && (*writer)->add({1, "b", ""}));
@@ -142,20 +142,20 @@ TEST_F(SetTest, AnExchangedFileIsRefusedBeforeItsRows) {
   EXPECT_EQ(read().error().code, Errc::not_found);
   std::filesystem::rename(folder_ / "rows-0002.age", folder_ / "rows-0001.age");
   std::filesystem::rename(folder_ / "other", folder_ / "rows-0002.age");
-  auto reader = SetReader::open(place_, name_, {key_});
+  auto reader = SetReader::open(storage_, name_, {key_});
   ASSERT_TRUE(reader);
   EXPECT_EQ(reader->next().error().code, Errc::corrupt);
 }
 
 TEST_F(SetTest, OfAnotherPlaceOrKeyIsRefused) {
   write({{{0, "key"}, "value"}});
-  EXPECT_EQ(SetReader::open(place_, name_, {SecretKey::generate()}).error().code,
+  EXPECT_EQ(SetReader::open(storage_, name_, {SecretKey::generate()}).error().code,
             Errc::unauthorized);
   SetName other = name_;
   other.entry += 1;
-  EXPECT_EQ(SetReader::open(place_, other, {key_}).error().code, Errc::not_found);
+  EXPECT_EQ(SetReader::open(storage_, other, {key_}).error().code, Errc::not_found);
   std::filesystem::rename(folder_, directory_.path() / other.folder());
-  EXPECT_EQ(SetReader::open(place_, other, {key_}).error().code, Errc::corrupt);
+  EXPECT_EQ(SetReader::open(storage_, other, {key_}).error().code, Errc::corrupt);
 }
 
 // Anyone who has the public key can encrypt arbitrary content, so the reader must validate it.

@@ -2,8 +2,8 @@
 
 #include <map>
 
-#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/backup/restore/rehearsal.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/consensus/formation.hpp"
 #include "runtime/store/row_export.hpp"
 #include "runtime/sys/clock.hpp"
@@ -20,7 +20,7 @@ using consensus::Index;
 class RebuildTest : public store::StoreTest {
  protected:
   RebuildTest() {
-    EXPECT_TRUE(place_.make());
+    EXPECT_TRUE(storage_.make());
     formed();
     commit(store::noop(1, 1));
   }
@@ -55,7 +55,7 @@ class RebuildTest : public store::StoreTest {
       about.counters = rows->counters();
       about.membership = rows->membership();
       about.taken_at = time_of_entry(about.counters.applied_index);
-      const auto set = SetWriter::create(place_, about, {key_.recipient()}).value();
+      const auto set = SetWriter::create(storage_, about, {key_.recipient()}).value();
       EXPECT_TRUE(rows->read([&](const store::StoredRow& row) {
         return set->add({row.table, row.key, row.value});
       }));
@@ -77,15 +77,15 @@ class RebuildTest : public store::StoreTest {
         .value();
   }
   std::string archive(const Segment& segment) {
-    EXPECT_TRUE(write_segment(place_, segment, {key_.recipient()}));
+    EXPECT_TRUE(write_segment(storage_, segment, {key_.recipient()}));
     return segment.name.path();
   }
   std::string archive(Index first, Index last) { return archive(segment(first, last)); }
 
   void damage(const std::string& file) {
-    std::string content = place_.get(file, limits::mib).value();
+    std::string content = storage_.get(file, limits::mib).value();
     content[content.size() / 2] ^= 1;
-    ASSERT_TRUE(place_.remove(file) && place_.put(file, content));
+    ASSERT_TRUE(storage_.remove(file) && storage_.put(file, content));
   }
 
   // Rebuilds the records as of `moment` and returns their counters. `damaged_` receives the errors
@@ -96,7 +96,7 @@ class RebuildTest : public store::StoreTest {
     Watcher watcher;
     watcher.damaged = [this](const Error& error) { damaged_ += error.message + "\n"; };
     TRY_ASSIGN(Rebuild rebuild,
-               Rebuild::prepare(place_, {key_}, sets_, std::move(moment), watcher));
+               Rebuild::prepare(storage_, {key_}, sets_, std::move(moment), watcher));
     store::StoreOptions options = options_;
     options.directory = directory_.path() / "rebuilt";
     TRY_ASSIGN(const Rebuilt rebuilt,
@@ -110,7 +110,7 @@ class RebuildTest : public store::StoreTest {
     return rebuilt ? "it was rebuilt" : rebuilt.error().message;
   }
 
-  DirectoryPlace place_{directory_.path() / "repository"};
+  DirectoryStorage storage_{directory_.path() / "repository"};
   const SecretKey key_ = SecretKey::generate();
   store::RandomCommands commands_{5};
   std::vector<Entry> log_;
@@ -155,7 +155,7 @@ TEST_F(RebuildTest, BeforeAnOperationIsBeforeItWasCarriedOutFirst) {
   archive(10, 12);
   EXPECT_EQ(rebuild({{}, {}, "mistake"}).value(), counters_at(4));
   EXPECT_EQ(rebuild({{}, {}, "early"}).value(), counters_at(4));
-  EXPECT_EQ(why_not({{}, {}, "mist"}), "the archived log in '" + place_.text() +
+  EXPECT_EQ(why_not({{}, {}, "mist"}), "the archived log in '" + storage_.text() +
                                            "' has no operation with the idempotency key 'mist'");
 }
 
@@ -182,17 +182,17 @@ TEST_F(RebuildTest, AMomentIsRehearsedUpToTheNextStateHash) {
   Segment log = segment(2, 21);
   archive(log);
   Rehearsal::Parts parts;
-  parts.place = &place_;
+  parts.storage = &storage_;
   parts.keys = {key_};
   parts.cluster = store::test_cluster;
   parts.scratch = directory_.path() / "rehearsed";
   parts.random = &random_;
   Rehearsal rehearsal = Rehearsal::prepare(std::move(parts)).value();
-  const Rebuild way = Rebuild::prepare(place_, {key_}, sets_, {{}, 5, {}}).value();
+  const Rebuild way = Rebuild::prepare(storage_, {key_}, sets_, {{}, 5, {}}).value();
   const Rehearsed done = rehearsal.along(way.plan()).value();
   EXPECT_EQ(done.set, first.text()) << "the later one does not lead through that moment";
   EXPECT_EQ(done.counters, counters_at(21));
-  ASSERT_TRUE(place_.remove(log.name.path()));
+  ASSERT_TRUE(storage_.remove(log.name.path()));
   log.state_hash = Hash128{1, 2};
   archive(log);
   EXPECT_NE(rehearsal.along(way.plan()).error().message.find("the original cluster had"),
@@ -287,16 +287,16 @@ TEST_F(RebuildTest, TheEndOfADiskThatWasWrittenOverLeadsNowhere) {
 TEST_F(RebuildTest, AKeyThatOpensNothingAndANewerReleaseAreRefused) {
   save();
   const SecretKey other = SecretKey::generate();
-  EXPECT_EQ(Rebuild::prepare(place_, {other}, sets_, {}).error().code, Errc::unauthorized);
-  EXPECT_EQ(Rebuild::prepare(place_, {key_}, {}, {}).error().code, Errc::not_found);
+  EXPECT_EQ(Rebuild::prepare(storage_, {other}, sets_, {}).error().code, Errc::unauthorized);
+  EXPECT_EQ(Rebuild::prepare(storage_, {key_}, {}, {}).error().code, Errc::not_found);
   Manifest newer;
   newer.release = "9.9";
   newer.data_format = store::data_format() + 1;
   newer.cluster = store::test_cluster;
   newer.counters.applied_index = 7;
   newer.counters.applied_term = 1;
-  ASSERT_TRUE(SetWriter::create(place_, newer, {key_.recipient()}).value()->finish());
-  const auto refused = Rebuild::prepare(place_, {key_}, {SetName::of(newer), sets_.front()}, {});
+  ASSERT_TRUE(SetWriter::create(storage_, newer, {key_.recipient()}).value()->finish());
+  const auto refused = Rebuild::prepare(storage_, {key_}, {SetName::of(newer), sets_.front()}, {});
   EXPECT_EQ(refused.error().code, Errc::wrong_version);
   EXPECT_NE(refused.error().message.find("Use release 9.9"), std::string::npos);
 }

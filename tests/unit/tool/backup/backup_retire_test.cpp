@@ -4,8 +4,8 @@
 
 #include "runtime/backup/format/set_name.hpp"
 #include "runtime/backup/lineage.hpp"
-#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/backup/repository.hpp"
+#include "runtime/backup/storage/directory_storage.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -19,7 +19,7 @@ class BackupRetireTest : public ToolTest {
   BackupRetireTest() {
     add_backup(source_, 20'000);
     add_backup(copy_, 20'001);
-    EXPECT_TRUE(backup::write_ancestors(place_, copy_, {{source_}}));
+    EXPECT_TRUE(backup::write_ancestors(storage_, copy_, {{source_}}));
   }
   // Creates a dummy backup. This is enough, because the command reads only the file names.
   void add_backup(ClusterId cluster, int day) {
@@ -31,10 +31,10 @@ class BackupRetireTest : public ToolTest {
     return tool({"backup", "retire", directory_, "--cluster", to_string(cluster)});
   }
   bool is_retired(ClusterId cluster) {
-    return backup::survey_cluster(place_, cluster).value().is_retired;
+    return backup::survey_cluster(storage_, cluster).value().is_retired;
   }
 
-  backup::DirectoryPlace place_{directory_};
+  backup::DirectoryStorage storage_{directory_};
   const ClusterId source_{{1, 2}}, copy_{{3, 4}};
 };
 

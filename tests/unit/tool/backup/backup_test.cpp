@@ -182,10 +182,10 @@ TEST_F(BackupTest, RowsOfANewerReleaseAreRefusedByName) {
   about.data_format = store::data_format() + 1;
   about.cluster = store::test_cluster;
   const auto keys = backup::read_key_file(path("key")).value();
-  const auto place = backup::open_place({path("backups")}).value();
-  ASSERT_TRUE(place->make());
+  const auto storage = backup::open_storage({path("backups")}).value();
+  ASSERT_TRUE(storage->make());
   ASSERT_TRUE(
-      backup::SetWriter::create(*place, about, {keys.front().recipient()}).value()->finish());
+      backup::SetWriter::create(*storage, about, {keys.front().recipient()}).value()->finish());
   expect_refused(restore(with_peers("new")), Errc::wrong_version, "Use release 9.9");
 }
 

@@ -40,26 +40,27 @@ TEST_F(DeployPairTest, NoParcelHasARecoveryKey) {
 
 TEST_F(DeployPairTest, TheCredentialsOfTheRepositoryServeTheHostsAndThisMachine) {
   write_north();
-  backup::PlaceOptions place{"s3://plant/backups"};
-  place.credentials_file = write_file("credentials", "secret");
-  ASSERT_TRUE(define_backup(place, path("north"), {}));
+  backup::StorageOptions storage{"s3://plant/backups"};
+  storage.credentials_file = write_file("credentials", "secret");
+  ASSERT_TRUE(define_backup(storage, path("north"), {}));
   EXPECT_THAT(read_file(path("north/services/backup.toml")),
               HasSubstr("s3_credentials = \"/etc/mainstay/services/backup.s3_credentials\""));
   std::filesystem::rename(path("north"), path("moved"));
-  EXPECT_EQ(read_file(backup_in(path("moved")).value().place.credentials_file), "secret");
-  EXPECT_THAT(define_backup(place, path("moved"), {}).value(), testing::IsEmpty());
+  EXPECT_EQ(read_file(backup_in(path("moved")).value().storage.credentials_file), "secret");
+  EXPECT_THAT(define_backup(storage, path("moved"), {}).value(), testing::IsEmpty());
 }
 
 TEST_F(DeployPairTest, ACredentialFileThatIsDeployedAnywayIsNotCopied) {
   write_north();
-  backup::PlaceOptions place{"s3://plant/backups"};
-  place.credentials_file = write_file("north/services/key", "old");
+  backup::StorageOptions storage{"s3://plant/backups"};
+  storage.credentials_file = write_file("north/services/key", "old");
   std::filesystem::copy(path("north"), path("draft"), std::filesystem::copy_options::recursive);
   for (const char* name : {"north", "draft"}) {
     const std::filesystem::path folder = path(name);
-    EXPECT_THAT(define_backup(place, folder, {}, path("north")).value(),
+    EXPECT_THAT(define_backup(storage, folder, {}, path("north")).value(),
                 testing::ElementsAre("services/backup.toml"));
-    EXPECT_EQ(backup_in(folder).value().place.credentials_file, (folder / "services/key").string());
+    EXPECT_EQ(backup_in(folder).value().storage.credentials_file,
+              (folder / "services/key").string());
   }
 }
 

@@ -257,23 +257,23 @@ TEST_F(RestoreTest, TheArchivedLogIsListedAndVerified) {
 }
 
 TEST_F(RestoreTest, WhatNoMomentOfTheWindowNeedsIsPruned) {
-  backup::DirectoryPlace place{path("backups")};
+  backup::DirectoryStorage storage{path("backups")};
   backup::SetName old{store::test_cluster, 1, 1, WallTime{std::chrono::days{15'000}}, 0, {}};
   backup::SetName older = old;
   older.taken_at -= std::chrono::days{7};
   older.entry = 0;
   for (const backup::SetName& one : {old, older}) {
-    ASSERT_TRUE(place.put(one.folder() + "/manifest.age", "x"));
+    ASSERT_TRUE(storage.put(one.folder() + "/manifest.age", "x"));
     ASSERT_TRUE(backup::write_contents(
-        place, one, {{}, false, {}, {{"manifest.age", backup::FileEntry::of("x")}}}));
+        storage, one, {{}, false, {}, {{"manifest.age", backup::FileEntry::of("x")}}}));
   }
   std::vector<std::string> prune{"backup", "prune", path("backups"), "--keep", "35d", "--plan"};
   EXPECT_THAT(ok(prune), HasSubstr("would delete 1 backups, 0 files of the log"));
-  EXPECT_TRUE(backup::is_finished(place, older).value());
+  EXPECT_TRUE(backup::is_finished(storage, older).value());
   prune.pop_back();
   EXPECT_THAT(ok(prune), HasSubstr("deleted 1 backups"));
-  EXPECT_FALSE(backup::is_finished(place, older).value());
-  EXPECT_TRUE(backup::is_finished(place, old).value()) << "the window begins there";
+  EXPECT_FALSE(backup::is_finished(storage, older).value());
+  EXPECT_TRUE(backup::is_finished(storage, old).value()) << "the window begins there";
   for (const char* window : {"35", "d", "-1d", "0d", "35m", "99999999999d"}) {
     prune.back() = window;
     EXPECT_EQ(tool(prune).code, 2) << window;

@@ -1,0 +1,41 @@
+// Sends one signed request to an S3 server, and follows its redirects. This header is private to
+// runtime/backup. Only one thread may use a client.
+#pragma once
+
+#include <string>
+
+#include "runtime/backup/storage/retries.hpp"
+#include "runtime/backup/storage/s3_address.hpp"
+#include "runtime/backup/storage/s3_errors.hpp"
+#include "runtime/backup/storage/s3_signature.hpp"
+#include "runtime/remote/web.hpp"
+
+namespace mainstay::backup {
+
+class S3Client {
+ public:
+  S3Client(const StorageOptions& options, S3Address address, const sys::Clock& clock);
+
+  const std::string& prefix() const { return address_.prefix; }
+  // Returns the retry policy, with which the caller repeats send() and its own check of the
+  // response.
+  Retries& retries() { return retries_; }
+
+  // Makes one attempt at `request` for the file `name`, or for the bucket if `name` is empty.
+  // Returns only a successful response. `what` starts the message of an error response.
+  Result<S3Response> send(const S3Request& request, const std::string& name,
+                          std::size_t body_bytes_max, const std::string& what);
+
+ private:
+  Result<S3Response> send_to(const S3Address& address, S3Request request, const std::string& name,
+                             std::size_t body_bytes_max);
+
+  const S3Address address_;
+  const std::string credentials_file_;
+  const std::string profile_;
+  const sys::Clock& clock_;
+  remote::Web web_;
+  Retries retries_;
+};
+
+}  // namespace mainstay::backup
