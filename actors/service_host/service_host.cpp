@@ -227,11 +227,11 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
   }
   for (Start& one : starts) {
     // If the preparing write changes the service's own placement, the next tick starts it.
-    const bool keeps_place =
+    const bool keeps_placement =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;
     if (!one.first.actions.empty()) TRY(write(std::move(one.first)));
-    if (keeps_place) start(one);
+    if (keeps_placement) start(one);
   }
   for (record::Command& command : writes) TRY(write(std::move(command)));
   is_settled_ = starts.empty() && writes.empty() && !(postpones_moves && is_used_);

@@ -140,54 +140,54 @@ void LowStock::on_changes(const service::Changes& changes) {
 std::vector<record::Command> LowStock::proposals_for(const service::Changes& changes) const {
   constexpr std::size_t proposals_max = 100;
   const auto view = service::must(self_.view());
-  std::set<std::string> places;
-  for (const service::Change& change : changes.changes) add_places(*view, change, places);
+  std::set<std::string> level_keys;
+  for (const service::Change& change : changes.changes) add_level_keys(*view, change, level_keys);
   if (changes.from_start)
-    record::scan_rows(*view, levels_, "", [&places](std::string_view place, const Value&) {
-      places.emplace(place);
+    record::scan_rows(*view, levels_, "", [&level_keys](std::string_view level_key, const Value&) {
+      level_keys.emplace(level_key);
       return true;
     });
   Areas areas;
   std::vector<record::Command> commands(1);
-  for (const std::string& place : places) {
-    const Value proposal = proposal_for(*view, place, areas);
+  for (const std::string& level_key : level_keys) {
+    const Value proposal = proposal_for(*view, level_key, areas);
     if (proposal.is(json::Type::null)) continue;
     if (commands.back().actions.size() >= proposals_max) commands.emplace_back();
-    record::append(commands.back(), record::guarded_put(*view, proposals_, place, proposal));
+    record::append(commands.back(), record::guarded_put(*view, proposals_, level_key, proposal));
   }
   return commands;
 }
 
-void LowStock::add_places(const record::StateReader& view, const service::Change& change,
-                          std::set<std::string>& places) const {
+void LowStock::add_level_keys(const record::StateReader& view, const service::Change& change,
+                              std::set<std::string>& level_keys) const {
   if (change.collection != ledger_) {
-    places.insert(change.key);
+    level_keys.insert(change.key);
     return;
   }
   for (const char* end : {"from", "to"})
     record::scan_rows(view, levels_, end_of(change.value, end, "item") + "/",
-                      [&places](std::string_view place, const Value&) {
-                        places.emplace(place);
+                      [&level_keys](std::string_view level_key, const Value&) {
+                        level_keys.emplace(level_key);
                         return true;
                       });
 }
 
-Value LowStock::proposal_for(const record::StateReader& view, const std::string& place,
+Value LowStock::proposal_for(const record::StateReader& view, const std::string& level_key,
                              Areas& areas) const {
-  const auto level = record::find_value(view, levels_, place);
-  std::size_t slash = place.rfind('/');
+  const auto level = record::find_value(view, levels_, level_key);
+  std::size_t slash = level_key.rfind('/');
   if (!level || slash == std::string::npos) return {};
   const auto minimum = Decimal::parse(json::text_of(*level, "minimum"));
-  const Value known = record::find_value(view, proposals_, place).value_or(Value::object());
+  const Value known = record::find_value(view, proposals_, level_key).value_or(Value::object());
   if (!minimum || json::text_of(known, "state") == "open") return {};
   // The key is "<item>/<location>", and both parts may contain slashes. Use the longest prefix that
   // is an item in the ledger.
-  auto holdings = holdings_of(view, ledger_, place.substr(0, slash));
-  while (holdings.empty() && slash != place.find('/')) {
-    slash = place.rfind('/', slash - 1);
-    holdings = holdings_of(view, ledger_, place.substr(0, slash));
+  auto holdings = holdings_of(view, ledger_, level_key.substr(0, slash));
+  while (holdings.empty() && slash != level_key.find('/')) {
+    slash = level_key.rfind('/', slash - 1);
+    holdings = holdings_of(view, ledger_, level_key.substr(0, slash));
   }
-  const std::string item = place.substr(0, slash), location = place.substr(slash + 1);
+  const std::string item = level_key.substr(0, slash), location = level_key.substr(slash + 1);
   std::set<std::string>& area = areas[location];
   add_area(view, location, area);
   integration::Amounts amounts;

@@ -28,12 +28,12 @@ class LowStock {
   void on_changes(const service::Changes& changes);
   std::vector<record::Command> proposals_for(const service::Changes& changes) const;
   // Collects the keys of the stock levels that a change may affect.
-  void add_places(const record::StateReader& view, const service::Change& change,
-                  std::set<std::string>& places) const;
+  void add_level_keys(const record::StateReader& view, const service::Change& change,
+                      std::set<std::string>& level_keys) const;
   // Maps a location to the set of itself and all bins below it.
   using Areas = std::map<std::string, std::set<std::string>>;
   // Returns the proposal to write for a stock level key, or JSON null if none is needed.
-  json::Value proposal_for(const record::StateReader& view, const std::string& place,
+  json::Value proposal_for(const record::StateReader& view, const std::string& level_key,
                            Areas& areas) const;
 
   service::Self& self_;

@@ -128,9 +128,9 @@ class HttpProtocol final : public Protocol {
 
   std::string prepare(const std::string& endpoint) override {
     if (options_.protocol != "mainstay") return {};
-    const auto place = config::parse_endpoint(endpoint);
-    if (!place) return place.error().message;
-    client::Options settings{.endpoints = {*place}, .token = options_.token};
+    const auto parsed = config::parse_endpoint(endpoint);
+    if (!parsed) return parsed.error().message;
+    client::Options settings{.endpoints = {*parsed}, .token = options_.token};
     if (!options_.ca.empty()) {
       const auto trusted = tls::ClientContext::load(options_.ca, "--ca");
       if (!trusted) return trusted.error().message;

@@ -21,9 +21,9 @@ struct OwnDeclarations : tidy::ClangTidyCheck {
   void check(const ast_matchers::MatchFinder::MatchResult& result) override {
     std::vector<Decl*> own;
     for (Decl* declaration : result.Context->getTranslationUnitDecl()->decls()) {
-      const SourceLocation place =
+      const SourceLocation location =
           result.SourceManager->getExpansionLoc(declaration->getLocation());
-      if (place.isValid() && !result.SourceManager->isInSystemHeader(place))
+      if (location.isValid() && !result.SourceManager->isInSystemHeader(location))
         own.push_back(declaration);
     }
     result.Context->setTraversalScope(own);

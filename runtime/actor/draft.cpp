@@ -179,7 +179,7 @@ void Draft::add_step(const Draft& turn) {
   using record::ActionKind;
   const std::size_t start = actions_.size();
   std::vector<const std::pair<const Name, Write>*> ordered(turn.writes_.size());
-  for (const auto& one : turn.writes_) ordered[one.second.place] = &one;
+  for (const auto& one : turn.writes_) ordered[one.second.order] = &one;
   // Writes keep the handler's order, which readers of the change feed see. Deletions from a
   // collection with a record limit move to the front, so that they make room first.
   std::stable_partition(ordered.begin(), ordered.end(), [this](const auto* one) {

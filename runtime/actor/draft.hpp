@@ -129,7 +129,7 @@ class Draft {
   struct Write {
     Bytes value;
     bool is_entry = false;
-    std::size_t place = 0;  // The position of this record in the order of the turn's writes.
+    std::size_t order = 0;  // The position of this record in the order of the turn's writes.
   };
   struct Query {
     record::RowRange range;

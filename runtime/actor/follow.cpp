@@ -194,8 +194,8 @@ class Following::Page {
     return commit_;
   }
 
-  std::uint64_t place_in_commit(const std::string& collection, const std::string& key,
-                                record::Revision revision) {
+  std::uint64_t position_in_commit(const std::string& collection, const std::string& key,
+                                   record::Revision revision) {
     if (revision <= view_.counters().floor) return 0;
     const auto& changes = commit_at(revision).changes;
     const auto own = std::ranges::find_if(changes, [&](const record::Change& one) {
@@ -210,7 +210,7 @@ class Following::Page {
     const auto has_got = [&](const record::Record& version) {
       return version.revision <= routed.done.revision || routed.was_routed(version) ||
              (version.revision == routed.done.revision + 1 &&
-              place_in_commit(change.collection, change.key, version.revision) <
+              position_in_commit(change.collection, change.key, version.revision) <
                   routed.done.changes);
     };
     record::Record last = stored;
@@ -294,7 +294,7 @@ class Following::Page {
         .removed = stored.tombstone,
         .value = json::parse(text.view()).value_or(json::Value{}),
         .revision = stored.revision,
-        .position = place_in_commit(rule.collection, position_.after, stored.revision),
+        .position = position_in_commit(rule.collection, position_.after, stored.revision),
         .time = WallTime{Millis{times_.time_of(stored)}}};
     // The order of changes within an expired commit is unknown, so the load order is used.
     if (stored.revision <= view_.counters().floor)
@@ -412,7 +412,7 @@ class Following::Page {
           if (mail::address_of(name).key != key) return true;
           const auto stored = view_.find_record(collection_, name).value_or(record::Record{});
           newest = std::max(
-              newest, mail::millis_of(mail::place_among_changes(times_, name, queue, stored)));
+              newest, mail::millis_of(mail::sort_key_among_changes(times_, name, queue, stored)));
           return true;
         });
     notices_.add(Topic::recovered, rule, key);

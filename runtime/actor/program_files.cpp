@@ -294,14 +294,15 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
   return command_in_copy(directory, copy, std::move(command), false);
 }
 
-std::vector<std::string> noting_start_data(const sys::Path& place,
+std::vector<std::string> noting_start_data(const sys::Path& directory,
                                            std::vector<std::string> command) {
   std::error_code ignored;
-  if (runs_python(command) && sys::make_directory(place) &&
+  if (runs_python(command) && sys::make_directory(directory) &&
       sys::write_file_durably(
-          place / "sitecustomize.py",
+          directory / "sitecustomize.py",
           std::string{early_file_notes}.append(missing_file_notes).append(host_customization)))
-    command.insert(command.begin(), {"env", "PYTHONPATH=" + fs::absolute(place, ignored).string()});
+    command.insert(command.begin(),
+                   {"env", "PYTHONPATH=" + fs::absolute(directory, ignored).string()});
   return command;
 }
 

@@ -45,8 +45,8 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
 
 // Wraps `command` so that a Python program reports every file that it reads at startup, regardless
 // of the order of its imports. This needs a helper module, which the function writes to the
-// directory `place`.
-std::vector<std::string> noting_start_data(const sys::Path& place,
+// directory `directory`.
+std::vector<std::string> noting_start_data(const sys::Path& directory,
                                            std::vector<std::string> command);
 // Returns a stamp that changes when a file that the program reads at startup changes. The stamp of
 // a directory also covers the names in it.

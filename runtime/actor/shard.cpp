@@ -360,7 +360,7 @@ Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
                              describe(message), error, options_.kind);
   message.attempts += std::max(item.failures, 1U);
   message.failed_millis = now_millis();
-  if (!item.place.empty()) message.queue = item.place;
+  if (!item.sort_key.empty()) message.queue = item.sort_key;
   // Dead letters are listed and retried in the order of these times, so the times must increase.
   last_letter_millis_ = std::max(last_letter_millis_ + 1, now_millis());
   const mail::Row letter = mail::dead_letter_of(std::move(message), last_letter_millis_);
@@ -386,7 +386,7 @@ Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
     // The second read detects a timer that this turn has cancelled. It also adds a condition, so
     // that writing the mark cannot restore a dead letter that an operator concurrently retries or
     // discards.
-    letters_.each_before(line, message, item.place, [&](const std::string& name) {
+    letters_.each_before(line, message, item.sort_key, [&](const std::string& name) {
       return !(is_letter(name, draft.peek_before(collection_, name)) &&
                is_letter(name, draft.get(collection_, name))) &&
              stored;

@@ -88,8 +88,8 @@ class Shard {
   // read just before its turn.
   struct Item {
     std::string name;
-    std::uint64_t millis = 0;  // When the item arrived or was due.
-    std::string place = {};    // The sort key among an actor's stored messages.
+    std::uint64_t millis = 0;   // When the item arrived or was due.
+    std::string sort_key = {};  // The sort key among an actor's stored messages.
     std::optional<wire::ActorCall> call = {};
     Respond respond = {};
     MonotonicTime deadline = {};

@@ -255,11 +255,11 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   const auto is_full = [this] { return is_loading_ || loaded_.size() >= window_messages_max; };
   const auto load_up_to = [&](std::string_view last) {
     while (!found.empty() && (found.begin()->first <= last || found.size() > window_messages_max)) {
-      const auto& [place, first] = *found.begin();
+      const auto& [sort_key, first] = *found.begin();
       if (is_full() || first.awaited > routed_) return false;
       const std::string_view key = mail::address_of(first.name).key;
       slot.note(first.name, first.millis);
-      if (!slot.left_out.contains(key) && !add_message(key, {first.name, first.millis, place}))
+      if (!slot.left_out.contains(key) && !add_message(key, {first.name, first.millis, sort_key}))
         slot.left_out.emplace(key, first.millis);
       found.erase(found.begin());
     }
@@ -291,13 +291,13 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
       found.emplace(queue, std::move(one));
     } else if (const auto stored = view.find_record(collection_, name)) {
       one.awaited = stored->created_revision;
-      found.emplace(mail::place_among_changes(times, name, queue, *stored), std::move(one));
+      found.emplace(mail::sort_key_among_changes(times, name, queue, *stored), std::move(one));
     }
     return true;
   };
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot.number), on_message);
   if (is_complete) load_up_to(queue_prefix(mail::Lane::message, slot.number + 1));
-  for (const auto& [place, one] : found)
+  for (const auto& [sort_key, one] : found)
     slot.timers_before = std::min(slot.timers_before, one.millis);
 }
 
@@ -349,17 +349,18 @@ bool Shard::add_message(std::string_view key, Item item) {
     return !is_blocked(key) || mailbox(key)->second.items.back().name != item.name;
   Mailbox& box = mailbox(key)->second;
   if (box.items.size() >= key_items_max && !box.items.back().call) return false;
-  auto place = box.items.end();
+  auto position = box.items.end();
   // A retried dead letter is inserted before the blocked message if it is older, because that
   // message may be waiting for it.
   if (!box.obstacle.empty()) {
     if (box.submitted != 0) return false;
-    --place;
-    if (place->place.empty() ? place->millis < item.millis : place->place < item.place)
+    --position;
+    if (position->sort_key.empty() ? position->millis < item.millis
+                                   : position->sort_key < item.sort_key)
       return false;
   }
   loaded_.emplace(item.name, item.millis);
-  box.items.insert(place, std::move(item));
+  box.items.insert(position, std::move(item));
   return true;
 }
 
@@ -474,8 +475,8 @@ void Shard::hold_call(Mailbox& box) {
   auto last = std::ranges::find_if(box.items, is_stored);
   const auto view = records_.view();
   for (auto at = last; view && at != box.items.end(); ++at)
-    if (!at->place.empty() &&
-        is_mail_up_to(box.items.front().awaited, **view, collection_, at->name, at->place))
+    if (!at->sort_key.empty() &&
+        is_mail_up_to(box.items.front().awaited, **view, collection_, at->name, at->sort_key))
       last = at;
   if (clock_.monotonic() + held_call_margin > box.items.front().deadline)
     obstruct(box,

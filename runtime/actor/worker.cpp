@@ -58,7 +58,7 @@ void Worker::log_output(std::string_view line) {
     output_since_ = now;
     output_lines_ = 0;
   }
-  if (line.starts_with("  File \"")) last_place_ = trimmed(line, " ");
+  if (line.starts_with("  File \"")) last_location_ = trimmed(line, " ");
   if (++output_lines_ > output_lines_per_second_max) return;
   const bool begins_traceback = line.ends_with("Traceback (most recent call last):");
   if (begins_traceback || !traceback_.empty()) {
@@ -112,7 +112,7 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
     if (launch.command.empty() || (running_ && !is_new && !is_retry_due)) return {};
     if (is_new) retry_after_ = Millis{0};
     launched_ = launch;
-    last_place_.clear();
+    last_location_.clear();
     started_at_ = sys::monotonic_now();
     TRY_ASSIGN(starting_,
                sys::ChildProcess::start({launch.command, directory_, settings_.memory_bytes,
@@ -131,7 +131,7 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
   if (!hello) {
     const std::string end = starting_->stop(exit_within);
     std::string output = starting_->last_output();
-    if (!last_place_.empty()) output += " (" + last_place_ + ")";
+    if (!last_location_.empty()) output += " (" + last_location_ + ")";
     return fail(Errc::unavailable, "the program " + end + (output.empty() ? "" : ": " + output));
   }
   TRY_ASSIGN(methods_, methods_in(*hello));

@@ -82,8 +82,8 @@ class Worker final : public Program {
   std::string last_end_;
   MonotonicTime output_since_;
   std::size_t output_lines_ = 0;
-  std::string traceback_;   // The lines of a Python traceback that have arrived so far.
-  std::string last_place_;  // The last file and line in a Python traceback since the start.
+  std::string traceback_;      // The lines of a Python traceback that have arrived so far.
+  std::string last_location_;  // The last file and line in a Python traceback since the start.
   // These are declared last, because their destructors still log through the other members.
   std::unique_ptr<sys::ChildProcess> running_, starting_;
 };

@@ -38,9 +38,9 @@ Filter::Match holds(const Filter::Condition& condition, Raw at, std::string_view
   const std::string step = json::next_step(pointer);
   if (!at.is_array()) return holds(condition, at[step], pointer);
   Filter::Match found = no;
-  std::size_t place = 0;
+  std::size_t index = 0;
   at.items([&](Raw item) {
-    if (found != yes && (step == "*" || step == std::to_string(place++)))
+    if (found != yes && (step == "*" || step == std::to_string(index++)))
       found = std::max(found, holds(condition, item, pointer));
   });
   return found;

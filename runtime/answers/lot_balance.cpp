@@ -72,10 +72,10 @@ enum class Merge : char { sum, largest, smallest };
 
 // Combines the flows that have the same label, document, item and unit into one flow.
 Flows merged(Flows flows, Merge how, const Label& label) {
-  std::map<std::string, std::size_t> places;
+  std::map<std::string, std::size_t> indexes;
   Flows result;
   for (Flow& flow : flows) {
-    const auto [at, is_new] = places.try_emplace(
+    const auto [at, is_new] = indexes.try_emplace(
         label(flow) + '\0' + flow.document + '\0' + flow.item + '\0' + flow.unit, result.size());
     if (is_new)
       result.push_back(std::move(flow));
@@ -173,8 +173,8 @@ Flows DeliveryBook::balance() {
   // counts.
   if (std::ranges::any_of(departures, [](const Flow& flow) { return !flow.to.empty(); })) {
     Flows onward = departures;
-    const auto at = [](std::string Flow::*place) {
-      return [place](const Flow& flow) { return flow.document + '\0' + by(place)(flow); };
+    const auto at = [](std::string Flow::*member) {
+      return [member](const Flow& flow) { return flow.document + '\0' + by(member)(flow); };
     };
     offset(departures, at(&Flow::to), onward, at(&Flow::from));
     offset(departures, by(&Flow::to), onward, without(&Flow::document, by(&Flow::from)));

@@ -538,8 +538,8 @@ class Recall final : public LotTrace {
       row.set("in_transit", sum_value(sums.in_transit));
       row.set("on_hand", sum_value(sums.on_hand));
     }
-    for (const auto& [place, rest] : trace().remainders) {
-      const auto& [gap, lot, document, item, unit] = place;
+    for (const auto& [remainder_key, rest] : trace().remainders) {
+      const auto& [gap, lot, document, item, unit] = remainder_key;
       if (gap->text != nullptr)
         add_gap(*gap, lot,
                 fmt::format("{} {}{}{}", sum_value(rest).text(), unit,

@@ -110,7 +110,7 @@ class Stock final : public Question {
       if (one.is_kept && one.is_location) columns.emplace_back("location_type");
       dimensions_.push_back(std::move(one));
     }
-    may_net_places_ =
+    may_net_locations_ =
         !query_.all_locations && std::ranges::none_of(dimensions_, &Dimension::is_location) &&
         std::ranges::any_of(
             dimensions_, [](const Dimension& one) { return !one.is_kept && one.wanted.empty(); });
@@ -141,10 +141,10 @@ class Stock final : public Question {
   // Balances have no times, so an item whose factor has changed must be summed from its entries.
   void add_balance(std::string_view position, const Decimal& quantity) {
     Holding* holding = holding_at(position);
-    if (holding != nullptr && may_net_places_ && !quantity.is_zero())
+    if (holding != nullptr && may_net_locations_ && !quantity.is_zero())
       for (const auto& sum : holding->amounts)
         if (!sum.amount.is_zero() && sum.amount.is_negative() != quantity.is_negative())
-          note_netted_places();
+          note_netted_locations();
     if (holding != nullptr) add(holding->amounts, quantity, WallTime::max());
     if ((query_.in_base_units || (holding != nullptr && is_mixed(holding->amounts))) &&
         units().has_several_factors(std::string{item_}))
@@ -280,10 +280,10 @@ class Stock final : public Question {
       return;
     }
     note_packs(entry);
-    if (may_net_places_)
+    if (may_net_locations_)
       if (const Holding* source = holding_at(position_at("from"));
           source != nullptr && source == holding_at(position_at("to")))
-        note_netted_places();
+        note_netted_locations();
     Holding *source = add_end("from", entry), *target = add_end("to", entry);
     if (source == nullptr && target == nullptr) return;
     if (time && query_.ledger == "stock_moves") note_order(id, entry, *time, source, target);
@@ -291,7 +291,7 @@ class Stock final : public Question {
     undated_ += time ? 0 : 1;
   }
 
-  std::string lot_place(const char* end) const {
+  std::string lot_location(const char* end) const {
     return move_.dimension(end, "item") + '\0' + move_.dimension(end, "lot") + '\0' +
            move_.dimension(end, "location");
   }
@@ -309,7 +309,7 @@ class Stock final : public Question {
     const bool is_opening = data["reason"].text() == "opening";
     if (is_opening && target != nullptr && is_in_force(id)) {
       const Millis at = cut_off_.moment_of(time);
-      const auto [first, is_new] = openings_.try_emplace(lot_place("to"));
+      const auto [first, is_new] = openings_.try_emplace(lot_location("to"));
       if (is_new) keep(first->first.size());
       if (at < first->second.time) first->second = {at, entry.revision, data["origin"].is_object()};
       target->last_opening = std::max(target->last_opening, at);
@@ -328,7 +328,7 @@ class Stock final : public Question {
       if (entry.revision > revision_) return;
       move_.read(entry.value.view());
       for (const bool is_target : {false, true}) {
-        const auto found = openings_.find(lot_place(is_target ? "to" : "from"));
+        const auto found = openings_.find(lot_location(is_target ? "to" : "from"));
         if (found == openings_.end()) continue;
         Opening& opening = found->second;
         const Raw data = move_.field("data");
@@ -341,7 +341,7 @@ class Stock final : public Question {
       }
     });
     then([this] {
-      for (const auto& [place, opening] : openings_)
+      for (const auto& [lot_key, opening] : openings_)
         if (!opening.stock_before.is_zero() && !opening.earlier_move.empty())
           add_gap({"before_opening",
                    "These entries are older than the opening stock, which probably includes them. "
@@ -351,8 +351,8 @@ class Stock final : public Question {
     });
   }
 
-  void note_netted_places() {
-    may_net_places_ = false;
+  void note_netted_locations() {
+    may_net_locations_ = false;
     add_gap({"no_locations",
              "These ledgers have no dimension 'location', so sources such as suppliers offset the "
              "stock. Group or filter by the dimension that holds the place"},
@@ -423,7 +423,7 @@ class Stock final : public Question {
   void apply_sizes(Holding& holding) {
     holding.amounts.clear();
     const std::string base = units().base_unit(holding.item);
-    for (auto& [place, amounts] : holding.lots) {
+    for (auto& [lot_key, amounts] : holding.lots) {
       spend(parse_cost_factor * row_cost);
       integration::Amounts sums;
       for (const auto& one : amounts)
@@ -434,11 +434,11 @@ class Stock final : public Question {
           sums.size() > 1 && left && left->is_zero())
         continue;
       for (auto& one : amounts) {
-        const Packs::Size size = packs_.size_of(holding.item, place.first, one.unit, units());
-        if (size.at && !(size.is_only_of_stock && place.second))
+        const Packs::Size size = packs_.size_of(holding.item, lot_key.first, one.unit, units());
+        if (size.at && !(size.is_only_of_stock && lot_key.second))
           one.at = *size.at;
         else if (size.is_doubtful)
-          add_gap(changed_factors_gap, holding.item, place.first == "-" ? "" : place.first);
+          add_gap(changed_factors_gap, holding.item, lot_key.first == "-" ? "" : lot_key.first);
         unit_ = one.unit;
         add(holding.amounts, one.amount, one.at);
       }
@@ -543,14 +543,14 @@ class Stock final : public Question {
   Locations locations_;
   std::unordered_map<std::string, bool> counted_;
   bool converts_ = false, reads_entries_ = false;
-  bool may_net_places_ = false;  // A row may mix locations inside and outside the plant.
+  bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
   Holdings holdings_;
   std::vector<Holdings::value_type*> order_;
   std::unordered_set<std::string> recounted_;  // Items that must be summed from their entries.
   Packs packs_;
   Reversals reversals_;
-  std::map<std::string, Opening> openings_;  // By lot_place().
+  std::map<std::string, Opening> openings_;  // By lot_location().
   bool may_precede_opening_ = false;
   std::unordered_map<std::string, WallTime> first_commits_;  // By item.
   std::vector<Sum> sums_;

@@ -186,7 +186,7 @@ Result<Asked> with_texts(Asked asked, std::initializer_list<const char*> names, 
   TRY_ASSIGN(asked.adapter, placed_name_of(call.request, placement::adapters));
   if (call.request.body.empty()) return asked;
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   for (const char* name : names) TRY(take_text(members, name, asked.arguments));
   TRY(members.finish());
   return asked;
@@ -215,7 +215,7 @@ Result<Asked> reconcile_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(asked.adapter, placed_name_of(call.request, placement::adapters));
   if (call.request.body.empty()) return asked;
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY(take_text(members, "name", asked.arguments));
   TRY_ASSIGN(const bool repair, members.flag("repair"));
   if (repair) asked.command = asked.what = "repair";

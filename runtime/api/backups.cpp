@@ -96,7 +96,7 @@ Result<RunRequest> run_request_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(run.service, placed_name_of(call.request, services));
   if (call.request.body.empty()) return run;
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto what, members.optional_text("what"));
   if (what && *what != "full" && *what != "increment")
     return members.at("what").wrong("is \"full\" or \"increment\"");

@@ -104,7 +104,7 @@ Result<BalanceRequest> balance_request_of(const Request& request) {
       begin = end + 1;
     }
   if (const std::string* after = request.parameter("after"); after != nullptr) {
-    TRY_ASSIGN(balances.after, with_filter_hint(place_of_token(*after), "after"));
+    TRY_ASSIGN(balances.after, with_filter_hint(position_of_token(*after), "after"));
   }
   TRY_ASSIGN(balances.limit, with_filter_hint(limit_of(request), "limit"));
   balances.wants_all =
@@ -352,7 +352,7 @@ Result<Response> balances_response(const record::StateReader& view, const Balanc
   TRY_ASSIGN(const std::string last, plan.in_order
                                          ? ordered_page(view, request, plan, page, mixes_units)
                                          : summed_page(view, request, plan, page, mixes_units));
-  Response response = std::move(page).finish(json_string(token_of_place(last)));
+  Response response = std::move(page).finish(json_string(token_of_position(last)));
   if (mixes_units)
     response.headers.emplace_back(
         warning_header,

@@ -23,11 +23,11 @@ namespace {
 constexpr Millis handing_on_max{1000};
 constexpr Millis turn_max{50};  // After this time, the thread serves other requests first.
 
-Result<Write> item_of(const json::Value& item, const Place& place, const Principal& principal,
-                      const std::string& operation) {
-  TRY_ASSIGN(Members members, Members::of(item, place));
+Result<Write> item_of(const json::Value& item, const BodyLocation& location,
+                      const Principal& principal, const std::string& operation) {
+  TRY_ASSIGN(Members members, Members::of(item, location));
   Write write;
-  TRY(add_conditions(write, members.take("conditions"), place.at("conditions"), principal));
+  TRY(add_conditions(write, members.take("conditions"), location.at("conditions"), principal));
   TRY_ASSIGN(auto given, members.optional_text("operation"));
   TRY(add_operation(write, members, principal));
   TRY(members.finish());
@@ -35,9 +35,9 @@ Result<Write> item_of(const json::Value& item, const Place& place, const Princip
   json::Value rest = item;
   rest.erase("operation");
   write.command.request_hash = request_hash({"batch", json::to_text(rest)});
-  if (given) TRY(place.at("operation").check(check_operation_name(*given)));
+  if (given) TRY(location.at("operation").check(check_operation_name(*given)));
   write.command.operation = given.value_or(operation);
-  TRY(place.check(record::validate(write.command)));
+  TRY(location.check(record::validate(write.command)));
   return write;
 }
 
@@ -45,8 +45,8 @@ Result<std::vector<Write>> writes_of(const Call& call, const std::string& operat
                                      std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  const Place place{wrong_at};
-  TRY_ASSIGN(Members members, Members::of(body, place));
+  const BodyLocation location{wrong_at};
+  TRY_ASSIGN(Members members, Members::of(body, location));
   TRY_ASSIGN(const json::Array* items, members.array("operations", limits::batch_operations_max));
   TRY(members.finish());
   TRY_ASSIGN(const Bytes caller, author_of(call));
@@ -54,10 +54,10 @@ Result<std::vector<Write>> writes_of(const Call& call, const std::string& operat
   std::vector<Write> writes;
   std::set<std::string> ids;
   for (std::size_t i = 0; i < items->size(); ++i) {
-    TRY_ASSIGN(Write write, item_of((*items)[i], place.at("operations").at(i), call.principal,
+    TRY_ASSIGN(Write write, item_of((*items)[i], location.at("operations").at(i), call.principal,
                                     operation + "/" + std::to_string(i)));
     if (!ids.insert(write.command.operation).second)
-      return place.at("operations")
+      return location.at("operations")
           .at(i)
           .wrong("uses the same idempotency key as an earlier operation in this batch: " +
                  write.command.operation);

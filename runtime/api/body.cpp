@@ -10,26 +10,26 @@ namespace mainstay::api {
 
 using json::Type;
 
-Place Place::at(std::string_view member) const {
-  Place place = *this;
-  place.pointer_ += json::step_to(member);
-  return place;
+BodyLocation BodyLocation::at(std::string_view member) const {
+  BodyLocation location = *this;
+  location.pointer_ += json::step_to(member);
+  return location;
 }
 
-Place Place::at(std::size_t position) const {
-  Place place = *this;
-  place.pointer_ += '/' + std::to_string(position);
-  return place;
+BodyLocation BodyLocation::at(std::size_t position) const {
+  BodyLocation location = *this;
+  location.pointer_ += '/' + std::to_string(position);
+  return location;
 }
 
-Failure Place::wrong(Errc code, std::string message) const {
+Failure BodyLocation::wrong(Errc code, std::string message) const {
   *wrong_at_ = pointer_;
   return fail(code, pointer_.empty() ? "the body " + message : "at '" + pointer_ + "': " + message);
 }
 
-Result<Members> Members::of(const json::Value& value, Place place) {
-  if (!value.is(Type::object)) return place.wrong("must be an object");
-  return Members{value, std::move(place)};
+Result<Members> Members::of(const json::Value& value, BodyLocation location) {
+  if (!value.is(Type::object)) return location.wrong("must be an object");
+  return Members{value, std::move(location)};
 }
 
 const json::Value* Members::take(std::string_view name) {
@@ -40,7 +40,7 @@ const json::Value* Members::take(std::string_view name) {
 
 Result<const json::Value*> Members::need(std::string_view name) {
   const json::Value* value = take(name);
-  if (value == nullptr) return place_.wrong("requires the field \"" + std::string{name} + "\"");
+  if (value == nullptr) return location_.wrong("requires the field \"" + std::string{name} + "\"");
   return value;
 }
 
@@ -95,7 +95,7 @@ Result<const json::Array*> Members::array(std::string_view name, std::size_t mos
 Result<void> Members::finish() const {
   for (const auto& [name, value] : value_->members())
     if (std::find(taken_.begin(), taken_.end(), name) == taken_.end())
-      return place_.wrong("has an unknown field: \"" + name + "\"");
+      return location_.wrong("has an unknown field: \"" + name + "\"");
   return {};
 }
 
@@ -111,7 +111,7 @@ Result<json::Value> body_of(const http::Request& request) {
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at) {
   if (request.body.empty()) return {};
   TRY_ASSIGN(const json::Value body, body_of(request));
-  TRY_ASSIGN(const Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(const Members members, Members::of(body, BodyLocation{wrong_at}));
   return members.finish();
 }
 

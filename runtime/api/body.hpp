@@ -15,12 +15,12 @@ namespace mainstay::api {
 
 // A location in the request body, as a JSON pointer. When an error is created through this class,
 // the pointer is stored in the caller's string `wrong_at`.
-class Place {
+class BodyLocation {
  public:
-  explicit Place(std::string& wrong_at) : wrong_at_{&wrong_at} {}
+  explicit BodyLocation(std::string& wrong_at) : wrong_at_{&wrong_at} {}
 
-  Place at(std::string_view member) const;  // The name is escaped as in a JSON pointer.
-  Place at(std::size_t position) const;
+  BodyLocation at(std::string_view member) const;  // The name is escaped as in a JSON pointer.
+  BodyLocation at(std::size_t position) const;
   const std::string& pointer() const { return pointer_; }
 
   Failure wrong(std::string message) const {
@@ -43,10 +43,10 @@ class Place {
 // value, which must outlive it.
 class Members {
  public:
-  static Result<Members> of(const json::Value& value, Place place);
+  static Result<Members> of(const json::Value& value, BodyLocation location);
 
-  const Place& place() const { return place_; }
-  Place at(std::string_view name) const { return place_.at(name); }
+  const BodyLocation& location() const { return location_; }
+  BodyLocation at(std::string_view name) const { return location_.at(name); }
   bool has(std::string_view name) const { return value_->find(name) != nullptr; }
 
   const json::Value* take(std::string_view name);  // Returns null if the field is absent.
@@ -61,10 +61,11 @@ class Members {
   Result<void> finish() const;
 
  private:
-  Members(const json::Value& value, Place place) : value_{&value}, place_{std::move(place)} {}
+  Members(const json::Value& value, BodyLocation location)
+      : value_{&value}, location_{std::move(location)} {}
 
   const json::Value* value_;
-  Place place_;
+  BodyLocation location_;
   std::vector<std::string_view> taken_;
 };
 
@@ -75,4 +76,9 @@ Result<json::Value> body_of(const http::Request& request);
 // error.
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at);
 
+}  // namespace mainstay::api
+
+// Released names that remain for compatibility.
+namespace mainstay::api {
+using Place = BodyLocation;
 }  // namespace mainstay::api

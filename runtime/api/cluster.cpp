@@ -46,10 +46,10 @@ Result<AdminCommand> add_member_of(const Request& request, std::string& wrong_at
   AdminCommand command;
   command.kind = AdminCommand::Kind::add_member;
   TRY_ASSIGN(const json::Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(command.node, node_member(members, "id"));
   if (!command.node)
-    return members.place().wrong("requires the field \"id\" (the ID of the new node)");
+    return members.location().wrong("requires the field \"id\" (the ID of the new node)");
   TRY_ASSIGN(const auto incarnation, members.optional_text("incarnation"));
   if (incarnation) {
     TRY_ASSIGN(command.incarnation.value,
@@ -66,7 +66,7 @@ Result<AdminCommand> transfer_of(const Request& request, std::string& wrong_at) 
   command.kind = AdminCommand::Kind::transfer;
   if (request.body.empty()) return command;
   TRY_ASSIGN(const json::Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(command.node, node_member(members, "to"));
   TRY(members.finish());
   return command;
@@ -76,9 +76,10 @@ Result<AdminCommand> version_of(const Request& request, std::string& wrong_at) {
   AdminCommand command;
   command.kind = AdminCommand::Kind::set_version;
   TRY_ASSIGN(const json::Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto to, members.optional_number("to", 1, cluster_version_max));
-  if (!to) return members.place().wrong("requires the field \"to\" (the target cluster version)");
+  if (!to)
+    return members.location().wrong("requires the field \"to\" (the target cluster version)");
   command.version = static_cast<std::uint32_t>(*to);
   TRY_ASSIGN(command.accept_loss, members.flag("accept_loss"));
   TRY(members.finish());

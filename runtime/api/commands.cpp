@@ -18,11 +18,11 @@ Result<std::string> collection_of(Members& members, std::string_view name,
 
 Result<record::Dimensions> dimensions_of(Members& members, std::string_view name) {
   TRY_ASSIGN(const json::Value* value, members.need(name));
-  const Place place = members.at(name);
-  if (!value->is(Type::object)) return place.wrong("must be an object");
+  const BodyLocation location = members.at(name);
+  if (!value->is(Type::object)) return location.wrong("must be an object");
   record::Dimensions dimensions;
   for (const auto& [dimension, text] : value->members()) {
-    if (!text.is(Type::string)) return place.at(dimension).wrong("must be a string");
+    if (!text.is(Type::string)) return location.at(dimension).wrong("must be a string");
     dimensions.emplace_back(dimension, text.text());
   }
   return dimensions;
@@ -52,11 +52,11 @@ Result<void> add_record_check(Write& write, Members& members, const Principal& p
   TRY(add_fields(check.condition, members));
   TRY(members.finish());
   if (check.condition == record::Condition{})
-    return members.place().wrong(
+    return members.location().wrong(
         "has no condition. Add one of the fields \"version\", \"exists\", \"absent\" or "
         "\"fields\"");
   write.command.checks.push_back(std::move(check));
-  write.checks.push_back(members.place().pointer());
+  write.checks.push_back(members.location().pointer());
   return {};
 }
 
@@ -65,13 +65,13 @@ Result<void> add_balance_check(Write& write, Members& members, const Principal& 
   TRY_ASSIGN(check.collection, collection_of(members, "ledger", principal));
   TRY_ASSIGN(check.dimensions, dimensions_of(members, "at"));
   TRY_ASSIGN(const json::Value* least, members.need("at_least"));
-  const Place place = members.at("at_least");
+  const BodyLocation location = members.at("at_least");
   if (!least->is(Type::string) && !least->is(Type::number))
-    return place.wrong("must be a decimal number in a string, such as \"12.5\"");
-  TRY_ASSIGN(check.at_least, place.check(Decimal::parse(least->text())));
+    return location.wrong("must be a decimal number in a string, such as \"12.5\"");
+  TRY_ASSIGN(check.at_least, location.check(Decimal::parse(least->text())));
   TRY(members.finish());
   write.command.balances.push_back(std::move(check));
-  write.balances.push_back(members.place().pointer());
+  write.balances.push_back(members.location().pointer());
   return {};
 }
 
@@ -106,22 +106,22 @@ Result<record::Action> action_of(Members& members, ActionKind kind, const Princi
 
 }  // namespace
 
-Result<void> add_condition(Write& write, const json::Value& condition, const Place& place,
+Result<void> add_condition(Write& write, const json::Value& condition, const BodyLocation& location,
                            const Principal& principal) {
-  TRY_ASSIGN(Members members, Members::of(condition, place));
+  TRY_ASSIGN(Members members, Members::of(condition, location));
   return members.has("ledger") ? add_balance_check(write, members, principal)
                                : add_record_check(write, members, principal);
 }
 
-Result<void> add_conditions(Write& write, const json::Value* conditions, const Place& place,
-                            const Principal& principal) {
+Result<void> add_conditions(Write& write, const json::Value* conditions,
+                            const BodyLocation& location, const Principal& principal) {
   if (conditions == nullptr) return {};
-  if (!conditions->is(Type::array)) return place.wrong("must be an array");
+  if (!conditions->is(Type::array)) return location.wrong("must be an array");
   if (conditions->items().size() > limits::transaction_checks_max)
-    return place.wrong("has more than " + std::to_string(limits::transaction_checks_max) +
-                       " items");
+    return location.wrong("has more than " + std::to_string(limits::transaction_checks_max) +
+                          " items");
   for (std::size_t i = 0; i < conditions->items().size(); ++i)
-    TRY(add_condition(write, conditions->items()[i], place.at(i), principal));
+    TRY(add_condition(write, conditions->items()[i], location.at(i), principal));
   return {};
 }
 
@@ -131,19 +131,19 @@ Result<void> add_operation(Write& write, Members& members, const Principal& prin
   for (const OperationName& known : operation_names)
     if (const json::Value* value = members.take(known.name); value != nullptr) {
       if (found != nullptr)
-        return members.place().wrong("has both \"" + std::string{operation.name} + "\" and \"" +
-                                     std::string{known.name} +
-                                     "\", but only one of them is allowed");
+        return members.location().wrong("has both \"" + std::string{operation.name} + "\" and \"" +
+                                        std::string{known.name} +
+                                        "\", but only one of them is allowed");
       found = value;
       operation = known;
     }
   if (found == nullptr)
-    return members.place().wrong(
+    return members.location().wrong(
         "requires one of the fields \"put\", \"patch\", \"delete\" or \"post\"");
   TRY_ASSIGN(Members inner, Members::of(*found, members.at(operation.name)));
   TRY_ASSIGN(record::Action action, action_of(inner, operation.kind, principal));
   write.command.actions.push_back(std::move(action));
-  write.actions.push_back(members.place().pointer());
+  write.actions.push_back(members.location().pointer());
   return {};
 }
 

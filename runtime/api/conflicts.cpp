@@ -105,7 +105,7 @@ void show_conflict(const CallPtr& call) {
 
 Result<PlannedAction> take_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, optional_body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto version,
              members.optional_number("version", 0, std::numeric_limits<std::int64_t>::max()));
   TRY(members.finish());

@@ -66,7 +66,7 @@ Result<SampleFile> sample_of(const Call& call, std::string& wrong_at) {
   sample.now = call.context->clock.wall();
   TRY_ASSIGN(sample.adapter, defined_adapter_of(call, *sample.definitions));
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY(take_sample_file(members, sample));
   int uses = 0;
   for (const auto& [field, use] : {std::pair{"type", &sample.type},
@@ -75,7 +75,7 @@ Result<SampleFile> sample_of(const Call& call, std::string& wrong_at) {
     TRY_ASSIGN(const auto given, members.optional_text(field));
     *use = given.value_or("");
     if (given && ++uses > 1)
-      return members.place().wrong(R"(can have only one of "type", "export" and "reconcile")");
+      return members.location().wrong(R"(can have only one of "type", "export" and "reconcile")");
   }
   TRY(members.finish());
   return sample;

@@ -27,8 +27,8 @@ constexpr std::string_view path = "/v1/collections/{collection}/entries";
 
 // Adds one entry to the write. The entry's field "id" becomes the key of its record.
 Result<void> add_entry(Write& write, const std::string& collection, const json::Value& entry,
-                       const Place& place) {
-  TRY_ASSIGN(Members members, Members::of(entry, place));
+                       const BodyLocation& location) {
+  TRY_ASSIGN(Members members, Members::of(entry, location));
   record::Action action;
   action.kind = record::ActionKind::post;
   action.collection = collection;
@@ -37,7 +37,7 @@ Result<void> add_entry(Write& write, const std::string& collection, const json::
   rest.erase("id");
   action.value = Bytes{json::to_text(rest)};
   write.command.actions.push_back(std::move(action));
-  write.actions.push_back(place.pointer());
+  write.actions.push_back(location.pointer());
   return {};
 }
 
@@ -48,8 +48,8 @@ Result<Write> write_of(const Call& call, std::string& wrong_at) {
   const std::string& collection = request.captures.at(0);
   TRY(check_writable(collection));
   TRY_ASSIGN(const json::Value body, body_of(request));
-  const Place place{wrong_at};
-  TRY_ASSIGN(Members members, Members::of(body, place));
+  const BodyLocation location{wrong_at};
+  TRY_ASSIGN(Members members, Members::of(body, location));
   // The body is a list only if it has no "id", because a single entry may have a dimension named
   // "entries".
   if (members.has("entries") && !members.has("id")) {
@@ -57,9 +57,9 @@ Result<Write> write_of(const Call& call, std::string& wrong_at) {
                members.array("entries", limits::transaction_actions_max));
     TRY(members.finish());
     for (std::size_t i = 0; i < entries->size(); ++i)
-      TRY(add_entry(write, collection, (*entries)[i], place.at("entries").at(i)));
+      TRY(add_entry(write, collection, (*entries)[i], location.at("entries").at(i)));
   } else {
-    TRY(add_entry(write, collection, body, place));
+    TRY(add_entry(write, collection, body, location));
   }
   write.command.request_hash = request_hash({"entries", collection, request.body.view()});
   TRY_ASSIGN(write.command.operation, operation_for(call));

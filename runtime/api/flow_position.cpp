@@ -41,12 +41,12 @@ Result<integration::CommandRow> position_request_of(const Call& call, std::strin
   integration::CommandRow row;
   TRY_ASSIGN(row.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto position, members.optional_text("position"));
   TRY_ASSIGN(const bool reset, members.flag("reset"));
   TRY(members.finish());
   if (reset == position.has_value())
-    return members.place().wrong(R"(requires either "position" or "reset": true, but not both)");
+    return members.location().wrong(R"(requires either "position" or "reset": true, but not both)");
   if (position && (position->empty() || position->size() > set_position_bytes_max))
     return members.at("position")
         .wrong("must have 1 to " + std::to_string(set_position_bytes_max) +

@@ -199,8 +199,8 @@ std::string IndexBound::time_warning(const SeekIndex& seek, bool is_upper) const
   std::string example;
   bool is_mismatch = true;
   for (const int hours : {-26, -13, -6, -2, -1, 0, 1, 2, 6, 13}) {
-    const std::string place = key_of_clock(clock_as_written(bound) + std::chrono::hours{hours});
-    for (const std::string& key : {seek(place.substr(0, day_key_bytes)), seek(place)}) {
+    const std::string clock_key = key_of_clock(clock_as_written(bound) + std::chrono::hours{hours});
+    for (const std::string& key : {seek(clock_key.substr(0, day_key_bytes)), seek(clock_key)}) {
       const auto stored = time_in_key(key);
       if (!stored ||
           std::chrono::abs(clock_as_written(*stored) - clock_as_written(bound)) > zone_distance_max)

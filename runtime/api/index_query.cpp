@@ -28,21 +28,21 @@ Result<json::Value> scalar_of(const std::string& text, std::string_view name) {
 
 // Encodes a position in an index. It consists of one byte with the length of the encoded value,
 // that value, and the record's key.
-std::string place_of(std::string_view value, std::string_view key) {
-  std::string place;
-  place += static_cast<char>(value.size());
-  place += value;
-  place += key;
-  return place;
+std::string index_position_of(std::string_view value, std::string_view key) {
+  std::string position;
+  position += static_cast<char>(value.size());
+  position += value;
+  position += key;
+  return position;
 }
 
-Result<std::pair<std::string, std::string>> split_place(const std::string& place) {
-  const std::size_t size = place.empty() ? 0 : static_cast<unsigned char>(place.front());
-  if (place.empty() || 1 + size >= place.size())
+Result<std::pair<std::string, std::string>> split_index_position(const std::string& position) {
+  const std::size_t size = position.empty() ? 0 : static_cast<unsigned char>(position.front());
+  if (position.empty() || 1 + size >= position.size())
     return fail(Errc::invalid_argument,
                 "the parameter 'after' must be copied from the field 'next' of the previous page "
                 "of results");
-  return std::pair{place.substr(1, size), place.substr(1 + size)};
+  return std::pair{position.substr(1, size), position.substr(1 + size)};
 }
 
 Failure being_built(const std::string& collection, const std::string& name) {
@@ -131,8 +131,8 @@ Result<std::optional<IndexQuery>> index_query_of(const http::Request& request) {
       TRY_ASSIGN(*target, scalar_of(*text, name));
     }
   if (const std::string* after = request.parameter("after"); after != nullptr) {
-    TRY_ASSIGN(query.after, place_of_token(*after));
-    TRY(split_place(query.after));
+    TRY_ASSIGN(query.after, position_of_token(*after));
+    TRY(split_index_position(query.after));
   }
   return std::optional{std::move(query)};
 }
@@ -146,17 +146,17 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
   const std::string end = to ? to->last_key() : "\xff";
   std::pair<std::string, std::string> begin{from ? from->first_key() : "", ""};
   if (!query.after.empty()) {
-    TRY_ASSIGN(const auto place, split_place(query.after));
+    TRY_ASSIGN(const auto position, split_index_position(query.after));
     // A cursor beyond the range is rejected, because an empty last page would wrongly suggest that
     // the query has no results.
-    if (place.first > end) return foreign_cursor();
-    begin = std::max(begin, place);
+    if (position.first > end) return foreign_cursor();
+    begin = std::max(begin, position);
   }
   std::string last;
   view.scan_index(row->id, index->id, begin.first, begin.second,
                   [&](std::string_view value, std::string_view key) {
                     if (value > end || page.full() || !page.take_row()) return false;
-                    last = place_of(value, key);
+                    last = index_position_of(value, key);
                     const auto whole = [&] {
                       return indexed_value(view.find_record(collection, key), pointer);
                     };
@@ -166,7 +166,7 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
                     if (record && !record->tombstone) add(key, *record);
                     return true;
                   });
-  next = json_string(token_of_place(last));
+  next = json_string(token_of_position(last));
   return {};
 }
 

@@ -117,11 +117,11 @@ Result<GroupRequest> group_request_of(const Call& call, bool is_replay, std::str
   TRY_ASSIGN(asked.is_plan, asks_for_plan(call.request));
   if (asked.is_plan && call.request.body.empty()) return asked;
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto revision, members.optional_number("revision", 1, UINT64_MAX));
   TRY(members.finish());
   if (!revision && !asked.is_plan)
-    return members.place().wrong(
+    return members.location().wrong(
         "requires the field \"revision\". Send the request with ?dry_run=true first, and use the "
         "revision from that plan");
   asked.revision = revision.value_or(UINT64_MAX);

@@ -248,7 +248,7 @@ struct EditRequest {
 Result<EditRequest> edit_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   EditRequest asked;
   TRY_ASSIGN(asked.edit.body, members.text("body"));
   TRY_ASSIGN(asked.edit.content_type, members.optional_text("content_type"));

@@ -47,7 +47,7 @@ Result<Dismissal> dismissal_of(const Call& call, std::string& wrong_at) {
   Dismissal dismissal;
   TRY_ASSIGN(dismissal.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(dismissal.kind, members.optional_text("kind"));
   TRY_ASSIGN(dismissal.document, members.optional_text("document"));
   TRY(members.finish());

@@ -24,12 +24,12 @@ Result<record::Action> previewed_action_of(const http::Request& request, std::st
   TRY(record::check_record_key(key));
   TRY(check_writable(collection));
   TRY_ASSIGN(const Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto value, members.optional_text("body"));
   TRY_ASSIGN(const bool deletes, members.flag("delete"));
   TRY(members.finish());
   if (deletes == value.has_value())
-    return members.place().wrong(R"(requires either the field "body" or "delete")");
+    return members.location().wrong(R"(requires either the field "body" or "delete")");
   return record::Action{deletes ? record::ActionKind::remove : record::ActionKind::put, collection,
                         key, Bytes{value.value_or("")}};
 }

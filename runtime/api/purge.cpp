@@ -79,7 +79,7 @@ void serve_page(const CallPtr& call) {
     const auto served = [&]() -> Result<void> {
       TRY(check_query(call->request, {}));
       TRY_ASSIGN(const Value body, body_of(call->request));
-      TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+      TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
       return Serve(call, members);
     }();
     if (!served) call->refuse(served.error(), {}, wrong_at);
@@ -321,7 +321,7 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
 Result<void> set_shrink_age(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const std::string adapter, placed_name_of(call->request, placement::adapters));
   TRY_ASSIGN(const auto seconds, members.optional_number("after_seconds", 0, shrink_seconds_max));
-  if (!seconds) return members.place().wrong(R"(requires the field "after_seconds")");
+  if (!seconds) return members.location().wrong(R"(requires the field "after_seconds")");
   TRY(members.finish());
   change_rows(call, "set shrink age", fmt::format("{} {}s", adapter, *seconds),
               [call, adapter, age = std::chrono::seconds{*seconds}](

@@ -92,7 +92,7 @@ Result<Explanation> explanation_of(const Call& call, bool holds, std::string& wr
   Explanation explanation;
   TRY_ASSIGN(explanation.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(explanation.name, members.text("name"));
   TRY_ASSIGN(explanation.key, members.text("key"));
   if (holds) {

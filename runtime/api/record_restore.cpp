@@ -40,12 +40,12 @@ Result<RecordRestore> record_restore_of(const http::Request& request, std::strin
   TRY(record::check_record_key(restore.key));
   TRY(check_writable(restore.collection));
   TRY_ASSIGN(const Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto revision, members.optional_number("revision", 1, UINT64_MAX));
   TRY_ASSIGN(const auto at, members.optional_text("at"));
   TRY_ASSIGN(restore.is_state_only, members.flag("state_only"));
   TRY(members.finish());
-  if (!revision && !at) return members.place().wrong(R"(requires the field "revision" or "at")");
+  if (!revision && !at) return members.location().wrong(R"(requires the field "revision" or "at")");
   TRY_ASSIGN(restore.moment, record_moment_of(revision, at ? &*at : nullptr));
   TRY_ASSIGN(restore.condition, restore_condition_of(request));
   return restore;

@@ -152,7 +152,7 @@ Result<record::PairingTimes> pairing_times_of(Members& members) {
 
 Result<PlannedAction> add_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   region::NewPair pair;
   TRY_ASSIGN(pair.peer, members.text("peer"));
   TRY_ASSIGN(pair.self, members.text("this"));
@@ -168,7 +168,7 @@ Result<PlannedAction> add_action_of(const Call& call, std::string& wrong_at) {
 
 Result<PlannedAction> times_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto lease,
              members.optional_number("lease_ms", region_lease_ms_min, region_lease_ms_max));
   if (!lease) return members.at("lease_ms").wrong("is required");
@@ -194,7 +194,7 @@ Result<PlannedAction> remove_action_of(const Call& call, std::string& wrong_at) 
 
 Result<PlannedAction> home_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const std::string to, members.text("region"));
   TRY(members.finish());
   const std::string collection = call.request.captures.at(0);
@@ -208,7 +208,7 @@ Result<PlannedAction> home_action_of(const Call& call, std::string& wrong_at) {
 
 Result<PlannedAction> hand_over_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, optional_body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const bool back, optional_boolean(members, "back"));
   TRY(members.finish());
   return PlannedAction{"hand over", back ? "the peer's homes" : "all homes",
@@ -220,7 +220,7 @@ Result<PlannedAction> hand_over_action_of(const Call& call, std::string& wrong_a
 
 Result<PlannedAction> take_over_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, optional_body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const bool is_stopped, optional_boolean(members, "peer_is_stopped"));
   TRY(members.finish());
   TRY_ASSIGN(const bool is_dry_run, asks_for_plan(call.request));
@@ -241,7 +241,7 @@ Result<PlannedAction> resume_action_of(const Call& call, std::string& wrong_at) 
 
 Result<PlannedAction> link_pause_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, optional_body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto given, members.optional_number("seconds", 1, link_pause_seconds_max));
   TRY(members.finish());
   const std::uint64_t seconds = given.value_or(link_pause_seconds_default);

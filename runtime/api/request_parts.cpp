@@ -255,7 +255,7 @@ Result<void> check_no_body(const http::Request& request) {
                                           " requests to this path must not have a body");
 }
 
-std::string token_of_place(std::string_view bytes) {
+std::string token_of_position(std::string_view bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string token;
   token.reserve(2 * bytes.size());
@@ -267,7 +267,7 @@ std::string token_of_place(std::string_view bytes) {
   return token;
 }
 
-Result<std::string> place_of_token(std::string_view token) {
+Result<std::string> position_of_token(std::string_view token) {
   const auto digit = [](char c) {
     if (c >= '0' && c <= '9') return c - '0';
     return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;

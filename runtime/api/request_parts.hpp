@@ -81,8 +81,8 @@ Result<void> check_no_body(const http::Request& request);
 
 // Convert between a position in a list (any bytes) and an opaque cursor that needs no URL encoding.
 // Decoding fails with invalid_argument for a malformed cursor.
-std::string token_of_place(std::string_view bytes);
-Result<std::string> place_of_token(std::string_view token);
+std::string token_of_position(std::string_view bytes);
+Result<std::string> position_of_token(std::string_view token);
 
 std::string etag_of(record::Version version);  // Returns the version in quotes, such as "7".
 
@@ -96,4 +96,10 @@ std::string text_of(const record::Condition& condition);
 // because a retry may use a longer one.
 Hash128 request_hash(std::initializer_list<std::string_view> parts);
 
+}  // namespace mainstay::api
+
+// Released names that remain for compatibility.
+namespace mainstay::api {
+inline constexpr auto& place_of_token = position_of_token;
+inline constexpr auto& token_of_place = token_of_position;
 }  // namespace mainstay::api

@@ -48,7 +48,7 @@ void show_retention(const CallPtr& call) {
 Result<RetentionChange> retention_change_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto hours, members.optional_number("window_hours", record::retention_hours_min,
                                                        record::retention_hours_max));
   RetentionChange change;

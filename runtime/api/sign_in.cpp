@@ -142,17 +142,18 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
 // The handler of one sign-in route. It sends the response itself, unless it returns an error.
 // `provider` is null if single sign-on is not configured.
 using SignInStep = Result<void> (*)(const CallPtr& call, oidc::Provider* provider,
-                                    const Place& place);
+                                    const BodyLocation& location);
 
-Result<void> show_sign_in(const CallPtr& call, oidc::Provider* provider, const Place&) {
+Result<void> show_sign_in(const CallPtr& call, oidc::Provider* provider, const BodyLocation&) {
   answer_uncached(*call, fmt::format(R"({{"enabled":{}}})", provider != nullptr));
   return {};
 }
 
 // The client's redirect URI needs no check here, because the provider accepts only registered URIs.
-Result<void> start_sign_in(const CallPtr& call, oidc::Provider* provider, const Place& place) {
+Result<void> start_sign_in(const CallPtr& call, oidc::Provider* provider,
+                           const BodyLocation& location) {
   TRY_ASSIGN(const json::Value body, sign_in_body(*call, provider));
-  TRY_ASSIGN(Members members, Members::of(body, place));
+  TRY_ASSIGN(Members members, Members::of(body, location));
   TRY_ASSIGN(const std::string redirect_uri, members.text("redirect_uri"));
   TRY(members.finish());
   const std::string verifier = make_secret();
@@ -164,9 +165,10 @@ Result<void> start_sign_in(const CallPtr& call, oidc::Provider* provider, const 
   return {};
 }
 
-Result<void> finish_sign_in(const CallPtr& call, oidc::Provider* provider, const Place& place) {
+Result<void> finish_sign_in(const CallPtr& call, oidc::Provider* provider,
+                            const BodyLocation& location) {
   TRY_ASSIGN(const json::Value body, sign_in_body(*call, provider));
-  TRY_ASSIGN(Members members, Members::of(body, place));
+  TRY_ASSIGN(Members members, Members::of(body, location));
   oidc::Attempt attempt;
   TRY_ASSIGN(attempt.redirect_uri, members.text("redirect_uri"));
   TRY_ASSIGN(attempt.verifier, members.text("verifier"));
@@ -217,7 +219,7 @@ void add_sign_in_routes(http::Router& router, const ContextPtr& context, oidc::P
           const bool is_enabled = provider != nullptr && provider->is_configured();
           std::string wrong_at;
           auto begun = check_query(call->request, {});
-          if (begun) begun = step(call, is_enabled ? provider : nullptr, Place{wrong_at});
+          if (begun) begun = step(call, is_enabled ? provider : nullptr, BodyLocation{wrong_at});
           if (!begun) call->refuse(begun.error(), {}, wrong_at);
         });
   };

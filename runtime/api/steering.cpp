@@ -78,9 +78,10 @@ Result<MoveRequest> move_request_of(const Call& call, const Tables& tables, std:
   MoveRequest move;
   TRY_ASSIGN(move.name, placed_name_of(call.request, tables));
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto to, members.optional_number("to", 0, 65535));
-  if (!to) return members.place().wrong("requires the field \"to\" (a node ID, or 0 for any node)");
+  if (!to)
+    return members.location().wrong("requires the field \"to\" (a node ID, or 0 for any node)");
   move.to = *to;
   TRY(members.finish());
   return move;

@@ -46,12 +46,12 @@ Result<void> take_grants(std::vector<std::string>& taken, Members& members, cons
   TRY_ASSIGN(const json::Array* grants, members.array(field, grants_max));
   for (std::size_t i = 0; i < grants->size(); ++i) {
     const json::Value& grant = (*grants)[i];
-    const Place place = members.at(field).at(i);
+    const BodyLocation location = members.at(field).at(i);
     const std::string text = grant.is(json::Type::string) ? grant.text() : "";
     const bool open = text.ends_with('*');
     const std::string name = open ? text.substr(0, text.size() - 1) : text;
     if (text.empty() || (!name.empty() && !record::check_collection_name(name)))
-      return place.wrong("must be a collection name, or a prefix followed by *, such as wms-*");
+      return location.wrong("must be a collection name, or a prefix followed by *, such as wms-*");
     taken.push_back(text);
   }
   return {};
@@ -94,18 +94,18 @@ Result<void> take_rights(TokenRecord& token, Members& members) {
 Result<void> take_expiry(TokenRecord& token, Members& members, std::uint64_t now) {
   const json::Value* expires = members.take("expires");
   if (expires == nullptr || expires->is(json::Type::null)) return {};
-  const Place place = members.at("expires");
+  const BodyLocation location = members.at("expires");
   if (!expires->is(json::Type::string))
-    return place.wrong("must be a time, such as 2036-01-01T00:00:00Z, or null");
-  TRY_ASSIGN(const std::uint64_t millis, place.check(millis_of_time(expires->text())));
-  if (millis <= now) return place.wrong("must be in the future");
+    return location.wrong("must be a time, such as 2036-01-01T00:00:00Z, or null");
+  TRY_ASSIGN(const std::uint64_t millis, location.check(millis_of_time(expires->text())));
+  if (millis <= now) return location.wrong("must be in the future");
   token.expires = time_text(millis);
   return {};
 }
 
 Result<TokenRecord> token_of(const Request& request, std::uint64_t now, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, body_of(request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TokenRecord token;
   TRY_ASSIGN(token.name, members.text("name"));
   if (token.name.empty() || token.name.size() > name_bytes_max)

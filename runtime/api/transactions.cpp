@@ -14,15 +14,15 @@ using http::Response;
 Result<Write> write_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  const Place place{wrong_at};
-  TRY_ASSIGN(Members members, Members::of(body, place));
+  const BodyLocation location{wrong_at};
+  TRY_ASSIGN(Members members, Members::of(body, location));
   Write write;
-  TRY(add_conditions(write, members.take("conditions"), place.at("conditions"), call.principal));
+  TRY(add_conditions(write, members.take("conditions"), location.at("conditions"), call.principal));
   TRY_ASSIGN(const json::Array* operations,
              members.array("operations", limits::transaction_actions_max));
   TRY(members.finish());
   for (std::size_t i = 0; i < operations->size(); ++i) {
-    TRY_ASSIGN(Members operation, Members::of((*operations)[i], place.at("operations").at(i)));
+    TRY_ASSIGN(Members operation, Members::of((*operations)[i], location.at("operations").at(i)));
     TRY(add_operation(write, operation, call.principal));
     TRY(operation.finish());
   }

@@ -184,7 +184,7 @@ Result<upgrade::Wish> wish_of(const Call& call, std::string& wrong_at) {
   TRY(need_flows(call.principal, {upgrade::rows}));
   upgrade::Wish wanted;
   TRY_ASSIGN(const Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(wanted.to, members.text("to"));
   TRY_ASSIGN(const auto watch, members.optional_number("watch_ms", 0, watch_most_ms));
   wanted.watch = Millis{watch.value_or(watch_default_ms)};

@@ -122,11 +122,12 @@ Result<Isolation> isolation_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY_ASSIGN(isolation.is_dry_run, switch_parameter(call.request, "dry_run"));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
-  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(const auto seconds,
              members.optional_number("seconds", 1, limits::zone_isolation_seconds_max));
   if (!seconds)
-    return members.place().wrong("requires the field \"seconds\" (the duration of the isolation)");
+    return members.location().wrong(
+        "requires the field \"seconds\" (the duration of the isolation)");
   TRY(members.finish());
   isolation.seconds = static_cast<std::uint32_t>(*seconds);
   isolation.start_by = call.context->clock.monotonic() + zone_isolation_starts_within;

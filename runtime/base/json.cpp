@@ -509,26 +509,26 @@ void merge(Value& target, const Value& patch) {
   if (!target.is(Type::object)) target = Value::object();
   Object& members = target.members();
   // Maps field names to indexes in `members`. It is filled only for large patches.
-  std::unordered_map<std::string_view, std::size_t> places;
+  std::unordered_map<std::string_view, std::size_t> indexes;
   const bool is_large = patch.members().size() > few_members;
   const std::size_t before = members.size();
   if (is_large)
-    for (std::size_t i = 0; i < before; ++i) places.emplace(members[i].first, i);
-  const auto place_of = [&](std::string_view name) {
+    for (std::size_t i = 0; i < before; ++i) indexes.emplace(members[i].first, i);
+  const auto index_of = [&](std::string_view name) {
     if (!is_large) {
       const auto at = std::find_if(members.begin(), members.end(),
                                    [&](const Member& member) { return member.first == name; });
       return static_cast<std::size_t>(at - members.begin());
     }
-    const auto at = places.find(name);
-    return at == places.end() ? members.size() : at->second;
+    const auto at = indexes.find(name);
+    return at == indexes.end() ? members.size() : at->second;
   };
   std::vector<std::size_t> erased;
   // Added fields are collected separately. Appending to `members` could move the names that
-  // `places` points to.
+  // `indexes` points to.
   Object added;
   for (const auto& [name, change] : patch.members()) {
-    const std::size_t at = place_of(name);
+    const std::size_t at = index_of(name);
     if (change.is(Type::null) && !MUTANT(patch_keeps_null)) {
       if (at < before) erased.push_back(at);
     } else if (at < before) {

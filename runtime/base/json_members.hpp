@@ -41,10 +41,10 @@ inline const Array& items_at(const Value& object, std::string_view name) {
 }
 
 // Fails with `invalid_argument` if `value` is not an object, or has a field that is not in `known`.
-// The message begins with `place`.
-inline Result<void> check_members(const Value& value, std::string_view place,
+// The message begins with `path`.
+inline Result<void> check_members(const Value& value, std::string_view path,
                                   std::initializer_list<std::string_view> known) {
-  const std::string where = std::string{place} + ": ";
+  const std::string where = std::string{path} + ": ";
   if (!value.is(Type::object)) return fail(Errc::invalid_argument, where + "is a JSON object");
   for (const auto& [name, member] : value.members()) {
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;

@@ -139,19 +139,19 @@ bool Session::may_route(const http::Call& call, const Terms& terms) const {
 std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& terms,
                                           bool& perhaps_done) {
   const MonotonicTime now = clock_.monotonic();
-  const auto place = route_.pick(first_, now);
-  if (!place) return std::nullopt;
-  const config::Endpoint& endpoint = options_.endpoints[*place];
+  const auto index = route_.pick(first_, now);
+  if (!index) return std::nullopt;
+  const config::Endpoint& endpoint = options_.endpoints[*index];
   auto reply = client_.call(endpoint, complete(endpoint, call, terms.deadline),
                             now + options_.leader_attempt);
   if (awaits_balancer(reply, terms)) return std::nullopt;
   const auto good = reply ? judge(endpoint, *reply) : Result<void>{Failure{reply.error()}};
   if (reply && (good || is_definite(good.error()))) {
-    learn_leader(*place, *reply);
-    stay_at(*place);  // No other node is known to have applied this write.
-    return Answer{*std::move(reply), *place};
+    learn_leader(*index, *reply);
+    stay_at(*index);  // No other node is known to have applied this write.
+    return Answer{*std::move(reply), *index};
   }
-  route_.failed(*place, clock_.monotonic());
+  route_.failed(*index, clock_.monotonic());
   perhaps_done |= !http::retry_soon(good.error().code) && good.error().code != Errc::unauthorized;
   return std::nullopt;
 }
@@ -210,8 +210,8 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
     const Millis wait = endpoints.size() > 1
                             ? std::min({left, std::max(left / 2, attempt_min), terms.attempt_max})
                             : left;
-    const std::size_t place = (first + attempts) % endpoints.size();
-    auto reply = attempt(endpoints[place], call, wait);
+    const std::size_t index = (first + attempts) % endpoints.size();
+    auto reply = attempt(endpoints[index], call, wait);
     if (!reply && reply.error().code == Errc::unauthorized) {
       // Another endpoint may have a trusted certificate. If none has, retrying will not help.
       if (++distrusted == endpoints.size()) return Failure{reply.error()};
@@ -223,11 +223,11 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
       continue;
     }
     const auto good =
-        reply ? judge(endpoints[place], *reply) : Result<void>{Failure{reply.error()}};
+        reply ? judge(endpoints[index], *reply) : Result<void>{Failure{reply.error()}};
     if (reply && (good || is_definite(good.error()))) {
-      stay_at(place);
-      if (is_routed) learn_leader(place, *reply);
-      return Answer{*std::move(reply), place};
+      stay_at(index);
+      if (is_routed) learn_leader(index, *reply);
+      return Answer{*std::move(reply), index};
     }
     last = good.error();
     // The request was not sent, or was rejected before it had any effect, so it is safe to retry on

@@ -411,7 +411,7 @@ record::Command retry_together(const record::StateReader& view, std::string_view
     // A dead letter without a method only reports a problem, such as a gap in the change feed. It
     // cannot be run, so it stays until it is discarded.
     if (!letter.method.empty()) {
-      letter.former_queue = std::exchange(letter.queue, former_place(letter));
+      letter.former_queue = std::exchange(letter.queue, former_sort_key(letter));
       letter.error.reset();
       letter.has_failed = false;
     }

@@ -25,8 +25,8 @@ std::string line_of_message(Line line, const Row& row) {
 
 // Returns the row's sort key within its line. An actor's line is sorted by time of failure. A
 // retried message keeps the position of its dead letter, and any other message sorts last.
-std::string place_in_line(Line line, const Row& row, const std::string& place) {
-  if (line == Line::sender) return place + row.name;
+std::string sort_key_in_line(Line line, const Row& row, const std::string& sort_key) {
+  if (line == Line::sender) return sort_key + row.name;
   if (row.is(Lane::dead)) return row.queue;
   return row.former_queue.empty() ? "~" : row.former_queue;
 }
@@ -81,19 +81,20 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
                                                                                 : shortest;
 }
 
-std::string place_among_changes(const record::TimeState& times, std::string_view name,
-                                std::string_view queue, const record::Record& stored) {
+std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
+                                   std::string_view queue, const record::Record& stored) {
   constexpr std::uint64_t after_changes = 0xf000'0000'0000;
   // These last digits order the messages within one commit.
   constexpr std::size_t count_digits = 11;
-  std::string place =
+  std::string sort_key =
       message_queue(address_of(name).key, {times.time_of(stored), stored.revision, after_changes});
   // A retried message has already received its position from its dead letter.
-  if (!is_sent(name) || stored.revision != stored.created_revision || queue.size() != place.size())
+  if (!is_sent(name) || stored.revision != stored.created_revision ||
+      queue.size() != sort_key.size())
     return std::string{queue};
-  place.replace(place.size() - count_digits, count_digits,
-                queue.substr(queue.size() - count_digits));
-  return std::max(place, std::string{queue});
+  sort_key.replace(sort_key.size() - count_digits, count_digits,
+                   queue.substr(queue.size() - count_digits));
+  return std::max(sort_key, std::string{queue});
 }
 
 record::Revision revision_of_change(std::string_view queue) {
@@ -104,7 +105,7 @@ record::Revision revision_of_change(std::string_view queue) {
 }
 
 // Release 0.7.0 did not store the position, so its letters are ordered by their time of failure.
-std::string former_place(const Row& letter) {
+std::string former_sort_key(const Row& letter) {
   if (!letter.former_queue.empty()) return letter.former_queue;
   return message_queue(address_of(letter.name).key,
                        {millis_of(letter.queue), 0, crc32c(letter.name)});
@@ -112,35 +113,35 @@ std::string former_place(const Row& letter) {
 
 void LetterLines::update(const record::StateReader& view, std::string_view kind,
                          const Test& is_pending) {
-  auto missing = std::exchange(places_, {});
+  auto missing = std::exchange(sort_keys_, {});
   scan(view, kind, queue_prefix(Lane::dead), [&](std::string_view, std::string_view name) {
     if (auto known = missing.extract(std::string{name}))
-      places_.insert(std::move(known));
+      sort_keys_.insert(std::move(known));
     else if (const auto letter = find(view, kind, std::string{name}))
       add(*letter);
     return true;
   });
-  for (const auto& [name, places] : missing)
+  for (const auto& [name, sort_keys] : missing)
     if (is_pending && is_pending(name))
-      places_[name] = places;
+      sort_keys_[name] = sort_keys;
     else
-      for (const std::string& place : places) names_.erase(place);
+      for (const std::string& sort_key : sort_keys) names_.erase(sort_key);
 }
 
 void LetterLines::add(const Row& letter) {
-  std::vector<std::string>& places = places_[letter.name];
-  for (const std::string& place : std::exchange(places, {})) names_.erase(place);
+  std::vector<std::string>& sort_keys = sort_keys_[letter.name];
+  for (const std::string& sort_key : std::exchange(sort_keys, {})) names_.erase(sort_key);
   for (const Line line : {Line::actor, Line::sender})
     if (const std::string start = line_of_message(line, letter); !start.empty())
-      names_[places.emplace_back(start + place_in_line(line, letter, former_place(letter)))] =
-          letter.name;
+      names_[sort_keys.emplace_back(
+          start + sort_key_in_line(line, letter, former_sort_key(letter)))] = letter.name;
 }
 
-void LetterLines::each_before(Line line, const Row& message, const std::string& place,
+void LetterLines::each_before(Line line, const Row& message, const std::string& sort_key,
                               const Test& visit) const {
   const std::string start = names_.empty() ? "" : line_of_message(line, message);
   if (start.empty()) return;
-  auto at = names_.lower_bound(start + place_in_line(line, message, place));
+  auto at = names_.lower_bound(start + sort_key_in_line(line, message, sort_key));
   while (at != names_.begin() && (--at)->first.starts_with(start))
     if (!visit(at->second)) return;
 }
@@ -155,7 +156,7 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
   });
   for (const Line line : {Line::actor, Line::sender}) {
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
-      return place_in_line(line, one, former_place(one));
+      return sort_key_in_line(line, one, former_sort_key(one));
     });
     std::map<std::string, Retry> verdicts;  // Keyed by line.
     for (const Row& letter : letters) {
@@ -182,7 +183,7 @@ record::Command pass_on_mark(const record::StateReader& view, std::string_view k
   std::map<std::string, json::Value> patches;
   for (const Row& letter : letters)
     for (const Line line : {Line::actor, Line::sender})
-      lines.each_before(line, letter, former_place(letter), [&](const std::string& name) {
+      lines.each_before(line, letter, former_sort_key(letter), [&](const std::string& name) {
         if (!letter.is_overtaken) return false;
         if (std::ranges::count(letters, name, &Row::name) != 0) return true;
         json::Value& patch =

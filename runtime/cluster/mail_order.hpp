@@ -29,15 +29,15 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
 // Returns the position of a sent message relative to followed changes, which is the end of the
 // commit that stored the message. A followed change is queued at its own commit. A sender cannot
 // know its commit in advance, so the stored `queue` of its message refers to an earlier commit.
-std::string place_among_changes(const record::TimeState& times, std::string_view name,
-                                std::string_view queue, const record::Record& stored);
+std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
+                                   std::string_view queue, const record::Record& stored);
 
 // Returns the revision of the commit that made a followed change.
 // REQUIRES: `queue` belongs to a followed change.
 record::Revision revision_of_change(std::string_view queue);
 
 // Returns the Row::queue to which a retry returns a dead letter.
-std::string former_place(const Row& letter);
+std::string former_sort_key(const Row& letter);
 
 enum class Line : std::uint8_t { actor, sender };
 
@@ -56,17 +56,17 @@ class LetterLines {
   // except those for which `is_pending` returns true.
   void update(const record::StateReader& view, std::string_view kind, const Test& is_pending = {});
   void add(const Row& letter);
-  bool empty() const { return places_.empty(); }
+  bool empty() const { return sort_keys_.empty(); }
   // Visits the names of the letters that precede `message` in its line, latest first, until `visit`
-  // returns false. `place` is the position of `message` among the waiting mail.
-  void each_before(Line line, const Row& message, const std::string& place,
+  // returns false. `sort_key` is the position of `message` among the waiting mail.
+  void each_before(Line line, const Row& message, const std::string& sort_key,
                    const Test& visit) const;
 
  private:
   // The names of the letters, keyed by line and position.
   std::map<std::string, std::string> names_;
   // For each letter's name, its keys in `names_`.
-  std::map<std::string, std::vector<std::string>> places_;
+  std::map<std::string, std::vector<std::string>> sort_keys_;
 };
 
 enum class Retry : std::uint8_t {

@@ -43,9 +43,9 @@ class TrialFolder {
 
   const std::string& path() const { return path_; }
   Result<void> put(const std::string& name, const std::string& content) const {
-    const sys::Path place = sys::Path{path_} / "in";
-    TRY(sys::make_directory(place));
-    return sys::write_file_durably(place / name, content);
+    const sys::Path directory = sys::Path{path_} / "in";
+    TRY(sys::make_directory(directory));
+    return sys::write_file_durably(directory / name, content);
   }
 
  private:

@@ -27,7 +27,7 @@ Result<ActionResult> remove_document(Draft& draft, const Action& action);
 Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t position);
 // Stages the entry's changes to its two balances. `position` is the index of the action in its
 // command. Errors: conflict, invalid_argument.
-Result<void> move_quantity(Draft& draft, Place& place, const LedgerEntry& entry,
+Result<void> move_quantity(Draft& draft, OpenCollection& collection, const LedgerEntry& entry,
                            std::size_t position);
 // Returns whether the balance was lowered below its ledger's `never_below` bound.
 bool breaks_bound(const Draft::StagedBalance& balance);
@@ -42,19 +42,25 @@ std::optional<GuardBroken> check_guards(const Draft& draft);
 Result<ActionResult> declare(Draft& draft, const Action& action);
 Result<ActionResult> undeclare(Draft& draft, const Action& action);
 // Stages the collection's row, but not the record of the declaration. Errors: conflict.
-Result<void> stage_declaration(Draft& draft, Place& place, Declaration declaration);
+Result<void> stage_declaration(Draft& draft, OpenCollection& collection, Declaration declaration);
 
 // Returns the action's collection, which must be declared and have this kind. Errors: not_found,
 // conflict, forbidden.
-Result<Place*> place_of(Draft& draft, const Action& action, Kind kind);
+Result<OpenCollection*> collection_for(Draft& draft, const Action& action, Kind kind);
 // These functions check a record write against the collection's value size limit, record count
 // limit and schema. Errors: too_large, conflict and invalid_argument, respectively.
 Result<void> check_size(const Declaration& declaration, std::size_t bytes);
-Result<void> check_room(Draft& draft, const Place& place, const std::optional<Record>& before);
+Result<void> check_room(Draft& draft, const OpenCollection& collection,
+                        const std::optional<Record>& before);
 Result<void> check_schema(const Declaration& declaration, const json::Value& value,
                           std::string_view under);
 
 // Formats dimensions for messages, as in "item=A, location=R1".
 std::string text_of(const Dimensions& dimensions);
 
+}  // namespace mainstay::record
+
+// Released names that remain for compatibility.
+namespace mainstay::record {
+inline constexpr auto& place_of = collection_for;
 }  // namespace mainstay::record

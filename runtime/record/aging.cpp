@@ -123,10 +123,10 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
   context.state.erase_record(collection, key);
   context.subtract_hash(hash_of(collection, key, *record));
   context.counters.tombstones -= 1;
-  Place& place = context.collections.find(collection);
-  if (!place.has_row || revision <= place.in_force.created) return;
-  place.row.tombstones -= 1;
-  place.changed = true;
+  OpenCollection& open = context.collections.find(collection);
+  if (!open.has_row || revision <= open.in_force.created) return;
+  open.row.tombstones -= 1;
+  open.changed = true;
 }
 
 // Expires one change of a commit by removing the version that it replaced and, for a deletion, its
@@ -134,8 +134,9 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
 // the retention window, or if the budget runs out. The queue orders the version before the
 // tombstone, because a tombstone must outlive the versions that it hides.
 void age_change(ApplyContext& context, Budget& budget, const Commit& commit, const Change& change) {
-  const Place& place = context.collections.find(change.collection);
-  std::uint64_t history_ms = place.declaration() == nullptr ? 0 : place.declaration()->history_ms;
+  const OpenCollection& collection = context.collections.find(change.collection);
+  std::uint64_t history_ms =
+      collection.declaration() == nullptr ? 0 : collection.declaration()->history_ms;
   if (context.options.version >= fence_marks_version &&
       is_fence_mark(change.collection, change.key))
     history_ms = context.long_window_ms();

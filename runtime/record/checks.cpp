@@ -82,10 +82,10 @@ std::optional<Outcome> check_record(Draft& draft, const RecordCheck& check) {
 }
 
 std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
-  const Place& place = draft.context().collections.find(check.collection);
-  if (place.declaration() == nullptr || !place.declaration()->ledger)
+  const OpenCollection& collection = draft.context().collections.find(check.collection);
+  if (collection.declaration() == nullptr || !collection.declaration()->ledger)
     return not_held(Errc::not_found, "there is no ledger '" + check.collection + "'");
-  const LedgerDeclaration& ledger = *place.declaration()->ledger;
+  const LedgerDeclaration& ledger = *collection.declaration()->ledger;
   // The dimensions are sorted here and not on the node that received the request, because that node
   // may have seen a different declaration.
   const Dimensions dimensions =
@@ -103,9 +103,9 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
 // A range that can no longer be read counts as changed. The client gets the actual error when it
 // reads the range again.
 std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check) {
-  const Place& place = draft.context().collections.find(check.range.collection);
-  if (place.declaration() != nullptr) {
-    const auto rows = read_range(draft.context().state, *place.declaration(), check.range);
+  const OpenCollection& collection = draft.context().collections.find(check.range.collection);
+  if (collection.declaration() != nullptr) {
+    const auto rows = read_range(draft.context().state, *collection.declaration(), check.range);
     if (rows) draft.charge(rows->cost);
     if (rows && rows->digest == check.digest) return std::nullopt;
   }

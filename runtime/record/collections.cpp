@@ -67,34 +67,34 @@ void Declarations::removed(std::string_view collection) {
   if (const auto at = index_work_.find(collection); at != index_work_.end()) index_work_.erase(at);
 }
 
-Place& Collections::find(std::string_view name) {
-  const auto at = places_.find(name);
-  if (at != places_.end()) return at->second;
-  const auto made = places_.emplace(std::string{name}, Place{}).first;
-  Place& place = made->second;
-  place.name = made->first;
+OpenCollection& Collections::find(std::string_view name) {
+  const auto at = open_.find(name);
+  if (at != open_.end()) return at->second;
+  const auto made = open_.emplace(std::string{name}, OpenCollection{}).first;
+  OpenCollection& collection = made->second;
+  collection.name = made->first;
   // Release 0.5 does not have this collection, and all replicas must produce the same outcome.
-  if (name == system_collection::time && version_ < majority_time_version) return place;
-  if (is_region_collection(name) && version_ < regions_version) return place;
+  if (name == system_collection::time && version_ < majority_time_version) return collection;
+  if (is_region_collection(name) && version_ < regions_version) return collection;
   if (const Declaration* system = system_declaration(name); system != nullptr) {
     // Not owned: system declarations live as long as the program.
-    place.in_force.declaration =
+    collection.in_force.declaration =
         std::shared_ptr<const Declaration>{std::shared_ptr<const Declaration>{}, system};
-    return place;
+    return collection;
   }
   auto row = state_.find_collection(name);
-  if (!row) return place;
-  place.row = *std::move(row);
-  place.has_row = true;
-  place.in_force = declarations_.in_force(state_, name, place.row);
-  return place;
+  if (!row) return collection;
+  collection.row = *std::move(row);
+  collection.has_row = true;
+  collection.in_force = declarations_.in_force(state_, name, collection.row);
+  return collection;
 }
 
 void Collections::finish() {
-  for (const auto& [name, place] : places_) {
-    if (!place.changed) continue;
-    if (place.has_row)
-      state_.put_collection(name, place.row);
+  for (const auto& [name, collection] : open_) {
+    if (!collection.changed) continue;
+    if (collection.has_row)
+      state_.put_collection(name, collection.row);
     else
       state_.erase_collection(name);
   }

@@ -12,7 +12,7 @@ namespace mainstay::record {
 
 // The state of one collection while a log entry is applied. A system collection has a declaration
 // but no row.
-struct Place {
+struct OpenCollection {
   std::string_view name;
   Collection row;
   bool has_row = false;
@@ -28,7 +28,7 @@ class Collections {
       : state_{state}, declarations_{declarations}, version_{version} {}
 
   // Returns the collection's state. The reference stays valid until the log entry has been applied.
-  Place& find(std::string_view name);
+  OpenCollection& find(std::string_view name);
   // Writes the rows that changed.
   void finish();
 
@@ -36,7 +36,12 @@ class Collections {
   StateWriter& state_;
   Declarations& declarations_;
   ClusterVersion version_;
-  std::map<std::string, Place, std::less<>> places_;
+  std::map<std::string, OpenCollection, std::less<>> open_;
 };
 
+}  // namespace mainstay::record
+
+// Released names that remain for compatibility.
+namespace mainstay::record {
+using Place = OpenCollection;
 }  // namespace mainstay::record

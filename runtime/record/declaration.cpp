@@ -21,12 +21,12 @@ constexpr std::uint64_t window_hours = limits::retention_window_ms / hour_ms;
 constexpr std::uint64_t history_hours_max = 20ULL * 366 * 24;
 constexpr std::size_t description_bytes_max = 1024;
 
-Failure wrong(std::string_view place, std::string_view what) {
-  return fail(Errc::invalid_argument, std::string{place} + ": " + std::string{what});
+Failure wrong(std::string_view path, std::string_view what) {
+  return fail(Errc::invalid_argument, std::string{path} + ": " + std::string{what});
 }
 
 // Parses an integer from `low` to `high`, inclusive.
-Result<std::uint64_t> count_of(const Value& value, std::string_view place, std::uint64_t low,
+Result<std::uint64_t> count_of(const Value& value, std::string_view path, std::uint64_t low,
                                std::uint64_t high) {
   std::uint64_t count = 0;
   bool good = value.is(Type::number);
@@ -36,13 +36,13 @@ Result<std::uint64_t> count_of(const Value& value, std::string_view place, std::
     good = error == std::errc{} && rest == end && count >= low && count <= high;
   }
   if (!good)
-    return wrong(place,
+    return wrong(path,
                  "is a whole number from " + std::to_string(low) + " to " + std::to_string(high));
   return count;
 }
 
-Result<std::string> string_of(const Value& value, std::string_view place) {
-  if (!value.is(Type::string)) return wrong(place, "is a string");
+Result<std::string> string_of(const Value& value, std::string_view path) {
+  if (!value.is(Type::string)) return wrong(path, "is a string");
   return value.text();
 }
 
@@ -68,22 +68,22 @@ Result<ConflictRule> conflict_of(const Value& value) {
   return wrong("conflict", "is \"last_writer_wins\", \"home_region\" or \"keep_both\"");
 }
 
-Result<IndexDeclaration> index_of(const Value& value, const std::string& place) {
-  TRY(check_members(value, place, {"name", "pointer"}));
+Result<IndexDeclaration> index_of(const Value& value, const std::string& path) {
+  TRY(check_members(value, path, {"name", "pointer"}));
   const Value* name = value.find("name");
   const Value* pointer = value.find("pointer");
-  if (name == nullptr || pointer == nullptr) return wrong(place, "has a name and a pointer");
+  if (name == nullptr || pointer == nullptr) return wrong(path, "has a name and a pointer");
   IndexDeclaration index;
-  TRY_ASSIGN(index.name, string_of(*name, place + ".name"));
-  TRY_ASSIGN(index.pointer, string_of(*pointer, place + ".pointer"));
+  TRY_ASSIGN(index.name, string_of(*name, path + ".name"));
+  TRY_ASSIGN(index.pointer, string_of(*pointer, path + ".pointer"));
   if (!is_name(index.name, limits::index_name_bytes_max))
-    return wrong(place + ".name", "has 1 to " + std::to_string(limits::index_name_bytes_max) +
-                                      " characters of a-z, 0-9, '_' and '-'");
+    return wrong(path + ".name", "has 1 to " + std::to_string(limits::index_name_bytes_max) +
+                                     " characters of a-z, 0-9, '_' and '-'");
   if (index.pointer.size() > limits::pointer_bytes_max)
-    return wrong(place + ".pointer",
+    return wrong(path + ".pointer",
                  "has at most " + std::to_string(limits::pointer_bytes_max) + " bytes");
   if (const auto good = json::check_pointer(index.pointer); !good)
-    return wrong(place + ".pointer", good.error().message);
+    return wrong(path + ".pointer", good.error().message);
   return index;
 }
 
@@ -92,12 +92,12 @@ Result<std::vector<IndexDeclaration>> indexes_of(const Value& value) {
     return wrong("indexes", "is an array of at most " + std::to_string(limits::indexes_max));
   std::vector<IndexDeclaration> indexes;
   for (const Value& item : value.items()) {
-    const std::string place = "indexes[" + std::to_string(indexes.size()) + "]";
-    TRY_ASSIGN(IndexDeclaration index, index_of(item, place));
+    const std::string path = "indexes[" + std::to_string(indexes.size()) + "]";
+    TRY_ASSIGN(IndexDeclaration index, index_of(item, path));
     const bool again =
         std::any_of(indexes.begin(), indexes.end(),
                     [&](const IndexDeclaration& earlier) { return earlier.name == index.name; });
-    if (again) return wrong(place + ".name", "'" + index.name + "' stands twice");
+    if (again) return wrong(path + ".name", "'" + index.name + "' stands twice");
     indexes.push_back(std::move(index));
   }
   return indexes;

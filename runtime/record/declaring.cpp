@@ -10,13 +10,13 @@
 
 namespace mainstay::record {
 
-Result<void> stage_declaration(Draft& draft, Place& place, Declaration declaration) {
+Result<void> stage_declaration(Draft& draft, OpenCollection& collection, Declaration declaration) {
   Draft::StagedCollection change;
-  change.place = &place;
-  change.row = place.row;
-  change.is_new = !place.has_row;
+  change.collection = &collection;
+  change.row = collection.row;
+  change.is_new = !collection.has_row;
   if (change.is_new) change.row.id = draft.context().counters.next_collection;
-  TRY(redeclare_indexes(change.row, place.declaration(), declaration));
+  TRY(redeclare_indexes(change.row, collection.declaration(), declaration));
   change.declaration = std::make_shared<const Declaration>(std::move(declaration));
   draft.stage_collection(std::move(change));
   return {};
@@ -36,40 +36,42 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
                  : changed_declaration(draft.found(action.collection, name), action.value.view()));
   Bytes text{to_json(declaration)};
   const auto& before = draft.found(action.collection, name);
-  Place& place = context.collections.find(name);
-  if (place.has_row && is_live(before) && before->value == text)
+  OpenCollection& collection = context.collections.find(name);
+  if (collection.has_row && is_live(before) && before->value == text)
     return ActionResult{before->version, false, false};
-  TRY(check_may_declare(context, place, &declaration));
-  if (place.has_row && place.row.live > 0) TRY(check_change(*place.declaration(), declaration));
-  if (!place.has_row && context.declarations.count() >= limits::collections_max)
+  TRY(check_may_declare(context, collection, &declaration));
+  if (collection.has_row && collection.row.live > 0)
+    TRY(check_change(*collection.declaration(), declaration));
+  if (!collection.has_row && context.declarations.count() >= limits::collections_max)
     return fail(Errc::conflict, "there are " + std::to_string(limits::collections_max) +
                                     " collections, and no more are allowed");
-  TRY(stage_declaration(draft, place, std::move(declaration)));
-  Place& own = context.collections.find(system_collection::collections);
+  TRY(stage_declaration(draft, collection, std::move(declaration)));
+  OpenCollection& own = context.collections.find(system_collection::collections);
   return draft.stage(own, action, before, std::move(text), std::nullopt);
 }
 
 Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   ApplyContext& context = draft.context();
-  Place& place = context.collections.find(action.key);
+  OpenCollection& collection = context.collections.find(action.key);
   const auto& before = draft.found(action.collection, action.key);
-  if (!place.has_row || !is_live(before))
+  if (!collection.has_row || !is_live(before))
     return fail(Errc::not_found, "there is no collection '" + action.key + "'");
-  TRY(check_may_declare(context, place, nullptr));
+  TRY(check_may_declare(context, collection, nullptr));
   // The text of a rejection is part of the state hash, so earlier cluster versions must keep the
   // general message below.
-  if (place.row.live > 0 && place.declaration()->ledger &&
+  if (collection.row.live > 0 && collection.declaration()->ledger &&
       context.options.version >= declaration_change_version)
     return fail(Errc::conflict,
                 "the ledger '" + action.key +
                     "' cannot be deleted, because it has entries and entries are permanent");
-  if (place.row.live > 0 && !MUTANT(undeclared_with_records))
-    return fail(Errc::conflict, "'" + action.key + "' holds " + std::to_string(place.row.live) +
+  if (collection.row.live > 0 && !MUTANT(undeclared_with_records))
+    return fail(Errc::conflict, "'" + action.key + "' holds " +
+                                    std::to_string(collection.row.live) +
                                     " records; delete them first");
   Draft::StagedCollection change;
-  change.place = &place;
+  change.collection = &collection;
   draft.stage_collection(std::move(change));
-  Place& own = context.collections.find(system_collection::collections);
+  OpenCollection& own = context.collections.find(system_collection::collections);
   draft.stage_removal(own, action, *before);
   return ActionResult{version_after(context, action.collection, before), false, true};
 }

@@ -10,8 +10,8 @@ namespace mainstay::record {
 
 namespace {
 
-bool needs_value(const Place& place) {
-  return place.declaration()->schema != nullptr || !place.row.indexes.empty();
+bool needs_value(const OpenCollection& collection) {
+  return collection.declaration()->schema != nullptr || !collection.row.indexes.empty();
 }
 
 Failure no_record(const Action& action) {
@@ -20,28 +20,28 @@ Failure no_record(const Action& action) {
 }
 
 // Checks a put or patched value against the collection's limits and schema, and stages it.
-Result<ActionResult> write(Draft& draft, Place& place, const Action& action,
+Result<ActionResult> write(Draft& draft, OpenCollection& collection, const Action& action,
                            const std::optional<Record>& before, Bytes value,
                            std::optional<json::Value> parsed) {
-  const Declaration& declaration = *place.declaration();
+  const Declaration& declaration = *collection.declaration();
   TRY(check_size(declaration, value.size()));
-  TRY(check_room(draft, place, before));
+  TRY(check_room(draft, collection, before));
   if (parsed) TRY(check_schema(declaration, *parsed, ""));
-  return draft.stage(place, action, before, std::move(value), std::move(parsed));
+  return draft.stage(collection, action, before, std::move(value), std::move(parsed));
 }
 
 }  // namespace
 
-Result<Place*> place_of(Draft& draft, const Action& action, Kind kind) {
+Result<OpenCollection*> collection_for(Draft& draft, const Action& action, Kind kind) {
   const std::string& name = action.collection;
   if (name == system_collection::collections)
     return fail(Errc::forbidden, "declarations are written by declaring");
-  Place& place = draft.context().collections.find(name);
-  if (place.declaration() == nullptr)
+  OpenCollection& collection = draft.context().collections.find(name);
+  if (collection.declaration() == nullptr)
     return fail(Errc::not_found, "there is no collection '" + name +
                                      "'; declare it with PUT /v1/collections/" + name);
   if (name.starts_with('_')) TRY(check_not_region_row(action));
-  if (place.declaration()->kind == kind) return &place;
+  if (collection.declaration()->kind == kind) return &collection;
   if (kind == Kind::document)
     return fail(Errc::conflict, "'" + name +
                                     "' is a ledger, whose entries are never changed; post a "
@@ -57,10 +57,11 @@ Result<void> check_size(const Declaration& declaration, std::size_t bytes) {
                                    " bytes; this collection allows " + std::to_string(most));
 }
 
-Result<void> check_room(Draft& draft, const Place& place, const std::optional<Record>& before) {
-  const std::uint64_t most = place.declaration()->records_max;
-  if (most == 0 || is_live(before) || !place.has_row) return {};
-  const auto live = static_cast<std::int64_t>(place.row.live) + draft.staged_live(place);
+Result<void> check_room(Draft& draft, const OpenCollection& collection,
+                        const std::optional<Record>& before) {
+  const std::uint64_t most = collection.declaration()->records_max;
+  if (most == 0 || is_live(before) || !collection.has_row) return {};
+  const auto live = static_cast<std::int64_t>(collection.row.live) + draft.staged_live(collection);
   if (live < static_cast<std::int64_t>(most)) return {};
   return fail(Errc::conflict,
               "the collection is full: it may hold " + std::to_string(most) + " records");
@@ -76,17 +77,17 @@ Result<void> check_schema(const Declaration& declaration, const json::Value& val
 }
 
 Result<ActionResult> put_document(Draft& draft, const Action& action) {
-  TRY_ASSIGN(Place* const place, place_of(draft, action, Kind::document));
+  TRY_ASSIGN(OpenCollection* const collection, collection_for(draft, action, Kind::document));
   const auto& before = draft.found(action.collection, action.key);
   std::optional<json::Value> parsed;
-  if (needs_value(*place)) {
+  if (needs_value(*collection)) {
     TRY_ASSIGN(parsed, json::parse(action.value.view()));
   }
-  return write(draft, *place, action, before, action.value, std::move(parsed));
+  return write(draft, *collection, action, before, action.value, std::move(parsed));
 }
 
 Result<ActionResult> patch_document(Draft& draft, const Action& action) {
-  TRY_ASSIGN(Place* const place, place_of(draft, action, Kind::document));
+  TRY_ASSIGN(OpenCollection* const collection, collection_for(draft, action, Kind::document));
   const auto& before = draft.found(action.collection, action.key);
   if (!is_live(before)) return no_record(action);
   TRY_ASSIGN(const json::Value patch, json::parse(action.value.view()));
@@ -97,15 +98,15 @@ Result<ActionResult> patch_document(Draft& draft, const Action& action) {
   Bytes text{json::to_text(value)};
   draft.charge(text.size());
   if (MUTANT(patch_escapes_schema))
-    return write(draft, *place, action, before, std::move(text), std::nullopt);
-  return write(draft, *place, action, before, std::move(text), std::move(value));
+    return write(draft, *collection, action, before, std::move(text), std::nullopt);
+  return write(draft, *collection, action, before, std::move(text), std::move(value));
 }
 
 Result<ActionResult> remove_document(Draft& draft, const Action& action) {
-  TRY_ASSIGN(Place* const place, place_of(draft, action, Kind::document));
+  TRY_ASSIGN(OpenCollection* const collection, collection_for(draft, action, Kind::document));
   const auto& before = draft.found(action.collection, action.key);
   if (!is_live(before)) return no_record(action);
-  draft.stage_removal(*place, action, *before);
+  draft.stage_removal(*collection, action, *before);
   return ActionResult{version_after(draft.context(), action.collection, before), false, true};
 }
 

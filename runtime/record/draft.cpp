@@ -57,31 +57,32 @@ const json::Value* Draft::found_value(std::string_view collection, std::string_v
   return found.value ? &*found.value : nullptr;
 }
 
-Draft::StagedRecord& Draft::staged(Place& place, const Action& action,
+Draft::StagedRecord& Draft::staged(OpenCollection& collection, const Action& action,
                                    const std::optional<Record>& before) {
   StagedRecord& staged = records_.emplace_back();
-  staged.place = &place;
+  staged.collection = &collection;
   staged.action = &action;
   staged.before = before;
   staged.after.version = version_after(context_, action.collection, before);
   return staged;
 }
 
-ActionResult Draft::stage(Place& place, const Action& action, const std::optional<Record>& before,
-                          Bytes value, std::optional<json::Value> parsed) {
-  StagedRecord& next = staged(place, action, before);
+ActionResult Draft::stage(OpenCollection& collection, const Action& action,
+                          const std::optional<Record>& before, Bytes value,
+                          std::optional<json::Value> parsed) {
+  StagedRecord& next = staged(collection, action, before);
   next.after.value = std::move(value);
   next.parsed = std::move(parsed);
   return {next.after.version, !is_live(before), true};
 }
 
-void Draft::stage_removal(Place& place, const Action& action, const Record& before) {
-  staged(place, action, before).after.tombstone = true;
+void Draft::stage_removal(OpenCollection& collection, const Action& action, const Record& before) {
+  staged(collection, action, before).after.tombstone = true;
 }
 
-Version Draft::stage_merged(Place& place, const Action& action, const std::optional<Record>& before,
-                            Original original) {
-  StagedRecord& next = staged(place, action, before);
+Version Draft::stage_merged(OpenCollection& collection, const Action& action,
+                            const std::optional<Record>& before, Original original) {
+  StagedRecord& next = staged(collection, action, before);
   next.is_merged = true;
   next.after.value = action.value;
   next.after.tombstone = action.value.empty();
@@ -96,53 +97,57 @@ std::size_t Draft::staged_bytes() const {
   return bytes;
 }
 
-std::int64_t Draft::staged_live(const Place& place) const {
+std::int64_t Draft::staged_live(const OpenCollection& collection) const {
   std::int64_t more = 0;
   for (const StagedRecord& each : records_) {
-    if (each.place != &place) continue;
+    if (each.collection != &collection) continue;
     more += (each.after.tombstone ? 0 : 1) - (is_live(each.before) ? 1 : 0);
   }
   return more;
 }
 
-const Bytes* Draft::staged_value(const Place& place, std::string_view key) const {
+const Bytes* Draft::staged_value(const OpenCollection& collection, std::string_view key) const {
   for (const StagedRecord& each : records_)
-    if (each.place == &place && each.action->key == key) return &each.after.value;
+    if (each.collection == &collection && each.action->key == key) return &each.after.value;
   return nullptr;
 }
 
-Draft::StagedBalance& Draft::balance(Place& place, std::string position) {
+Draft::StagedBalance& Draft::balance(OpenCollection& collection, std::string position) {
   for (StagedBalance& each : balances_)
-    if (each.place == &place && each.position == position) return each;
+    if (each.collection == &collection && each.position == position) return each;
   StagedBalance& made = balances_.emplace_back();
-  made.place = &place;
-  made.before = context_.state.find_balance(place.name, position);
-  made.now = made.before ? made.before->quantity : Decimal{0, place.declaration()->ledger->scale};
+  made.collection = &collection;
+  made.before = context_.state.find_balance(collection.name, position);
+  made.now =
+      made.before ? made.before->quantity : Decimal{0, collection.declaration()->ledger->scale};
   made.position = std::move(position);
   return made;
 }
 
-void Draft::stage_reversal(Place& place, std::string reversed, std::string_view id) {
-  reversals_.push_back({&place, std::move(reversed), id});
+void Draft::stage_reversal(OpenCollection& collection, std::string reversed, std::string_view id) {
+  reversals_.push_back({&collection, std::move(reversed), id});
 }
 
-void Draft::stage_withdrawn_reversal(Place& place, std::string reversed, std::string_view id) {
-  reversals_.push_back({&place, std::move(reversed), id, true});
+void Draft::stage_withdrawn_reversal(OpenCollection& collection, std::string reversed,
+                                     std::string_view id) {
+  reversals_.push_back({&collection, std::move(reversed), id, true});
 }
 
-bool Draft::is_reversed(const Place& place, std::string_view reversed) {
+bool Draft::is_reversed(const OpenCollection& collection, std::string_view reversed) {
   for (const Reversal& each : reversals_)
-    if (each.place == &place && each.reversed == reversed && !each.is_withdrawn) return true;
+    if (each.collection == &collection && each.reversed == reversed && !each.is_withdrawn)
+      return true;
   const std::string value = reversal_value(reversed);
   bool found = false;
   context_.state.scan_index(
-      place.row.id, reversal_index, value, "", [&](std::string_view at, std::string_view key) {
+      collection.row.id, reversal_index, value, "", [&](std::string_view at, std::string_view key) {
         if (at != value) return false;
         // Two IDs may have the same hash, so check the entry itself.
-        const auto record = context_.state.find_record(place.name, key);
+        const auto record = context_.state.find_record(collection.name, key);
         if (!record) return true;
         charge(record->value.size());
-        const auto entry = parse_entry(*place.declaration()->ledger, key, record->value.view());
+        const auto entry =
+            parse_entry(*collection.declaration()->ledger, key, record->value.view());
         found = entry && entry->reverses == reversed;
         return !found;
       });
@@ -167,9 +172,9 @@ Revision Draft::commit(const std::string& operation) {
   for (const Reversal& each : reversals_) {
     const std::string value = reversal_value(each.reversed);
     if (each.is_withdrawn)
-      context_.state.erase_index_row(each.place->row.id, reversal_index, value, each.id);
+      context_.state.erase_index_row(each.collection->row.id, reversal_index, value, each.id);
     else
-      context_.state.put_index_row(each.place->row.id, reversal_index, value, each.id);
+      context_.state.put_index_row(each.collection->row.id, reversal_index, value, each.id);
   }
   if (collection_) write_collection();
   context_.state.append_commit(commit);
@@ -182,8 +187,8 @@ Revision Draft::commit_system_rows(const std::vector<Action>& actions,
                                    const std::string& operation) {
   clear();
   for (const Action& action : actions) {
-    Place& place = context_.collections.find(action.collection);
-    Record& after = staged(place, action, found(action.collection, action.key)).after;
+    OpenCollection& collection = context_.collections.find(action.collection);
+    Record& after = staged(collection, action, found(action.collection, action.key)).after;
     after.value = action.value;
     after.tombstone = action.kind == ActionKind::remove;
   }
@@ -233,7 +238,7 @@ Change Draft::write_record(StagedRecord& staged) {
 // Updates the record's index rows. The values are parsed only if an index covers the record.
 void Draft::write_index_rows(const StagedRecord& staged) {
   const Action& action = *staged.action;
-  if (!has_index_rows(*staged.place, action.key)) return;
+  if (!has_index_rows(*staged.collection, action.key)) return;
   std::optional<json::Value> own;
   const json::Value* after = staged.parsed ? &*staged.parsed : nullptr;
   if (after == nullptr && !staged.after.tombstone) {
@@ -241,7 +246,7 @@ void Draft::write_index_rows(const StagedRecord& staged) {
     if (value) after = &own.emplace(*std::move(value));
   }
   const json::Value* before = found_value(action.collection, action.key);
-  update_index_rows(context_.state, *staged.place, {action.key, before, after});
+  update_index_rows(context_.state, *staged.collection, {action.key, before, after});
 }
 
 // Returns whether the replaced version is stored in commit order instead of by record key. Commit
@@ -250,7 +255,7 @@ void Draft::write_index_rows(const StagedRecord& staged) {
 // stored by key to keep that walk short. Versions that are kept longer than the retention window
 // expire in a different order, so they are stored by key too.
 bool Draft::is_kept_in_order(const StagedRecord& staged) const {
-  const Declaration* declaration = staged.place->declaration();
+  const Declaration* declaration = staged.collection->declaration();
   return context_.options.version >= history_in_order_version &&
          staged.before->version % history_by_key_every != 0 &&
          (declaration == nullptr || declaration->history_ms <= context_.window_ms);
@@ -272,8 +277,8 @@ void Draft::keep_history(const StagedRecord& staged) {
 
 void Draft::count(const StagedRecord& staged) {
   Counters& counters = context_.counters;
-  Place& place = *staged.place;
-  Collection& row = place.row;
+  OpenCollection& collection = *staged.collection;
+  Collection& row = collection.row;
   if (is_live(staged.before)) {
     counters.live_records -= 1;
     row.live -= 1;
@@ -281,7 +286,7 @@ void Draft::count(const StagedRecord& staged) {
   } else if (staged.before) {
     counters.tombstones -= 1;
     // The row does not count tombstones from before the collection was deleted and declared again.
-    if (staged.before->revision > place.in_force.created) row.tombstones -= 1;
+    if (staged.before->revision > collection.in_force.created) row.tombstones -= 1;
   }
   if (staged.after.tombstone) {
     counters.tombstones += 1;
@@ -291,13 +296,13 @@ void Draft::count(const StagedRecord& staged) {
     row.live += 1;
     row.bytes += staged.after.value.size();
   }
-  place.changed = place.has_row;
+  collection.changed = collection.has_row;
 }
 
 void Draft::write_balance(const StagedBalance& staged) {
   const Decimal before = staged.before ? staged.before->quantity : Decimal{0, staged.now.scale()};
   if (before == staged.now) return;
-  const std::string_view collection = staged.place->name;
+  const std::string_view collection = staged.collection->name;
   Counters& counters = context_.counters;
   if (staged.before) {
     context_.subtract_hash(hash_of(collection, staged.position, *staged.before));
@@ -315,28 +320,28 @@ void Draft::write_balance(const StagedBalance& staged) {
 
 void Draft::write_collection() {
   StagedCollection& change = *collection_;
-  Place& place = *change.place;
-  place.changed = true;
-  place.has_row = change.declaration != nullptr;
-  place.row = std::move(change.row);
-  if (!place.has_row) {
-    place.row = {};
-    place.in_force = {};
-    context_.declarations.removed(place.name);
+  OpenCollection& collection = *change.collection;
+  collection.changed = true;
+  collection.has_row = change.declaration != nullptr;
+  collection.row = std::move(change.row);
+  if (!collection.has_row) {
+    collection.row = {};
+    collection.in_force = {};
+    context_.declarations.removed(collection.name);
     return;
   }
   const Revision revision = context_.counters.revision;
-  place.row.declared = revision;
-  if (!change.is_new && change.declaration->history_ms < place.declaration()->history_ms)
-    begin_history_review(context_, place.name);
-  place.in_force = {revision, change.is_new ? revision : place.in_force.created,
-                    std::move(change.declaration)};
+  collection.row.declared = revision;
+  if (!change.is_new && change.declaration->history_ms < collection.declaration()->history_ms)
+    begin_history_review(context_, collection.name);
+  collection.in_force = {revision, change.is_new ? revision : collection.in_force.created,
+                         std::move(change.declaration)};
   if (change.is_new) {
     context_.counters.next_collection += 1;
     context_.declarations.added();
   }
-  for (const IndexState& index : place.row.indexes)
-    if (!index.ready) context_.declarations.index_work().emplace(place.name);
+  for (const IndexState& index : collection.row.indexes)
+    if (!index.ready) context_.declarations.index_work().emplace(collection.name);
 }
 
 }  // namespace mainstay::record

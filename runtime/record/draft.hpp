@@ -81,44 +81,46 @@ class Draft {
 
   // Stages the record's next version. Pass `parsed` if the value has already been parsed. Each
   // record may be staged only once.
-  ActionResult stage(Place& place, const Action& action, const std::optional<Record>& before,
-                     Bytes value, std::optional<json::Value> parsed);
-  void stage_removal(Place& place, const Action& action, const Record& before);
+  ActionResult stage(OpenCollection& collection, const Action& action,
+                     const std::optional<Record>& before, Bytes value,
+                     std::optional<json::Value> parsed);
+  void stage_removal(OpenCollection& collection, const Action& action, const Record& before);
   // The timestamp and origin of a version that the other region wrote. stage_merged() stages such a
   // version, and treats an empty value as a deletion.
   struct Original {
     HlcStamp stamp;
     std::uint32_t region = 0;
   };
-  Version stage_merged(Place& place, const Action& action, const std::optional<Record>& before,
-                       Original original);
+  Version stage_merged(OpenCollection& collection, const Action& action,
+                       const std::optional<Record>& before, Original original);
   // Returns the total size of all staged values.
   std::size_t staged_bytes() const;
   // Returns the net change in the collection's number of live records that has been staged.
-  std::int64_t staged_live(const Place& place) const;
+  std::int64_t staged_live(const OpenCollection& collection) const;
   // Returns the value that this command has staged for the record, or null if there is none.
-  const Bytes* staged_value(const Place& place, std::string_view key) const;
+  const Bytes* staged_value(const OpenCollection& collection, std::string_view key) const;
 
   struct StagedBalance {
-    Place* place = nullptr;
+    OpenCollection* collection = nullptr;
     std::string position;
     std::optional<Balance> before;
     Decimal now;
     std::size_t lowered_by = 0;  // The index of the last action that lowered the balance.
   };
   // Returns the staged balance, which is loaded from the tables on first use.
-  StagedBalance& balance(Place& place, std::string position);
+  StagedBalance& balance(OpenCollection& collection, std::string position);
   const std::deque<StagedBalance>& balances() const { return balances_; }
 
   // Records that the ledger entry `id` reverses the entry `reversed`.
-  void stage_reversal(Place& place, std::string reversed, std::string_view id);
+  void stage_reversal(OpenCollection& collection, std::string reversed, std::string_view id);
   // Records that the ledger entry `id` is replaced by a version that no longer reverses `reversed`.
-  void stage_withdrawn_reversal(Place& place, std::string reversed, std::string_view id);
-  bool is_reversed(const Place& place, std::string_view reversed);
+  void stage_withdrawn_reversal(OpenCollection& collection, std::string reversed,
+                                std::string_view id);
+  bool is_reversed(const OpenCollection& collection, std::string_view reversed);
 
   // The collection's state after a declare or undeclare action. commit() fills in the revision.
   struct StagedCollection {
-    Place* place = nullptr;
+    OpenCollection* collection = nullptr;
     Collection row;
     std::shared_ptr<const Declaration> declaration;  // Null if the collection is deleted.
     bool is_new = false;
@@ -134,7 +136,7 @@ class Draft {
 
  private:
   struct StagedRecord {
-    Place* place = nullptr;
+    OpenCollection* collection = nullptr;
     const Action* action = nullptr;
     std::optional<Record> before;
     Record after;
@@ -150,14 +152,15 @@ class Draft {
     std::optional<json::Value> value;
   };
   struct Reversal {
-    Place* place = nullptr;
+    OpenCollection* collection = nullptr;
     std::string reversed;
     std::string_view id;
     bool is_withdrawn = false;
   };
 
   Found& look_up(std::string_view collection, std::string_view key);
-  StagedRecord& staged(Place& place, const Action& action, const std::optional<Record>& before);
+  StagedRecord& staged(OpenCollection& collection, const Action& action,
+                       const std::optional<Record>& before);
   Change write_record(StagedRecord& staged);
   void stamp(StagedRecord& staged) const;
   void write_index_rows(const StagedRecord& staged);

@@ -32,13 +32,13 @@ void replace_expired_row(StateWriter& state, std::string_view name, const std::s
   state.put_index_row(expired_rows_id, 0, name, row);
 }
 
-// Reads the number at index `place` of a row. Numbers are stored bit-inverted, so that a scan finds
+// Reads the number at index `index` of a row. Numbers are stored bit-inverted, so that a scan finds
 // the current row before its erased predecessors.
-std::uint64_t expired_number(std::string_view row, std::size_t place) {
+std::uint64_t expired_number(std::string_view row, std::size_t index) {
   constexpr std::size_t digits = 16;
   std::uint64_t inverted = UINT64_MAX;
-  if (row.size() >= (place + 1) * digits)
-    std::from_chars(row.data() + place * digits, row.data() + (place + 1) * digits, inverted, 16);
+  if (row.size() >= (index + 1) * digits)
+    std::from_chars(row.data() + index * digits, row.data() + (index + 1) * digits, inverted, 16);
   return ~inverted;
 }
 

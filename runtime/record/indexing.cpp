@@ -56,12 +56,12 @@ struct Row {
 };
 
 // Adds the next records to an index that is being built.
-void build(ApplyContext& context, Place& place, IndexState& index, Budget& budget) {
-  const std::string& pointer = pointer_of(*place.declaration(), index);
+void build(ApplyContext& context, OpenCollection& collection, IndexState& index, Budget& budget) {
+  const std::string& pointer = pointer_of(*collection.declaration(), index);
   std::vector<Row> rows;  // Written after the scan, because a scan must not see its own writes.
   bool is_end = true;
   std::string last = index.built_to;
-  context.state.scan_records(place.name, "", index.built_to,
+  context.state.scan_records(collection.name, "", index.built_to,
                              [&](std::string_view key, const Record& record) {
                                if (budget.is_spent()) return is_end = false;
                                budget.take(1, record.value.size());
@@ -73,42 +73,43 @@ void build(ApplyContext& context, Place& place, IndexState& index, Budget& budge
                                return true;
                              });
   for (const Row& row : rows)
-    context.state.put_index_row(place.row.id, index.id, row.value, row.key);
+    context.state.put_index_row(collection.row.id, index.id, row.value, row.key);
   index.built_to = is_end ? "" : last;
   index.ready = is_end;
 }
 
 // Builds and removes the indexes of one collection, as far as the budget allows.
-void work_on(ApplyContext& context, Place& place, Budget& budget) {
-  for (IndexState& index : place.row.indexes) {
+void work_on(ApplyContext& context, OpenCollection& collection, Budget& budget) {
+  for (IndexState& index : collection.row.indexes) {
     if (index.ready || budget.is_spent()) continue;
     if (is_dropped(index)) {
       const std::size_t most = budget.records;
-      const std::size_t erased = context.state.erase_index_rows(place.row.id, index.id, most);
+      const std::size_t erased = context.state.erase_index_rows(collection.row.id, index.id, most);
       index.ready = erased < most;  // If no rows are left, the index state is erased below.
       budget.take(erased, 0);
     } else {
-      build(context, place, index, budget);
+      build(context, collection, index, budget);
     }
   }
-  std::erase_if(place.row.indexes,
+  std::erase_if(collection.row.indexes,
                 [](const IndexState& index) { return is_dropped(index) && index.ready; });
-  place.changed = true;
+  collection.changed = true;
 }
 
 }  // namespace
 
-bool has_index_rows(const Place& place, std::string_view key) {
-  const auto& indexes = place.row.indexes;
+bool has_index_rows(const OpenCollection& collection, std::string_view key) {
+  const auto& indexes = collection.row.indexes;
   return std::any_of(indexes.begin(), indexes.end(),
                      [&](const IndexState& index) { return covers(index, key); });
 }
 
-void update_index_rows(StateWriter& state, const Place& place, const RecordVersions& versions) {
-  const Collection& row = place.row;
+void update_index_rows(StateWriter& state, const OpenCollection& collection,
+                       const RecordVersions& versions) {
+  const Collection& row = collection.row;
   for (const IndexState& index : row.indexes) {
     if (!covers(index, versions.key)) continue;
-    const std::string& pointer = pointer_of(*place.declaration(), index);
+    const std::string& pointer = pointer_of(*collection.declaration(), index);
     const auto was = value_at(versions.before, pointer);
     const auto is = is_dropped(index) ? std::nullopt : value_at(versions.after, pointer);
     if (was == is) continue;
@@ -122,9 +123,9 @@ void work_on_indexes(ApplyContext& context) {
   auto& work = context.declarations.index_work();
   Budget budget;
   for (auto at = work.begin(); at != work.end() && !budget.is_spent();) {
-    Place& place = context.collections.find(*at);
-    if (place.has_row) work_on(context, place, budget);
-    const auto& indexes = place.row.indexes;
+    OpenCollection& collection = context.collections.find(*at);
+    if (collection.has_row) work_on(context, collection, budget);
+    const auto& indexes = collection.row.indexes;
     const bool is_done = std::all_of(indexes.begin(), indexes.end(),
                                      [](const IndexState& index) { return index.ready; });
     at = is_done ? work.erase(at) : std::next(at);

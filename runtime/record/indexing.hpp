@@ -12,7 +12,7 @@
 namespace mainstay::record {
 
 // Returns whether a change to this record may affect any index row.
-bool has_index_rows(const Place& place, std::string_view key);
+bool has_index_rows(const OpenCollection& collection, std::string_view key);
 
 // A record's values before and after a change. A value is null if the record is not live or not
 // JSON, and therefore not indexed.
@@ -22,7 +22,8 @@ struct RecordVersions {
   const json::Value* after = nullptr;
 };
 
-void update_index_rows(StateWriter& state, const Place& place, const RecordVersions& versions);
+void update_index_rows(StateWriter& state, const OpenCollection& collection,
+                       const RecordVersions& versions);
 
 // Runs the next step of building and removing indexes. A step handles at most
 // limits::index_build_records records. It also stops after the record that reaches

@@ -51,9 +51,9 @@ Result<Dimensions> end_of(const LedgerDeclaration& ledger, const Value& entry,
   for (const std::string& name : ledger.dimensions) {
     const Value* value = side == nullptr ? nullptr : side->find(name);
     if (value == nullptr) value = entry.find(name);
-    const std::string place = std::string{end} + "." + name;
-    if (value == nullptr) return bad_entry(place, "is missing");
-    if (!value->is(Type::string)) return bad_entry(place, "is a string");
+    const std::string path = std::string{end} + "." + name;
+    if (value == nullptr) return bad_entry(path, "is missing");
+    if (!value->is(Type::string)) return bad_entry(path, "is a string");
     dimensions.emplace_back(name, value->text());
   }
   if (const auto position = position_of(ledger, dimensions); !position)
@@ -123,11 +123,11 @@ std::string to_json(const LedgerEntry& entry) {
 
 Dimensions in_order(const LedgerDeclaration& ledger, Dimensions dimensions) {
   const auto& names = ledger.dimensions;
-  const auto place = [&](const auto& dimension) {
+  const auto rank = [&](const auto& dimension) {
     return std::find(names.begin(), names.end(), dimension.first);
   };
   std::stable_sort(dimensions.begin(), dimensions.end(),
-                   [&](const auto& a, const auto& b) { return place(a) < place(b); });
+                   [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
   return dimensions;
 }
 

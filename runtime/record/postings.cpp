@@ -11,13 +11,13 @@ namespace {
 
 // Checks that the entry to be reversed exists, is the exact opposite of `entry`, and has not been
 // reversed yet.
-Result<void> check_reversal(Draft& draft, Place& place, const LedgerEntry& entry) {
+Result<void> check_reversal(Draft& draft, OpenCollection& collection, const LedgerEntry& entry) {
   const std::string& id = *entry.reverses;
-  const LedgerDeclaration& ledger = *place.declaration()->ledger;
+  const LedgerDeclaration& ledger = *collection.declaration()->ledger;
   std::optional<Bytes> text;
-  if (const Bytes* own = draft.staged_value(place, id); own != nullptr) {
+  if (const Bytes* own = draft.staged_value(collection, id); own != nullptr) {
     text = *own;
-  } else if (const auto record = draft.context().state.find_record(place.name, id);
+  } else if (const auto record = draft.context().state.find_record(collection.name, id);
              is_live(record)) {
     text = record->value;
     draft.charge(text->size());
@@ -30,27 +30,27 @@ Result<void> check_reversal(Draft& draft, Place& place, const LedgerEntry& entry
   if (!is_opposite && !MUTANT(reversal_not_compared))
     return fail(Errc::conflict, "a reversal has the quantity of entry '" + id +
                                     "' and its ends the other way round");
-  if (draft.is_reversed(place, id) && !MUTANT(reversed_twice))
+  if (draft.is_reversed(collection, id) && !MUTANT(reversed_twice))
     return fail(Errc::conflict, "entry '" + id + "' is reversed already");
   return {};
 }
 
 }  // namespace
 
-Result<void> move_quantity(Draft& draft, Place& place, const LedgerEntry& entry,
+Result<void> move_quantity(Draft& draft, OpenCollection& collection, const LedgerEntry& entry,
                            std::size_t position) {
-  const LedgerDeclaration& ledger = *place.declaration()->ledger;
+  const LedgerDeclaration& ledger = *collection.declaration()->ledger;
   TRY_ASSIGN(std::string from, position_of(ledger, entry.from));
   TRY_ASSIGN(std::string to, position_of(ledger, entry.to));
   const auto too_large = [](const Error&) {
     return fail(Errc::conflict, "a balance would have more than 38 digits");
   };
-  Draft::StagedBalance& source = draft.balance(place, std::move(from));
+  Draft::StagedBalance& source = draft.balance(collection, std::move(from));
   const auto less = source.now.minus(entry.quantity);
   if (!less) return too_large(less.error());
   source.now = *less;
   source.lowered_by = position;
-  Draft::StagedBalance& target = draft.balance(place, std::move(to));
+  Draft::StagedBalance& target = draft.balance(collection, std::move(to));
   const auto more = target.now.plus(entry.quantity);
   if (!more) return too_large(more.error());
   target.now = *more;
@@ -58,8 +58,8 @@ Result<void> move_quantity(Draft& draft, Place& place, const LedgerEntry& entry,
 }
 
 Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t position) {
-  TRY_ASSIGN(Place* const place, place_of(draft, action, Kind::ledger));
-  const Declaration& declaration = *place->declaration();
+  TRY_ASSIGN(OpenCollection* const collection, collection_for(draft, action, Kind::ledger));
+  const Declaration& declaration = *collection->declaration();
   TRY_ASSIGN(const LedgerEntry entry,
              parse_entry(*declaration.ledger, action.key, action.value.view()));
   Bytes text{to_json(entry)};
@@ -69,19 +69,19 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
     return fail(Errc::conflict, "entry '" + action.key + "' exists with other content");
   }
   TRY(check_size(declaration, text.size()));
-  TRY(check_room(draft, *place, before));
+  TRY(check_room(draft, *collection, before));
   TRY(check_schema(declaration, entry.data, "/data"));
   if (entry.reverses) {
     TRY(check_may_reverse(draft.context(), action.collection));
-    TRY(check_reversal(draft, *place, entry));
-    draft.stage_reversal(*place, *entry.reverses, action.key);
+    TRY(check_reversal(draft, *collection, entry));
+    draft.stage_reversal(*collection, *entry.reverses, action.key);
   }
-  TRY(move_quantity(draft, *place, entry, position));
-  return draft.stage(*place, action, before, std::move(text), std::nullopt);
+  TRY(move_quantity(draft, *collection, entry, position));
+  return draft.stage(*collection, action, before, std::move(text), std::nullopt);
 }
 
 bool breaks_bound(const Draft::StagedBalance& balance) {
-  const LedgerDeclaration& ledger = *balance.place->declaration()->ledger;
+  const LedgerDeclaration& ledger = *balance.collection->declaration()->ledger;
   if (!ledger.never_below || balance.now >= *ledger.never_below) return false;
   // A balance that is already below the bound is accepted if the command does not lower it further.
   if (balance.now >= (balance.before ? balance.before->quantity : Decimal{})) return false;
@@ -92,7 +92,7 @@ std::optional<GuardBroken> check_guards(const Draft& draft) {
   if (MUTANT(guard_not_checked)) return std::nullopt;
   for (const Draft::StagedBalance& each : draft.balances()) {
     if (!breaks_bound(each)) continue;
-    const LedgerDeclaration& ledger = *each.place->declaration()->ledger;
+    const LedgerDeclaration& ledger = *each.collection->declaration()->ledger;
     const Decimal before = each.before ? each.before->quantity : Decimal{};
     const Dimensions at = dimensions_of(ledger, each.position);
     return GuardBroken{each.lowered_by, "the balance of " + text_of(at) + " is " +

@@ -123,14 +123,14 @@ Result<std::string> read_header_pages(const lmdb::Env& env) {
 }  // namespace
 
 Result<CheckpointedEnv> CheckpointedEnv::open(const lmdb::EnvOptions& options,
-                                              SealedFile::Place place, bool background) {
+                                              SealedFile::FileId file_id, bool background) {
   const auto path = options.directory / checkpoint_name;
   CheckpointedEnv opened;
-  opened.place_ = place;
+  opened.file_id_ = file_id;
   opened.background_ = background;
   std::error_code error;
   if (std::filesystem::exists(path, error)) {
-    TRY_ASSIGN(opened.file_, SealedFile::open(path, place));
+    TRY_ASSIGN(opened.file_, SealedFile::open(path, file_id));
     TRY_ASSIGN(auto slot, newest_slot(*opened.file_));
     if (!slot)
       return fail(Errc::corrupt,
@@ -154,7 +154,7 @@ CheckpointedEnv& CheckpointedEnv::operator=(CheckpointedEnv&& other) noexcept {
   ASSERT_MSG(!other.running(), "the flushing thread holds on to where it was started");
   close();
   env_ = std::move(other.env_);
-  place_ = other.place_;
+  file_id_ = other.file_id_;
   file_ = std::move(other.file_);
   background_ = other.background_;
   sequence_ = other.sequence_;
@@ -202,10 +202,10 @@ Result<void> CheckpointedEnv::flush(std::uint64_t sequence, const std::string& s
   const auto path = env_.directory() / checkpoint_name;
   auto begun = path;
   begun += ".tmp";
-  TRY_ASSIGN(SealedFile made, SealedFile::create(begun, place_, file_bytes));
+  TRY_ASSIGN(SealedFile made, SealedFile::create(begun, file_id_, file_bytes));
   TRY(write_slot(made, sequence, slot));
   TRY(sys::rename_durably(begun, path));
-  TRY_ASSIGN(file_, SealedFile::open(path, place_));
+  TRY_ASSIGN(file_, SealedFile::open(path, file_id_));
   return {};
 }
 

@@ -43,10 +43,10 @@ inline constexpr std::size_t checkpoint_note_bytes_max = 4096;
 
 // Identify the owner and the purpose of a checkpoint file in its sector checksums. The numbers 0
 // and 1 are used by the two journal files.
-inline SealedFile::Place log_checkpoint_of(Incarnation owner) {
+inline SealedFile::FileId log_checkpoint_of(Incarnation owner) {
   return {owner.value, 2};
 }
-inline SealedFile::Place records_checkpoint_of(Incarnation owner) {
+inline SealedFile::FileId records_checkpoint_of(Incarnation owner) {
   return {owner.value, 3};
 }
 
@@ -65,9 +65,9 @@ class CheckpointedEnv {
   // environment is used as it is, so it must be new or a synced copy. The caller must then take a
   // first checkpoint. MDB_NOSYNC is added to `options.flags`. If `background` is set, checkpoints
   // are flushed on a separate thread while commits continue. Otherwise start() flushes before it
-  // returns. `place` identifies the owner, and another owner's checkpoint file is rejected. Errors:
-  // corrupt (a wrong sector checksum, or no valid slot), io_error.
-  static Result<CheckpointedEnv> open(const lmdb::EnvOptions& options, SealedFile::Place place,
+  // returns. `file_id` identifies the owner, and another owner's checkpoint file is rejected.
+  // Errors: corrupt (a wrong sector checksum, or no valid slot), io_error.
+  static Result<CheckpointedEnv> open(const lmdb::EnvOptions& options, SealedFile::FileId file_id,
                                       bool background);
 
   CheckpointedEnv() = default;
@@ -108,7 +108,7 @@ class CheckpointedEnv {
   Result<void> flush(std::uint64_t sequence, const std::string& slot);
 
   lmdb::Env env_;
-  SealedFile::Place place_;
+  SealedFile::FileId file_id_;
   std::optional<SealedFile> file_;  // Empty before the first checkpoint.
   bool background_ = false;
   std::uint64_t sequence_ = 0;

@@ -188,17 +188,17 @@ MemoryCursor::MemoryCursor(const MemoryRows* rows, Table table, std::string_view
   if (rows == nullptr) return;
   active_.layer = &rows->active;
   frozen_.layer = &rows->frozen;
-  for (Place* place : {&active_, &frozen_})
-    if (place->layer->table) move(*place, place->layer->table->first_from(table, from));
+  for (LayerCursor* cursor : {&active_, &frozen_})
+    if (cursor->layer->table) move(*cursor, cursor->layer->table->first_from(table, from));
 }
 
-void MemoryCursor::move(Place& place, const MemoryTable::Node* from) const {
-  place.node = nullptr;
+void MemoryCursor::move(LayerCursor& cursor, const MemoryTable::Node* from) const {
+  cursor.node = nullptr;
   for (; from != nullptr && from->key().starts_with(prefix_); from = from->next()) {
-    const auto value = from->value_at(place.layer->moment);
+    const auto value = from->value_at(cursor.layer->moment);
     if (!value) continue;
-    place.node = from;
-    place.value = *value;
+    cursor.node = from;
+    cursor.value = *value;
     return;
   }
 }
@@ -206,12 +206,13 @@ void MemoryCursor::move(Place& place, const MemoryTable::Node* from) const {
 std::optional<lmdb::Cursor::Row> MemoryCursor::next() {
   const bool is_active = frozen_.node == nullptr ||
                          (active_.node != nullptr && active_.node->key() <= frozen_.node->key());
-  const Place& first = is_active ? active_ : frozen_;
+  const LayerCursor& first = is_active ? active_ : frozen_;
   if (first.node == nullptr) return std::nullopt;
   const lmdb::Cursor::Row row{first.node->key(), first.value};
   if (row.value.empty()) ++first.layer->table->erased_passed();
-  for (Place* place : {&active_, &frozen_})
-    if (place->node != nullptr && place->node->key() == row.key) move(*place, place->node->next());
+  for (LayerCursor* cursor : {&active_, &frozen_})
+    if (cursor->node != nullptr && cursor->node->key() == row.key)
+      move(*cursor, cursor->node->next());
   return row;
 }
 

@@ -134,15 +134,15 @@ class MemoryCursor {
   std::optional<lmdb::Cursor::Row> next();
 
  private:
-  struct Place {
+  struct LayerCursor {
     const MemoryRows::Layer* layer = nullptr;
     const MemoryTable::Node* node = nullptr;
     std::string_view value;
   };
-  void move(Place& place, const MemoryTable::Node* from) const;
+  void move(LayerCursor& cursor, const MemoryTable::Node* from) const;
 
   std::string_view prefix_;
-  Place active_, frozen_;
+  LayerCursor active_, frozen_;
 };
 
 }  // namespace mainstay::store

@@ -86,12 +86,12 @@ Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, s
   View view{*this, txn, options.fatal, false};
   if (!MUTANT(lookup_ignores_memory)) TRY(view.add_memory_rows());
   record::Lookup found{std::nullopt, view.state().counters().revision};
-  const TableKey place = row_key(collection, key);
-  if (const auto row = view.rows().find(Table::records, place.view())) {
+  const TableKey table_key = row_key(collection, key);
+  if (const auto row = view.rows().find(Table::records, table_key.view())) {
     if (glances && row->size() > glance_bytes_max)
       return fail(Errc::busy,
                   "the record is too large for the fast read path. Use a normal read request");
-    found.record = view.rows().need(wire::decode_record(*row, place.view()));
+    found.record = view.rows().need(wire::decode_record(*row, table_key.view()));
   }
   return found;
 }

@@ -213,10 +213,10 @@ std::optional<Cursor::Row> TableRows<I>::last_row(Table table, std::string_view 
 template <class I>
 std::optional<Record> TableRows<I>::find_record(std::string_view collection,
                                                 std::string_view key) const {
-  const TableKey place = row_key(collection, key);
-  const auto row = find(Table::records, place.view());
+  const TableKey table_key = row_key(collection, key);
+  const auto row = find(Table::records, table_key.view());
   if (!row) return std::nullopt;
-  return need(wire::decode_record(*row, place.view()));
+  return need(wire::decode_record(*row, table_key.view()));
 }
 
 template <class I>
@@ -238,10 +238,10 @@ std::optional<Collection> TableRows<I>::find_collection(std::string_view name) c
 template <class I>
 std::optional<Balance> TableRows<I>::find_balance(std::string_view collection,
                                                   std::string_view position) const {
-  const TableKey place = row_key(collection, position);
-  const auto row = find(Table::balances, place.view());
+  const TableKey table_key = row_key(collection, position);
+  const auto row = find(Table::balances, table_key.view());
   if (!row) return std::nullopt;
-  return need(wire::decode_balance(*row, place.view()));
+  return need(wire::decode_balance(*row, table_key.view()));
 }
 
 // --- parts of a table ---
@@ -340,10 +340,10 @@ Revision TableRows<I>::newest_revision(std::string_view collection, std::string_
 template <class I>
 std::optional<Record> TableRows<I>::superseded_by(Revision revision, std::string_view collection,
                                                   std::string_view key) const {
-  const TableKey place = superseded_key(revision, collection, key);
-  const auto row = find(Table::history, place.view());
+  const TableKey table_key = superseded_key(revision, collection, key);
+  const auto row = find(Table::history, table_key.view());
   if (!row) return std::nullopt;
-  return need(wire::decode_record(*row, place.view()));
+  return need(wire::decode_record(*row, table_key.view()));
 }
 
 template <class I>

@@ -21,19 +21,19 @@ namespace {
 constexpr std::uint8_t tables_end = static_cast<std::uint8_t>(Table::expiry) + 1;
 
 Result<Identity> identity_in(const std::filesystem::path& directory) {
-  const std::string place = directory.string();
+  const std::string path = directory.string();
   TRY_ASSIGN(const auto found, read_identity(directory));
   if (!found)
     return fail(
         Errc::not_found,
-        fmt::format("'{}' is not a data directory of a node: it has no identity.json", place));
+        fmt::format("'{}' is not a data directory of a node: it has no identity.json", path));
   if (found->phase == Phase::starting_over)
     return fail(Errc::conflict, fmt::format("the node has marked the data in '{}' as unusable: {}",
-                                            place, found->reason));
+                                            path, found->reason));
   if (found->phase != Phase::ready || !found->identity.cluster)
     return fail(
         Errc::conflict,
-        fmt::format("'{}' contains no records because its node has never joined a cluster", place));
+        fmt::format("'{}' contains no records because its node has never joined a cluster", path));
   return found->identity;
 }
 

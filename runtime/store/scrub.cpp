@@ -113,7 +113,7 @@ void Scrub::abandon() {
 // --- the scrubbing thread ---
 
 // Returns true if the scan has already passed the changed row.
-bool Scrub::Place::is_behind(const RowChange& change) const {
+bool Scrub::Position::is_behind(const RowChange& change) const {
   if (table == std::size(scrubbed)) return true;
   for (std::size_t i = 0; i < table; ++i)
     if (scrubbed[i] == change.table) return true;
@@ -127,7 +127,7 @@ Result<void> Scrub::run(Views& views, const GoOn& go_on) {
     missed_ = abandoned_ = false;
     running_ = true;
   }
-  place_ = {};
+  position_ = {};
   sum_ = {};
   auto result = walk(views, go_on);
   const std::lock_guard guard{mutex_};
@@ -143,8 +143,8 @@ Result<void> Scrub::walk(Views& views, const GoOn& go_on) {
       TRY_ASSIGN(txn, next_moment(views));
       return {};
     };
-    TRY(place_.table == std::size(scrubbed) ? views.between_flushes(begin) : begin());
-    over = place_.table == std::size(scrubbed);
+    TRY(position_.table == std::size(scrubbed) ? views.between_flushes(begin) : begin());
+    over = position_.table == std::size(scrubbed);
     const auto good =
         over ? compare(*txn, views.tables()) : read_piece(*txn, views.tables(), go_on);
     views.end(*std::move(txn));
@@ -163,28 +163,28 @@ Result<Txn> Scrub::next_moment(Views& views) {
     // A transaction that began before the scrub has committed without recording its changes. The
     // sum so far is invalid, so the scan restarts.
     missed_ = false;
-    place_ = {};
+    position_ = {};
     sum_ = {};
   }
   for (const RowChange& change : pending_)
-    if (place_.is_behind(change)) sum_ = add(sum_, change.delta);
+    if (position_.is_behind(change)) sum_ = add(sum_, change.delta);
   pending_.clear();
   return views.begin();
 }
 
 Result<void> Scrub::read_piece(const Txn& txn, const RecordTables& tables, const GoOn& go_on) {
-  const Table table = scrubbed[place_.table];
+  const Table table = scrubbed[position_.table];
   TRY_ASSIGN(Cursor cursor, Cursor::open(txn, tables.of(table)));
-  TRY_ASSIGN(auto row, place_.key.empty() ? cursor.first() : cursor.at_or_after(place_.key));
+  TRY_ASSIGN(auto row, position_.key.empty() ? cursor.first() : cursor.at_or_after(position_.key));
   for (std::size_t bytes = 0; row && bytes < piece_bytes_;) {
     if (!go_on()) return fail(Errc::busy, "reading the records was cancelled");
     TRY_ASSIGN(const Hash128 hash, hash_of_row(table, row->key, row->value));
     sum_ = add(sum_, hash);
     bytes += row->key.size() + row->value.size();
-    place_.key.assign(row->key).push_back('\0');  // This is the smallest possible next key.
+    position_.key.assign(row->key).push_back('\0');  // This is the smallest possible next key.
     TRY_ASSIGN(row, cursor.next());
   }
-  if (!row) place_ = {place_.table + 1, {}};
+  if (!row) position_ = {position_.table + 1, {}};
   return {};
 }
 

@@ -65,7 +65,7 @@ class Scrub {
 
  private:
   // The scan position. All rows before it are included in the sum.
-  struct Place {
+  struct Position {
     std::size_t table = 0;
     std::string key;
     bool is_behind(const RowChange& change) const;
@@ -86,7 +86,7 @@ class Scrub {
   RowChanges pending_;  // The changes since the current piece's transaction began.
 
   // Only the scrubbing thread uses these members.
-  Place place_;
+  Position position_;
   Hash128 sum_{};
 };
 

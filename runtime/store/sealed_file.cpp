@@ -10,12 +10,12 @@
 
 namespace mainstay::store {
 
-Result<SealedFile> SealedFile::create(const sys::Path& path, Place place,
+Result<SealedFile> SealedFile::create(const sys::Path& path, FileId file_id,
                                       std::uint64_t file_bytes) {
   ASSERT(file_bytes > 0 && file_bytes % sector_bytes == 0);
   SealedFile made;
   made.path_ = path;
-  made.place_ = place;
+  made.file_id_ = file_id;
   made.sectors_ = file_bytes / sector_bytes;
   TRY_ASSIGN(made.file_, sys::File::open(path, sys::File::Mode::create));
   // The file is written in small pieces. The page cache keeps a file in folios as large as the
@@ -34,10 +34,10 @@ Result<SealedFile> SealedFile::create(const sys::Path& path, Place place,
   return made;
 }
 
-Result<SealedFile> SealedFile::open(const sys::Path& path, Place place) {
+Result<SealedFile> SealedFile::open(const sys::Path& path, FileId file_id) {
   SealedFile opened;
   opened.path_ = path;
-  opened.place_ = place;
+  opened.file_id_ = file_id;
   std::error_code error;
   if (!std::filesystem::exists(path, error))
     return fail(Errc::corrupt, fmt::format("'{}' is missing. {}", path.string(), way_out));
@@ -51,12 +51,12 @@ Result<SealedFile> SealedFile::open(const sys::Path& path, Place place) {
 }
 
 std::uint32_t SealedFile::seal_of(std::uint64_t sector, std::string_view content) const {
-  char place[32];
-  put_little(place, place_.owner);
-  put_little(place + 8, place_.file);
-  put_little(place + 16, sectors_ * sector_bytes);
-  put_little(place + 24, sector);
-  return crc32c(content, crc32c({place, sizeof place}));
+  char salt[32];
+  put_little(salt, file_id_.owner);
+  put_little(salt + 8, file_id_.file);
+  put_little(salt + 16, sectors_ * sector_bytes);
+  put_little(salt + 24, sector);
+  return crc32c(content, crc32c({salt, sizeof salt}));
 }
 
 void SealedFile::append_sector(std::string& out, std::uint64_t sector,

@@ -31,17 +31,17 @@ class SealedFile {
   static constexpr std::size_t content_bytes = 508;  // The content of one sector.
 
   // Identifies the file in its checksums, by its owner and by its number among that owner's files.
-  struct Place {
+  struct FileId {
     std::uint64_t owner = 0;
     std::uint64_t file = 0;
   };
 
   // Durably creates a file of this size, and overwrites any existing file. REQUIRES: `file_bytes`
   // is a multiple of sector_bytes.
-  static Result<SealedFile> create(const sys::Path& path, Place place, std::uint64_t file_bytes);
+  static Result<SealedFile> create(const sys::Path& path, FileId file_id, std::uint64_t file_bytes);
   // Fails with `corrupt` if the file is missing or its size is not a multiple of sector_bytes. May
   // also fail with `io_error`.
-  static Result<SealedFile> open(const sys::Path& path, Place place);
+  static Result<SealedFile> open(const sys::Path& path, FileId file_id);
 
   SealedFile() = default;
 
@@ -68,7 +68,7 @@ class SealedFile {
 
   sys::Path path_;
   sys::File file_;
-  Place place_;
+  FileId file_id_;
   std::uint64_t sectors_ = 0;
   std::uint64_t position_ = 0;  // The write position, as an offset into the content.
   std::string begun_;           // The content of the current sector before `position_`.

@@ -41,7 +41,8 @@ Result<Expiry> expiry_of(const Cursor::Row& row) {
   return expiry;
 }
 
-TableKey place_of(record::OldVersion version, std::string_view collection, std::string_view key) {
+TableKey old_version_key(record::OldVersion version, std::string_view collection,
+                         std::string_view key) {
   return version.superseded_by == 0 ? history_key(collection, key, version.revision)
                                     : superseded_key(version.superseded_by, collection, key);
 }
@@ -95,8 +96,8 @@ std::optional<Cursor::Row> TableWriter::front_of_queue(Table table) {
 
 void TableWriter::put_record(std::string_view collection, std::string_view key,
                              const Record& record) {
-  const TableKey place = row_key(collection, key);
-  put_row(Table::records, place.view(), wire::encode(record, place.view()));
+  const TableKey table_key = row_key(collection, key);
+  put_row(Table::records, table_key.view(), wire::encode(record, table_key.view()));
   if (!changed_.contains(collection)) changed_.emplace(collection);
 }
 
@@ -109,14 +110,14 @@ void TableWriter::replace_version(Table table, std::string_view key, const Recor
 }
 
 void TableWriter::erase_record(std::string_view collection, std::string_view key) {
-  const TableKey place = row_key(collection, key);
-  erase_row(Table::records, place.view());
+  const TableKey table_key = row_key(collection, key);
+  erase_row(Table::records, table_key.view());
 }
 
 void TableWriter::put_history(std::string_view collection, std::string_view key,
                               const Record& record, Revision superseded_by) {
-  const TableKey place = place_of({record.revision, superseded_by}, collection, key);
-  put_row(Table::history, place.view(), wire::encode(record, place.view()));
+  const TableKey table_key = old_version_key({record.revision, superseded_by}, collection, key);
+  put_row(Table::history, table_key.view(), wire::encode(record, table_key.view()));
   if (superseded_by != 0) return;
   const auto front = history_fronts_.find(row_key(collection, key).view());
   if (front != history_fronts_.end()) front->second = std::min(front->second, record.revision);
@@ -133,11 +134,11 @@ void TableWriter::keep_by_key(std::string_view key, const Record& record) {
 
 std::optional<Record> TableWriter::take_history(std::string_view collection, std::string_view key,
                                                 record::OldVersion version) {
-  const TableKey place = place_of(version, collection, key);
-  const auto row = find(Table::history, place.view());
+  const TableKey table_key = old_version_key(version, collection, key);
+  const auto row = find(Table::history, table_key.view());
   if (!row) return std::nullopt;
-  std::optional<Record> record = need(wire::decode_record(*row, place.view()));
-  erase_row(Table::history, place.view());
+  std::optional<Record> record = need(wire::decode_record(*row, table_key.view()));
+  erase_row(Table::history, table_key.view());
   return record;
 }
 
@@ -222,8 +223,8 @@ void TableWriter::write_collections() const {
 
 void TableWriter::put_balance(std::string_view collection, std::string_view position,
                               const Balance& balance) {
-  const TableKey place = row_key(collection, position);
-  put_row(Table::balances, place.view(), wire::encode(balance, place.view()));
+  const TableKey table_key = row_key(collection, position);
+  put_row(Table::balances, table_key.view(), wire::encode(balance, table_key.view()));
 }
 
 void TableWriter::erase_balance(std::string_view collection, std::string_view position) {
@@ -234,8 +235,8 @@ void TableWriter::erase_balance(std::string_view collection, std::string_view po
 
 void TableWriter::put_index_row(std::uint32_t collection, std::uint16_t index,
                                 std::string_view value, std::string_view key) {
-  const TableKey place = index_row_key(collection, index, value, key);
-  put_row(Table::index, place.view(), seal(place.view(), {}));
+  const TableKey table_key = index_row_key(collection, index, value, key);
+  put_row(Table::index, table_key.view(), seal(table_key.view(), {}));
 }
 
 void TableWriter::erase_index_row(std::uint32_t collection, std::uint16_t index,
@@ -260,8 +261,8 @@ std::size_t TableWriter::erase_index_rows(std::uint32_t collection, std::uint16_
 // --- the expiry queue ---
 
 void TableWriter::put_expiry(const Expiry& expiry) {
-  const TableKey place = expiry_key(expiry);
-  put_row(Table::expiry, place.view(), seal(place.view(), {}));
+  const TableKey table_key = expiry_key(expiry);
+  put_row(Table::expiry, table_key.view(), seal(table_key.view(), {}));
 }
 
 std::optional<Expiry> TableWriter::take_expiry(std::uint64_t now_millis) {

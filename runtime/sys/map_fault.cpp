@@ -62,7 +62,7 @@ std::uint64_t take_hex(std::string_view& text) {
 // An example line is "7f1c8000-7f1d8000 r--s 00002000 08:01 1835 /var/lib/mainstay/log/data.mdb".
 // Private mappings ('p') are ignored. They hold programs and libraries, and a fault after one of
 // them was replaced does not indicate corrupted data.
-std::optional<std::uint64_t> place_in(std::string_view line, std::uint64_t address) {
+std::optional<std::uint64_t> file_offset_in(std::string_view line, std::uint64_t address) {
   const std::uint64_t begin = take_hex(line);
   const std::uint64_t end = take_hex(line);
   constexpr std::size_t shared_at = 3;
@@ -90,10 +90,10 @@ bool describe(std::uint64_t address, Line& text) {
         line.append({&piece.at(static_cast<std::size_t>(i)), 1});
         continue;
       }
-      if (const auto place = place_in(line.view(), address); place) {
+      if (const auto offset = file_offset_in(line.view(), address); offset) {
         found = true;
         text.append(before_byte);
-        text.append(*place);
+        text.append(*offset);
         text.append(before_file);
         text.append(file_of(line.view()));
       }
@@ -136,14 +136,14 @@ Result<void> check_noted_fault(const Path& note) {
   const auto text = read_file(note, PATH_MAX + 256);
   if (!text || !text->starts_with(before_byte)) return {};
   const std::string_view line{text->data(), std::min(text->find('\n'), text->size())};
-  std::uint64_t place = 0;
+  std::uint64_t offset = 0;
   const char* end = line.data() + line.size();
-  const char* behind = std::from_chars(line.data() + before_byte.size(), end, place).ptr;
+  const char* behind = std::from_chars(line.data() + before_byte.size(), end, offset).ptr;
   const std::string_view rest{behind, static_cast<std::size_t>(end - behind)};
   if (!rest.starts_with(before_file)) return {};
   const auto file = File::open(Path{rest.substr(before_file.size())}, File::Mode::read);
   if (!file) return {};  // The file has been moved away meanwhile.
-  const auto byte = file->read_at(place, 1);
+  const auto byte = file->read_at(offset, 1);
   if (byte && !byte->empty()) return {};
   return fail(Errc::corrupt,
               std::string{line} + ": " + (byte ? "the file is truncated" : byte.error().message));

@@ -124,12 +124,12 @@ Result<Document> Documents::take_value() {
       document.text.append(text_, begin, at_ - begin);
     if (ended) break;
   }
-  const std::string place = "line " + std::to_string(document.line);
+  const std::string location = "line " + std::to_string(document.line);
   if (form_ != Form::lines && !depth.is_outside())
-    return fail(Errc::invalid_argument, place + " starts a JSON value that is not closed");
+    return fail(Errc::invalid_argument, location + " starts a JSON value that is not closed");
   document.fault = source_.wrong_between(document.line, line_);
   if (too_long)
-    document.fault = place + " contains a value larger than " +
+    document.fault = location + " contains a value larger than " +
                      std::to_string(bytes_max_ / 1024 / 1024) + " MiB";
   return document;
 }

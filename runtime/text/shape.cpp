@@ -195,9 +195,9 @@ std::string plain_name(std::string_view name) {
 }
 
 Result<void> check_names(const std::vector<std::string>& columns, std::uint64_t line) {
-  std::unordered_map<std::string_view, std::size_t> places;
+  std::unordered_map<std::string_view, std::size_t> indexes;
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    const auto [at, first] = places.try_emplace(columns[i], i);
+    const auto [at, first] = indexes.try_emplace(columns[i], i);
     if (!first && !columns[i].empty())
       return fail(Errc::invalid_argument,
                   "line " + std::to_string(line) + " has two columns named '" + columns[i] +

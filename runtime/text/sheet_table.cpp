@@ -18,7 +18,7 @@ using SheetSample = std::deque<SheetRow>;
 
 constexpr std::size_t sheet_rows_looked_at = 100;
 
-std::string cell_place(const SheetRow& row, const SheetCell& cell) {
+std::string cell_location(const SheetRow& row, const SheetCell& cell) {
   return fmt::format("cell {}{}", column_letters(cell.column), row.number);
 }
 
@@ -107,8 +107,8 @@ Result<Table> Table::open_sheet(SheetRows rows, TableForm form) {
 
 Result<void> Table::look_at_sheet() {
   if (!form_.columns.empty()) {
-    sheet_->places.resize(form_.columns.size());
-    std::iota(sheet_->places.begin(), sheet_->places.end(), 0U);
+    sheet_->sheet_columns.resize(form_.columns.size());
+    std::iota(sheet_->sheet_columns.begin(), sheet_->sheet_columns.end(), 0U);
     return {};
   }
   SheetSample& rows = sheet_->ahead;
@@ -136,11 +136,11 @@ Result<void> Table::look_at_sheet() {
     }
   TRY(take_header(rows[header.last], header.names));
   for (const std::size_t note : note_columns(cells, header, form_))
-    if (const auto place = column(header.names[note])) notes_.push_back(*place);
+    if (const auto sheet_column = column(header.names[note])) notes_.push_back(*sheet_column);
   for (std::size_t i = 0; i <= header.last; ++i) {
     Cells& top = top_rows_.emplace_back();
-    for (const std::uint32_t place : sheet_->places)
-      top.push_back(place < cells[i].size() ? cells[i][place] : "");
+    for (const std::uint32_t sheet_column : sheet_->sheet_columns)
+      top.push_back(sheet_column < cells[i].size() ? cells[i][sheet_column] : "");
   }
   notes_end_ = rows.back().number;
   rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(header.last) + 1);
@@ -151,20 +151,20 @@ Result<void> Table::take_header(const SheetRow& header, const std::vector<std::s
   header_line_ = header.number;
   std::vector<std::string>& names = form_.columns;
   std::string fault;
-  for (std::uint32_t place = 0; place < by_column.size(); ++place) {
-    const std::string& name = by_column[place];
+  for (std::uint32_t sheet_column = 0; sheet_column < by_column.size(); ++sheet_column) {
+    const std::string& name = by_column[sheet_column];
     if (name.empty()) continue;
     if (fault.empty() && std::find(names.begin(), names.end(), name) != names.end())
       fault = fmt::format(
           "cell {}{} repeats the column name '{}'. Give each column a unique name. If the header "
           "has two levels, refer to such a column by both names, as in 'Closing Qty'",
-          column_letters(place), header.number, name);
+          column_letters(sheet_column), header.number, name);
     names.push_back(name);
-    sheet_->places.push_back(place);
+    sheet_->sheet_columns.push_back(sheet_column);
   }
   for (const SheetCell& cell : header.cells)
     if (fault.empty() && !cell.fault.empty() && !ignores_nameless(false))
-      fault = cell_place(header, cell) + " " + cell.fault;
+      fault = cell_location(header, cell) + " " + cell.fault;
   for (const std::string& name : form_.required)
     if (!column(name))
       return fail(
@@ -185,14 +185,15 @@ Result<std::optional<TableRow>> Table::read_sheet() {
     cells = std::move(sheet_->ahead.front());
     sheet_->ahead.pop_front();
   }
-  const std::vector<std::uint32_t>& places = sheet_->places;
-  TableRow row{cells->number, std::vector<std::string>(places.size())};
-  row.is_number.resize(places.size());
-  row.looks.resize(places.size());
+  const std::vector<std::uint32_t>& sheet_columns = sheet_->sheet_columns;
+  TableRow row{cells->number, std::vector<std::string>(sheet_columns.size())};
+  row.is_number.resize(sheet_columns.size());
+  row.looks.resize(sheet_columns.size());
   row.is_hidden = cells->is_hidden;
   for (SheetCell& cell : cells->cells) {
-    const auto place = std::lower_bound(places.begin(), places.end(), cell.column);
-    const bool has_name = place != places.end() && *place == cell.column;
+    const auto sheet_column =
+        std::lower_bound(sheet_columns.begin(), sheet_columns.end(), cell.column);
+    const bool has_name = sheet_column != sheet_columns.end() && *sheet_column == cell.column;
     if (cell.is_merged_with_above &&
         std::binary_search(sheet_->boxes.begin(), sheet_->boxes.end(), cell.column))
       continue;
@@ -200,15 +201,15 @@ Result<std::optional<TableRow>> Table::read_sheet() {
       cell.fault = fmt::format(
           "contains '{}', but its column has no name{}. Name the column or clear the cell",
           cell.text, header_line_ == 0 ? "" : fmt::format(" in row {}", header_line_));
-    const auto at = static_cast<std::size_t>(place - places.begin());
+    const auto at = static_cast<std::size_t>(sheet_column - sheet_columns.begin());
     if (!cell.fault.empty()) {
-      const bool is_apart =
-          !places.empty() && (cell.column > places.back() + 1 || cell.column + 1 < places.front());
+      const bool is_apart = !sheet_columns.empty() && (cell.column > sheet_columns.back() + 1 ||
+                                                       cell.column + 1 < sheet_columns.front());
       const bool is_ignored =
           has_name ? is_unused(form_.columns[at], form_) : ignores_nameless(is_apart);
       std::string& fault = is_ignored ? row.ignored_fault : row.fault;
       if (row.fault.empty() && fault.empty())
-        fault = fmt::format("line {}: {} {}", row.line, cell_place(*cells, cell), cell.fault);
+        fault = fmt::format("line {}: {} {}", row.line, cell_location(*cells, cell), cell.fault);
       if (is_ignored && has_name) row.ignored.push_back(at);
       // If a mapping does read this column, the file adapter rejects this text.
       if (is_ignored) cell.text = "#VALUE!";

@@ -74,7 +74,7 @@ bool encloses_rows(const std::vector<std::string>& fields, std::size_t at, char 
   if (!is_digit(fields[at].back()) ||
       fields[at].find(std::string{separator, ' '}) != std::string::npos)
     return false;
-  const auto place = fields.begin() + static_cast<std::ptrdiff_t>(at);
+  const auto position = fields.begin() + static_cast<std::ptrdiff_t>(at);
   std::vector<std::vector<std::string>> rows;
   for (std::string_view left = fields[at]; !left.empty();) {
     auto row = scan_row(left, true, RowForm{separator, '\0'});
@@ -84,8 +84,8 @@ bool encloses_rows(const std::vector<std::string>& fields, std::size_t at, char 
   }
   if (rows.size() < 2) return false;
   std::vector<std::string>&first = rows.front(), &last = rows.back();
-  first.insert(first.begin(), fields.begin(), place);
-  last.insert(last.end(), place + 1, fields.end());
+  first.insert(first.begin(), fields.begin(), position);
+  last.insert(last.end(), position + 1, fields.end());
   for (const auto& row : rows)
     if (row.size() != fields.size()) return false;
   bool has_number = false;

@@ -133,9 +133,10 @@ class Table {
  private:
   struct Sheet {
     SheetRows rows;
-    std::deque<SheetRow> ahead = {};         // The rows that were read ahead to find the header.
-    std::vector<std::uint32_t> places = {};  // Maps each table column to its column in the sheet.
-    std::vector<std::uint32_t> boxes = {};   // The columns of merged notes beside the header.
+    std::deque<SheetRow> ahead = {};  // The rows that were read ahead to find the header.
+    std::vector<std::uint32_t> sheet_columns =
+        {};                                 // Maps each table column to its column in the sheet.
+    std::vector<std::uint32_t> boxes = {};  // The columns of merged notes beside the header.
   };
 
   Table(Source source, TableForm form) : source_{std::move(source)}, form_{std::move(form)} {}

@@ -152,19 +152,19 @@ Result<bool> each_item(Run& run, const std::string& target, const std::string& m
                        const std::string& after,
                        const std::function<bool(const json::Value&)>& take) {
   const char first = target.find('?') == std::string::npos ? '?' : '&';
-  std::string place = after, warning;
+  std::string cursor = after, warning;
   while (true) {
     TRY_ASSIGN(const http::Reply reply,
-               run.ask({http::Method::get,
-                        place.empty() ? target
-                                      : target + first + "after=" + http::percent_encode(place)}));
+               run.ask({http::Method::get, cursor.empty() ? target
+                                                          : target + first + "after=" +
+                                                                http::percent_encode(cursor)}));
     warning = tell_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& items = items_at(page, member);
-    place = text_of(page, "next");
+    cursor = text_of(page, "next");
     for (const json::Value& item : items)
-      if (!take(item)) return &item != &items.back() || !place.empty();
-    if (place.empty()) return false;
+      if (!take(item)) return &item != &items.back() || !cursor.empty();
+    if (cursor.empty()) return false;
   }
 }
 

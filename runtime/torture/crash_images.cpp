@@ -144,17 +144,17 @@ void Nemesis::check_images(Struck& struck, const std::vector<Promise>& promises,
     struck.left_out = images.error().message;
     return;
   }
-  std::vector<std::uint64_t> places;
+  std::vector<std::uint64_t> positions;
   std::uint64_t end = 0;
   for (const Promise& promise : promises) end = std::max(end, promise.position);
   for (std::uint32_t i = 0; i < options_.images; ++i)
-    places.push_back(random_.between(1, std::max<std::uint64_t>(1, end)));
-  std::sort(places.begin(), places.end());
+    positions.push_back(random_.between(1, std::max<std::uint64_t>(1, end)));
+  std::sort(positions.begin(), positions.end());
   std::uint64_t built = 0, lost = 0;
   Opened before;  // The state that was already durable at an earlier position.
-  for (const std::uint64_t place : places) {
+  for (const std::uint64_t position : positions) {
     if (interrupted_) break;
-    if (const auto advanced = images->advance(place); !advanced) {
+    if (const auto advanced = images->advance(position); !advanced) {
       evidence_.wrong(check::images, advanced.error().message);
       break;
     }

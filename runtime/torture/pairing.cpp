@@ -55,9 +55,9 @@ Result<void> define_backup(const Lab& lab, const std::filesystem::path& reposito
 }  // namespace
 
 Result<void> Nemesis::pair_regions() {
-  const std::filesystem::path place = lab_.services(north).parent_path();
-  const std::string repository = (place / "repository").string();
-  const std::string key = (place / "recovery.key").string();
+  const std::filesystem::path directory = lab_.services(north).parent_path();
+  const std::string repository = (directory / "repository").string();
+  const std::string key = (directory / "recovery.key").string();
   for (const std::uint32_t region : {north, south}) TRY(define_link(lab_, region));
   TRY_ASSIGN(const std::string recipient, run_tool(north, {"backup", "keygen", "--out", key}));
   TRY(define_backup(lab_, repository, recipient));

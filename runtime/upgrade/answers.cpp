@@ -25,14 +25,14 @@ std::optional<record::Commit> commit_at(const record::StateReader& view,
 // Appends each leaf value to the text for its path. Array elements share one path and stay in
 // order. A record's value counts as a single part, because its field names are user data too. The
 // field `next` is skipped, because it depends on other records that exist at the time.
-void gather_parts(Parts& texts, const std::string& place, const json::Value& value) {
+void gather_parts(Parts& texts, const std::string& path, const json::Value& value) {
   if (value.is(json::Type::array)) {
-    for (const json::Value& item : value.items()) gather_parts(texts, place, item);
-  } else if (value.is(json::Type::object) && !place.ends_with("/value")) {
+    for (const json::Value& item : value.items()) gather_parts(texts, path, item);
+  } else if (value.is(json::Type::object) && !path.ends_with("/value")) {
     for (const auto& [name, member] : value.members())
-      if (name != "next") gather_parts(texts, fmt::format("{}/{}", place, name), member);
+      if (name != "next") gather_parts(texts, fmt::format("{}/{}", path, name), member);
   } else {
-    texts[place].append(json::to_text(value)).append("\n");
+    texts[path].append(json::to_text(value)).append("\n");
   }
 }
 
@@ -91,7 +91,7 @@ Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view b
   // Parsing fails if a record's value is nested too deeply.
   else if (const auto value = json::parse(body))
     gather_parts(parts, "", *value);
-  for (auto& [place, text] : parts)
+  for (auto& [path, text] : parts)
     text = fmt::format("{:016x}", xxh3_128(text.insert(0, read.salt))[0]);
   return parts;
 }
@@ -100,7 +100,7 @@ json::Value to_value(const Answers& answers) {
   json::Value value = json::Value::object();
   for (const auto& [read, parts] : answers) {
     json::Value sums = json::Value::object();
-    for (const auto& [place, sum] : parts) sums.set(place, json::Value::string(sum));
+    for (const auto& [path, sum] : parts) sums.set(path, json::Value::string(sum));
     value.set(read, std::move(sums));
   }
   return value;
@@ -111,8 +111,8 @@ Answers answers_of(const json::Value& value) {
   if (!value.is(json::Type::object)) return answers;
   for (const auto& [read, sums] : value.members())
     if (sums.is(json::Type::object))
-      for (const auto& [place, sum] : sums.members())
-        answers[read][place] = json::text_of(sums, place);
+      for (const auto& [path, sum] : sums.members())
+        answers[read][path] = json::text_of(sums, path);
   return answers;
 }
 
@@ -120,9 +120,9 @@ std::string first_difference(const Answers& before, const Answers& other, const 
   for (const auto& [read, parts] : before) {
     if (parts_in(after, read) != parts) continue;
     const Parts& others = parts_in(other, read);
-    for (const auto& [place, sum] : parts)
-      if (const auto found = others.find(place); found == others.end() || found->second != sum)
-        return fmt::format("{} {}", read, place);
+    for (const auto& [path, sum] : parts)
+      if (const auto found = others.find(path); found == others.end() || found->second != sum)
+        return fmt::format("{} {}", read, path);
   }
   return "";
 }

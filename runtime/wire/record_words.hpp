@@ -31,8 +31,8 @@ inline Result<Decimal> read_decimal(schema::Decimal::Reader in) {
 
 template <class Struct, class Items, class Write>
 void write_list(typename capnp::List<Struct>::Builder out, const Items& items, Write write) {
-  unsigned place = 0;
-  for (const auto& item : items) write(out[place++], item);
+  unsigned index = 0;
+  for (const auto& item : items) write(out[index++], item);
 }
 
 // Converts each item of a list with `read`. Fails with `corrupt`, naming the list, if it has more

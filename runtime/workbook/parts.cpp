@@ -12,7 +12,7 @@ namespace mainstay::workbook {
 
 namespace {
 
-using StringPlace = std::array<std::uint64_t, 2>;
+using StringExtent = std::array<std::uint64_t, 2>;
 
 // Limits the memory that the lists of one part can use. The limit leaves room for the 65,490 styles
 // that Excel allows.
@@ -175,18 +175,18 @@ void RichText::end(std::string_view element) {
 }
 
 Result<void> SharedStrings::add(std::string_view text) {
-  const StringPlace place{texts_.size(), text.size()};
+  const StringExtent extent{texts_.size(), text.size()};
   TRY(texts_.append(text));
-  return places_.append({reinterpret_cast<const char*>(place.data()), sizeof place});
+  return extents_.append({reinterpret_cast<const char*>(extent.data()), sizeof extent});
 }
 
 Result<std::string> SharedStrings::at(std::uint64_t index) {
-  StringPlace place{};
-  if (index >= places_.size() / sizeof place)
+  StringExtent extent{};
+  if (index >= extents_.size() / sizeof extent)
     return damaged("a cell refers to a text that is missing");
-  TRY_ASSIGN(const std::string bytes, places_.read(index * sizeof place, sizeof place));
-  std::memcpy(place.data(), bytes.data(), sizeof place);
-  return texts_.read(place[0], place[1]);
+  TRY_ASSIGN(const std::string bytes, extents_.read(index * sizeof extent, sizeof extent));
+  std::memcpy(extent.data(), bytes.data(), sizeof extent);
+  return texts_.read(extent[0], extent[1]);
 }
 
 Result<std::shared_ptr<SharedParts>> SharedParts::read(Bytes bytes,

@@ -41,7 +41,7 @@ class SharedStrings {
 
  private:
   Spool texts_;
-  Spool places_;  // The offset and the size of each text.
+  Spool extents_;  // The offset and the size of each text.
 };
 
 struct SheetEntry {

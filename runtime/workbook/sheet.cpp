@@ -19,12 +19,12 @@ using text::SheetRow;
 constexpr std::uint32_t sheet_columns_max = 16'384;
 constexpr std::size_t merged_ranges_max = 4'000'000;
 
-struct CellPlace {
+struct CellPosition {
   std::uint32_t row = 0, column = 0;
 };
 
 // Parses a cell reference such as "C5".
-Result<CellPlace> place_of(std::string_view reference) {
+Result<CellPosition> cell_position_of(std::string_view reference) {
   std::uint32_t column = 0;
   std::size_t at = 0;
   for (; at < std::min<std::size_t>(reference.size(), 3) && reference[at] >= 'A'; ++at)
@@ -32,7 +32,7 @@ Result<CellPlace> place_of(std::string_view reference) {
   const auto row = unsigned_of(reference.substr(at));
   if (column == 0 || column > sheet_columns_max || !row || *row > UINT32_MAX)
     return damaged(fmt::format("'{:.20}' is not a cell reference", reference));
-  return CellPlace{static_cast<std::uint32_t>(*row), column - 1};
+  return CellPosition{static_cast<std::uint32_t>(*row), column - 1};
 }
 
 Failure row_too_long(std::uint64_t row) {
@@ -47,8 +47,8 @@ class MergedRangeList final : public XmlStream {
   Result<void> on_start(std::string_view name, const Attributes& attributes) override {
     if (name != "mergeCell") return {};
     const std::string_view range = attributes.text("ref");
-    TRY_ASSIGN(const CellPlace first, place_of(range.substr(0, range.find(':'))));
-    TRY_ASSIGN(const CellPlace last, place_of(range.substr(range.find(':') + 1)));
+    TRY_ASSIGN(const CellPosition first, cell_position_of(range.substr(0, range.find(':'))));
+    TRY_ASSIGN(const CellPosition last, cell_position_of(range.substr(range.find(':') + 1)));
     if (ranges_.size() == merged_ranges_max)
       return fail(Errc::too_large, fmt::format("there are more than {} merged ranges. Unmerge them",
                                                merged_ranges_max));
@@ -201,8 +201,8 @@ class StoredRows final : public XmlStream {
     cell_ = {next_column_, attributes.number("s").value_or(0),
              std::string{attributes.text("t").substr(0, type_bytes_max)}, ""};
     if (const std::string_view reference = attributes.text("r"); !reference.empty()) {
-      TRY_ASSIGN(const CellPlace place, place_of(reference));
-      cell_.column = place.column;
+      TRY_ASSIGN(const CellPosition position, cell_position_of(reference));
+      cell_.column = position.column;
     }
     if (cell_.column < next_column_ || cell_.column >= sheet_columns_max)
       return damaged(fmt::format("the cells of row {} are out of order", row_));

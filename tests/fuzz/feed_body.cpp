@@ -13,19 +13,20 @@ namespace {
 
 using http::Method;
 
-struct Place {
+struct FuzzedRoute {
   Method method;
   const char* target;
   // This is false for administrative calls, because even a rejected one is recorded.
   bool refusal_changes_nothing;
 };
-constexpr Place places[] = {{Method::post, "/v1/transactions", true},
-                            {Method::post, "/v1/batch", false},
-                            {Method::post, "/v1/collections/stock/entries", true},
-                            {Method::put, "/v1/collections/new", false},
-                            {Method::patch, "/v1/collections/orders/records/A-1", true},
-                            {Method::post, "/v1/tokens", false},
-                            {Method::post, "/v1/cluster/members", false}};
+constexpr FuzzedRoute fuzzed_routes[] = {
+    {Method::post, "/v1/transactions", true},
+    {Method::post, "/v1/batch", false},
+    {Method::post, "/v1/collections/stock/entries", true},
+    {Method::put, "/v1/collections/new", false},
+    {Method::patch, "/v1/collections/orders/records/A-1", true},
+    {Method::post, "/v1/tokens", false},
+    {Method::post, "/v1/cluster/members", false}};
 
 constexpr const char* ledger =
     R"({"kind":"ledger","ledger":{"dimensions":["item","location"],"scale":2,"never_below":"0",)"
@@ -65,18 +66,19 @@ void check_entry(std::string_view text) {
 
 int feed_body(std::string_view text) {
   if (text.empty()) return 0;
-  const Place& place = places[static_cast<unsigned char>(text.front()) % std::size(places)];
+  const FuzzedRoute& route =
+      fuzzed_routes[static_cast<unsigned char>(text.front()) % std::size(fuzzed_routes)];
   const std::string body{text.substr(1)};
   check_declaration(body);
   check_entry(body);
   Node node;
   const record::Revision before = node.backend.state->counters().revision;
-  const http::Response answer = node.ask(place.method, place.target, body);
+  const http::Response answer = node.ask(route.method, route.target, body);
   ASSERT_MSG(
       answer.status == 200 || answer.status == 201 || (answer.status >= 400 && answer.status < 500),
       "a body is taken or refused");
   ASSERT_MSG(json::parse(answer.body.view()), "an answer is JSON");
-  if (answer.status >= 400 && place.refusal_changes_nothing)
+  if (answer.status >= 400 && route.refusal_changes_nothing)
     ASSERT_MSG(node.backend.state->counters().revision == before, "a refusal changes nothing");
   return answer.status;
 }
@@ -132,8 +134,8 @@ std::vector<std::string> body_samples() {
       R"("data":{"n":[1,2.5e3]}})";
   const std::string entry = R"({"id":"e",)" + ends;
   std::vector<std::string> samples;
-  const auto add = [&](char place, const std::string& body) {
-    samples.emplace_back(1, place).append(body);
+  const auto add = [&](char route_index, const std::string& body) {
+    samples.emplace_back(1, route_index).append(body);
   };
   add(0, R"({"conditions":[{"collection":"orders","key":"A-1","version":1,"fields":)"
          R"([{"pointer":"/item","equals":"X"}]},{"ledger":"stock","at":{"location":"R",)"

@@ -92,9 +92,9 @@ bool feed_pages(const std::string& input) {
     poll.since_field = "/at";
     poll.overlap = Millis{60'000};
   }
-  adapters::HttpPlace place;
-  place.url = "https://erp.invalid/api";
-  adapters::HttpCalls calls{place, stopped_clock};
+  adapters::HttpEndpoint endpoint;
+  endpoint.url = "https://erp.invalid/api";
+  adapters::HttpCalls calls{endpoint, stopped_clock};
   adapters::HttpPages pages{calls};
   adapters::HttpPages::Question question;
   question.checks_shifts = has_word(words, "shifts");

@@ -158,8 +158,8 @@ Result<std::vector<Piece>> live_pieces(const fs::path& directory, const Corrupti
   return pieces_of(opened.env());
 }
 
-std::optional<std::size_t> pick_place(const fs::path& directory, const Corruption& corruption,
-                                      const std::string& content, Random& random) {
+std::optional<std::size_t> pick_offset(const fs::path& directory, const Corruption& corruption,
+                                       const std::string& content, Random& random) {
   if (is_mapped(corruption.file)) {
     const auto pieces = live_pieces(directory, corruption);
     if (!pieces)
@@ -180,9 +180,9 @@ bool damage_file(const std::string& directory, const std::string& other,
   const auto path = path_of(directory, corruption.file, random);
   if (!path) return false;
   const std::string content = read_all(*path);
-  const auto place = pick_place(directory, corruption, content, random);
-  if (!place) return false;
-  const std::size_t at = *place;
+  const auto offset = pick_offset(directory, corruption, content, random);
+  if (!offset) return false;
+  const std::size_t at = *offset;
   switch (corruption.damage) {
     case Damage::flipped_bit: {
       const char flipped = static_cast<char>(content[at] ^ (1 << random.between(0, 7)));
@@ -297,7 +297,7 @@ void Simulation::damage_files(const Corruption& corruption, std::vector<SimNode*
     const bool done = damage_file(victim->disk().directory().string(),
                                   node(other).disk().directory().string(), corruption, *random_);
     victim->expect_trouble(true);
-    outcomes_[victim->id()] = done ? DamageOutcome::harmless : DamageOutcome::no_place;
+    outcomes_[victim->id()] = done ? DamageOutcome::harmless : DamageOutcome::no_target;
     trace_.say(victim->id().value, "{}: {} {}", to_string(corruption.file),
                to_string(corruption.damage), done ? "" : "found no place");
   }

@@ -60,7 +60,7 @@ bool makes_sense(const Corruption& corruption);
 
 // The result of the damage for one victim node.
 enum class DamageOutcome : std::uint8_t {
-  no_place,      // The file was missing or had no content to damage.
+  no_target,     // The file was missing or had no content to damage.
   harmless,      // The node starts, passes all checks of its data, and continues.
   started_over,  // The node sets its data aside at startup and rejoins as a new member.
   refused,   // The node fails to start with an error. The operator restarts it with an empty disk.

@@ -81,21 +81,22 @@ std::string_view to_string(MessageType type) {
 }
 
 std::string describe(const Entry& entry) {
-  const std::string place = fmt::format("{}@t{}", entry.index, entry.term);
+  const std::string position = fmt::format("{}@t{}", entry.index, entry.term);
   switch (entry.kind) {
     case EntryKind::noop:
-      return place + " noop";
+      return position + " noop";
     case EntryKind::check:
-      return place + " check";
+      return position + " check";
     case EntryKind::version:
-      return place + " version";
+      return position + " version";
     case EntryKind::membership:
-      return place + " " + (entry.membership ? describe(*entry.membership) : "no membership");
+      return position + " " + (entry.membership ? describe(*entry.membership) : "no membership");
     case EntryKind::batch:
       break;
   }
-  if (printable(entry.payload.view())) return fmt::format("{} \"{}\"", place, entry.payload.view());
-  return fmt::format("{} {} bytes", place, entry.payload.size());
+  if (printable(entry.payload.view()))
+    return fmt::format("{} \"{}\"", position, entry.payload.view());
+  return fmt::format("{} {} bytes", position, entry.payload.size());
 }
 
 std::string describe(const Membership& membership) {

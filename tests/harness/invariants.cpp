@@ -33,26 +33,26 @@ std::string name(MemberKey who) {
 std::optional<Term> Invariants::Shadow::term(Index index) const {
   if (index == base) return base_term;
   if (index < base || index > last()) return std::nullopt;
-  return places[index - base - 1].term;
+  return digests[index - base - 1].term;
 }
 
 void Invariants::Shadow::apply(const Persist& persist) {
   if (persist.snapshot) {
     base = persist.snapshot->index;
     base_term = persist.snapshot->term;
-    places.clear();
+    digests.clear();
   }
   if (persist.truncate_from && *persist.truncate_from <= last())
-    places.resize(*persist.truncate_from > base ? *persist.truncate_from - base - 1 : 0);
+    digests.resize(*persist.truncate_from > base ? *persist.truncate_from - base - 1 : 0);
   for (const Entry& entry : persist.entries) {
     require(entry.index == last() + 1, "log contiguous", "entry {} follows {}", entry.index,
             last());
-    places.push_back(place_of(entry));
+    digests.push_back(digest_of(entry));
   }
   if (persist.hard_state) hard_state = *persist.hard_state;
 }
 
-Invariants::Place Invariants::place_of(const Entry& entry) {
+Invariants::EntryDigest Invariants::digest_of(const Entry& entry) {
   const std::uint64_t seed = static_cast<std::uint64_t>(entry.kind) + 1;
   if (entry.kind == EntryKind::membership && entry.membership)
     return {entry.term, xxh3_128(describe(*entry.membership), seed), true};
@@ -68,7 +68,7 @@ void Invariants::opened(MemberKey who, const LogReader& log, const HardState& ha
   if (log.last_index() > found.base)
     for (const Entry& entry :
          log.entries(found.base + 1, log.last_index() + 1, std::size_t{1} << 40))
-      found.places.push_back(place_of(entry));
+      found.digests.push_back(digest_of(entry));
   auto [at, fresh] = nodes_.try_emplace(who);
   Node& node = at->second;
   if (!fresh && !node.rolled_back) {
@@ -91,7 +91,7 @@ bool Invariants::same(const Shadow& shadow, const Shadow& found) {
   const Index base = std::max(shadow.base, found.base);
   if (shadow.term(base) != found.term(base)) return false;
   for (Index index = base + 1; index <= found.last(); ++index)
-    if (!(shadow.places[index - shadow.base - 1] == found.places[index - found.base - 1]))
+    if (!(shadow.digests[index - shadow.base - 1] == found.digests[index - found.base - 1]))
       return false;
   return true;
 }
@@ -169,9 +169,9 @@ void Invariants::check_new_leader(MemberKey who, const Node& node) {
   for (Index index = node.believed.base + 1; index <= committed_.size(); ++index) {
     const Committed& entry = committed_[index - 1];
     if (entry.commit_term >= node.term) continue;
-    require(node.believed.term(index) == entry.place.term, "leader has all committed",
+    require(node.believed.term(index) == entry.digest.term, "leader has all committed",
             "{} leads term {} without {}@t{}, committed in term {}", name(who), node.term, index,
-            entry.place.term, entry.commit_term);
+            entry.digest.term, entry.commit_term);
   }
 }
 
@@ -194,7 +194,7 @@ void Invariants::check_appended(MemberKey who, const Node& node, const Persist& 
     const Index from = *persist.truncate_from;
     for (Index index = from; index <= std::min<Index>(node.believed.last(), committed_.size());
          ++index)
-      require(node.believed.term(index) != committed_[index - 1].place.term,
+      require(node.believed.term(index) != committed_[index - 1].digest.term,
               "committed never truncated", "{} truncates from {}, but {} is committed", name(who),
               from, index);
   }
@@ -206,10 +206,10 @@ void Invariants::check_appended(MemberKey who, const Node& node, const Persist& 
       else
         before = node.believed.term(entry.index - 1);
     }
-    const Place place = place_of(entry);
+    const EntryDigest digest = digest_of(entry);
     auto [at, fresh] =
-        made_.try_emplace({entry.index, entry.term}, Made{place.hash, before.value_or(0)});
-    require(at->second.hash == place.hash, "logs match",
+        made_.try_emplace({entry.index, entry.term}, Made{digest.hash, before.value_or(0)});
+    require(at->second.hash == digest.hash, "logs match",
             "two different entries at {}@t{}, one on {}", entry.index, entry.term, name(who));
     require(!before || at->second.term_before == *before, "logs match",
             "{} holds {}@t{} after an entry of term {}, others after one of term {}", name(who),
@@ -222,7 +222,7 @@ void Invariants::on_committed(MemberKey who, const Core& core, const std::vector
   if (suspended_) return;
   const Shadow& durable = nodes_[who].durable;
   for (const Entry& entry : entries) {
-    const Place place = place_of(entry);
+    const EntryDigest digest = digest_of(entry);
     require(entry.index <= durable.base || durable.term(entry.index) == entry.term,
             "applied is stored", "{} applies {}@t{} which its own disk does not hold", name(who),
             entry.index, entry.term);
@@ -230,14 +230,14 @@ void Invariants::on_committed(MemberKey who, const Core& core, const std::vector
             "{} commits {} while {} is the highest known", name(who), entry.index,
             committed_.size());
     if (entry.index <= committed_.size()) {
-      require(committed_[entry.index - 1].place == place, "committed is for ever",
+      require(committed_[entry.index - 1].digest == digest, "committed is for ever",
               "{} commits {}@t{}, others committed {}@t{} there", name(who), entry.index,
-              entry.term, entry.index, committed_[entry.index - 1].place.term);
+              entry.term, entry.index, committed_[entry.index - 1].digest.term);
       continue;
     }
     check_durable_on_majority(who, core, entry);
     check_counted_own_term(who, core, entries);
-    committed_.push_back({place, core.term()});
+    committed_.push_back({digest, core.term()});
     if (entry.kind == EntryKind::membership) check_membership(entry);
   }
 }
@@ -323,7 +323,7 @@ void Invariants::check_leader_appends(MemberKey who, const Core& core, const Per
     const Index commit = core.status().commit;
     nodes_.at(who).appended = entry.membership;
     for (Index index = std::max(log.base, commit) + 1; index < entry.index; ++index)
-      require(!log.places[index - log.base - 1].membership, "one membership change at a time",
+      require(!log.digests[index - log.base - 1].membership, "one membership change at a time",
               "{} appends a membership at {} while that at {} is not committed", name(who),
               entry.index, index);
     Index first_of_term = entry.index;

@@ -79,20 +79,20 @@ class Invariants {
 
  private:
   // A summary of one log entry.
-  struct Place {
+  struct EntryDigest {
     consensus::Term term = 0;
     Hash128 hash{};
     bool membership = false;
-    bool operator==(const Place&) const = default;
+    bool operator==(const EntryDigest&) const = default;
   };
-  // A shadow copy of a log. `places[0]` is the entry with the index `base` + 1.
+  // A shadow copy of a log. `digests[0]` is the entry with the index `base` + 1.
   struct Shadow {
     consensus::Index base = 0;
     consensus::Term base_term = 0;
-    std::vector<Place> places;
+    std::vector<EntryDigest> digests;
     consensus::HardState hard_state;
 
-    consensus::Index last() const { return base + places.size(); }
+    consensus::Index last() const { return base + digests.size(); }
     std::optional<consensus::Term> term(consensus::Index index) const;
     void apply(const consensus::Persist& persist);
   };
@@ -108,12 +108,12 @@ class Invariants {
     consensus::MembershipPtr appended;
   };
   struct Committed {
-    Place place;
+    EntryDigest digest;
     // An upper bound for the term in which the entry was committed.
     consensus::Term commit_term = 0;
   };
 
-  static Place place_of(const consensus::Entry& entry);
+  static EntryDigest digest_of(const consensus::Entry& entry);
   static bool same(const Shadow& shadow, const Shadow& found);
   void check_appended(MemberKey who, const Node& node, const consensus::Persist& persist);
   void check_leader_appends(MemberKey who, const consensus::Core& core,

@@ -187,7 +187,7 @@ std::optional<std::uint64_t> last_frame_byte(const std::filesystem::path& path, 
   for (std::size_t at = 0; at + sector <= bytes.size(); at += sector)
     content.append(bytes, at, of_content);
   std::uint64_t newest = 0;
-  std::optional<std::uint64_t> place;
+  std::optional<std::uint64_t> offset;
   for (std::size_t at = 0; at + 24 <= content.size(); at += 8) {
     std::uint64_t sequence = 0;
     std::memcpy(&sequence, &content[at + 16], sizeof sequence);
@@ -195,9 +195,9 @@ std::optional<std::uint64_t> last_frame_byte(const std::filesystem::path& path, 
       continue;
     newest = sequence;
     const std::size_t byte = at - std::min<std::size_t>(at, random.between(8, 24));
-    place = byte / of_content * sector + byte % of_content;
+    offset = byte / of_content * sector + byte % of_content;
   }
-  return place;
+  return offset;
 }
 
 }  // namespace

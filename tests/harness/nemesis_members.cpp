@@ -113,12 +113,12 @@ void Simulation::change_membership() {
   }
   if (current.members.empty()) return;
   Membership next = current;
-  const std::size_t place = random_->between(0, next.members.size() - 1);
-  Member& member = next.members[place];
+  const std::size_t index = random_->between(0, next.members.size() - 1);
+  Member& member = next.members[index];
   const std::size_t voters = current.voters().size();
   if (choice == 1 && (voters > 2 || member.role == MemberRole::learner)) {
     const NodeId gone = member.id;
-    next.members.erase(next.members.begin() + static_cast<std::ptrdiff_t>(place));
+    next.members.erase(next.members.begin() + static_cast<std::ptrdiff_t>(index));
     retire_when_removed(gone);
   } else if (choice == 2 && member.role == MemberRole::voter && voters > 2) {
     member.role = MemberRole::learner;

@@ -208,7 +208,7 @@ std::string Requests::posted_id() {
 
 Action Requests::post_action() {
   static const std::vector<std::string> items{"A", "B"};
-  static const std::vector<std::string> places{"SUPPLIER", "SUPPLIER", "R1", "R2"};
+  static const std::vector<std::string> locations{"SUPPLIER", "SUPPLIER", "R1", "R2"};
   const auto post_of = [](const std::string& id, std::string text) {
     return Action{ActionKind::post, names::moves, id, Bytes{std::move(text)}};
   };
@@ -227,8 +227,8 @@ Action Requests::post_action() {
     return post_of("e" + std::to_string(++entries_),
                    entry_text(spelled(units), item, to, from, known));
   }
-  const std::string from = one_of(places);
-  std::string to = one_of(places);
+  const std::string from = one_of(locations);
+  std::string to = one_of(locations);
   if (to == from) to = from == "R1" ? "R2" : "R1";
   const auto units = static_cast<std::int64_t>(random_.between(1, 1'000));
   const std::string reverses = chance(3) ? "never-posted" : "";
@@ -239,10 +239,10 @@ Action Requests::post_action() {
 
 BalanceCheck Requests::balance_check() {
   static const std::vector<std::string> items{"A", "B"};
-  static const std::vector<std::string> places{"SUPPLIER", "R1", "R2", "R3"};
+  static const std::vector<std::string> locations{"SUPPLIER", "R1", "R2", "R3"};
   BalanceCheck check;
   check.collection = names::moves;
-  check.dimensions = {{"item", one_of(items)}, {"location", one_of(places)}};
+  check.dimensions = {{"item", one_of(items)}, {"location", one_of(locations)}};
   std::string position;
   for (const auto& [name, value] : check.dimensions) position += value + '\0';
   const std::int64_t now = model_.balance_at(names::moves, position, model_.revision());

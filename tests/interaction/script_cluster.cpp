@@ -283,11 +283,11 @@ void ScriptCluster::propose(const Words& words) {
   std::vector<Bytes> payloads;
   for (std::uint64_t i = 0; i < count; ++i)
     payloads.emplace_back(count == 1 ? words[2] : words[2] + std::to_string(i + 1));
-  const Result<Index> place = node(id_of(words, 1)).core->propose(std::move(payloads));
-  if (place)
-    say(fmt::format("at {}", *place));
+  const Result<Index> index = node(id_of(words, 1)).core->propose(std::move(payloads));
+  if (index)
+    say(fmt::format("at {}", *index));
   else
-    say("refused: " + std::string{to_string(place.error().code)});
+    say("refused: " + std::string{to_string(index.error().code)});
 }
 
 // Proposes a membership change. The script syntax is:
@@ -297,7 +297,7 @@ void ScriptCluster::change(const Words& words) {
   const NodeId leader = id_of(words, 1);
   Membership next = node(leader).core->membership();
   auto& members = next.members;
-  const auto place = [&](const std::string& text) {
+  const auto find_member = [&](const std::string& text) {
     const NodeId id{number(text)};
     return std::find_if(members.begin(), members.end(),
                         [id](const Member& member) { return member.id >= id; });
@@ -308,15 +308,15 @@ void ScriptCluster::change(const Words& words) {
     const NodeId id{number(*who)};
     Member member = member_of(id, node(id).incarnation, MemberRole::learner);
     member.auto_promote = std::string{how} != "add";
-    const auto at = place(*who);
+    const auto at = find_member(*who);
     if (std::string{how} == "replace")
       *at = member;
     else
       members.insert(at, member);
   }
-  if (const auto who = value_of(words, "remove")) members.erase(place(*who));
-  if (const auto who = value_of(words, "promote")) place(*who)->role = MemberRole::voter;
-  if (const auto who = value_of(words, "demote")) place(*who)->role = MemberRole::learner;
+  if (const auto who = value_of(words, "remove")) members.erase(find_member(*who));
+  if (const auto who = value_of(words, "promote")) find_member(*who)->role = MemberRole::voter;
+  if (const auto who = value_of(words, "demote")) find_member(*who)->role = MemberRole::learner;
   const Result<Index> done = node(leader).core->propose_membership(next);
   if (done)
     say(fmt::format("at {}", *done));

@@ -165,16 +165,16 @@ std::size_t phrase_end(const std::string& prose, std::size_t at, std::string_vie
   return at;
 }
 
-std::vector<std::size_t> places_of(const std::string& prose, std::string_view phrase) {
-  std::vector<std::size_t> places;
+std::vector<std::size_t> offsets_of(const std::string& prose, std::string_view phrase) {
+  std::vector<std::size_t> offsets;
   const std::string_view first = phrase.substr(0, phrase.find(' '));
   for (auto at = prose.find(first); at != std::string::npos; at = prose.find(first, at + 1)) {
     const std::size_t end = phrase_end(prose, at, phrase);
     if (end < prose.size() && !is_word_byte(prose[end]) &&
         (at == 0 || !is_word_byte(prose[at - 1])))
-      places.push_back(at);
+      offsets.push_back(at);
   }
-  return places;
+  return offsets;
 }
 
 }  // namespace
@@ -206,7 +206,7 @@ Findings check_terms(const SourceFile& file) {
   for (const RetiredTerm& term : retired_terms) {
     for (std::string_view rest = term.phrases; !rest.empty();) {
       const std::string_view phrase = rest.substr(0, rest.find('|'));
-      for (const std::size_t at : places_of(prose, phrase))
+      for (const std::size_t at : offsets_of(prose, phrase))
         findings.push_back({file.path, line_at(prose, at), "terms",
                             "'" + std::string{phrase} + "': write " + std::string{term.instead}});
       rest.remove_prefix(std::min(rest.size(), phrase.size() + 1));

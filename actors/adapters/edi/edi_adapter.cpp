@@ -7,7 +7,7 @@
 
 #include "actors/adapters/edi/edi_settings.hpp"
 #include "actors/adapters/edi/rejections.hpp"
-#include "actors/adapters/folder/folder_place.hpp"
+#include "actors/adapters/folder/folder_settings.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"

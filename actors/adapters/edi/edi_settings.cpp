@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <set>
 
-#include "actors/adapters/folder/folder_place.hpp"
+#include "actors/adapters/folder/folder_settings.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/integration/edi/acknowledgement.hpp"
 #include "runtime/sys/file.hpp"

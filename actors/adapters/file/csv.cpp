@@ -234,21 +234,22 @@ FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
 // Groups rows that are scattered across the file. This holds all rows in memory.
 Result<FileParts> gather(PlacedRows rows, const CsvForm& form) {
   std::vector<FilePart> parts;
-  std::unordered_map<std::string, std::size_t> places;
-  std::size_t place = 0;
+  std::unordered_map<std::string, std::size_t> part_indexes;
+  std::size_t part_index = 0;
   std::size_t bytes = 0;
   while (auto row = rows.next()) {
     bytes += row->text.size();
-    const std::size_t before = place;
+    const std::size_t before = part_index;
     if (row->is_alone) {
       parts.push_back({row->number, {}});
-    } else if (!row->name.empty() || places.empty()) {
-      const auto [at, first] = places.try_emplace(row->name, parts.size());
-      place = at->second;
+    } else if (!row->name.empty() || part_indexes.empty()) {
+      const auto [at, first] = part_indexes.try_emplace(row->name, parts.size());
+      part_index = at->second;
       if (first) parts.push_back({row->number, {}});
     }
-    FilePart& part = row->is_alone ? parts.back() : parts[place];
-    part.gathered = part.gathered || row->name.empty() || (place != before && !part.body.empty());
+    FilePart& part = row->is_alone ? parts.back() : parts[part_index];
+    part.gathered =
+        part.gathered || row->name.empty() || (part_index != before && !part.body.empty());
     add_row(part, *std::move(row));
     const bool is_too_large = rows.is_sheet() && bytes > sheet_bytes_held_max;
     if (parts.size() > json::document_values_max || is_too_large)

@@ -6,7 +6,7 @@
 #include "actors/adapters/file/row_rules.hpp"
 #include "actors/adapters/file/sheet_cells.hpp"
 #include "actors/adapters/file/xlsx.hpp"
-#include "actors/adapters/folder/folder_place.hpp"
+#include "actors/adapters/folder/folder_settings.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/config/values.hpp"

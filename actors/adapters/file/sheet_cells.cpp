@@ -164,9 +164,9 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
   const auto real = merged.empty() ? std::nullopt : try_mapping(mapping, document);
   if (!real) return {};
   const std::span<Value> rows = rows_within(document);
-  for (const Value& place : merged) {
-    const std::size_t row = json::number_at(place, "row"),
-                      column = json::number_at(place, "column");
+  for (const Value& merged_cell : merged) {
+    const std::size_t row = json::number_at(merged_cell, "row"),
+                      column = json::number_at(merged_cell, "column");
     if (row >= rows.size() || column >= rows[row].members().size()) continue;
     auto& [name, cell] = rows[row].members()[column];
     // Skips cells that do not start with a nonzero number.

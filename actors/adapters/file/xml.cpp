@@ -41,7 +41,7 @@ bool is_text(const pugi::xml_node& node) {
 class Members {
  public:
   void add(std::string name, Value value, bool listed) {
-    const auto [at, first] = places_.try_emplace(name, members_.size());
+    const auto [at, first] = indexes_.try_emplace(name, members_.size());
     if (first) {
       members_.emplace_back(std::move(name),
                             listed ? Value::array({std::move(value)}) : std::move(value));
@@ -55,7 +55,7 @@ class Members {
 
  private:
   json::Object members_;
-  std::unordered_map<std::string, std::size_t> places_;
+  std::unordered_map<std::string, std::size_t> indexes_;
 };
 
 Result<Value> value_of(const pugi::xml_node& node, const XmlForm& form, std::size_t depth) {

@@ -74,7 +74,7 @@ class Folder {
     return std::nullopt;
   }
   // The folder's path or URL.
-  virtual std::string place() const { return {}; }
+  virtual std::string location() const { return {}; }
   // Returns the symbolic links and special files that the last list() of the directory ignored.
   virtual std::set<std::string> ignored(const std::string&) const { return {}; }
 };

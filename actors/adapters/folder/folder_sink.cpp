@@ -8,9 +8,9 @@ using integration::EffectResult;
 using integration::Verdict;
 
 Result<std::optional<json::Value>> FolderSink::find(Folder& folder, const std::string& name) const {
-  for (const std::string& place : {directory, done}) {
-    if (place.empty()) continue;
-    std::string file = place;
+  for (const std::string& parent : {directory, done}) {
+    if (parent.empty()) continue;
+    std::string file = parent;
     file.append("/").append(name);
     TRY_ASSIGN(const bool there, folder.exists(file));
     if (!there) continue;

@@ -56,7 +56,7 @@ Result<void> GuardedFolder::check_mounted(const std::string& directory) {
 }
 
 Result<void> GuardedFolder::remember() {
-  if (!was_used_ && numbers_ != nullptr) TRY(numbers_->begin("folder " + place()));
+  if (!was_used_ && numbers_ != nullptr) TRY(numbers_->begin("folder " + location()));
   was_used_ = true;
   return {};
 }
@@ -65,7 +65,7 @@ Result<void> GuardedFolder::remember() {
 // that the folder is in use, so the opposite order could report a false loss.
 Result<bool> GuardedFolder::check_present(const std::string& directory) {
   if (!was_used_ && numbers_ != nullptr) {
-    TRY_ASSIGN(was_used_, numbers_->has_begun("folder " + place()));
+    TRY_ASSIGN(was_used_, numbers_->has_begun("folder " + location()));
   }
   TRY_ASSIGN(bool is_present, folder_->exists(directory + "/"));
   for (auto other = directories_.begin(); !is_present && other != directories_.end(); ++other) {
@@ -77,7 +77,7 @@ Result<bool> GuardedFolder::check_present(const std::string& directory) {
               fmt::format("'{}' has lost all of its subdirectories, so it may be a share that is "
                           "not mounted. Mount the share. If the folder is new and meant to be "
                           "empty, create the subdirectory '{}' in it",
-                          place(), directory));
+                          location(), directory));
 }
 
 Result<std::vector<FolderEntry>> GuardedFolder::list(const std::string& directory) {

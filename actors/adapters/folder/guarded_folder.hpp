@@ -55,7 +55,7 @@ class GuardedFolder final : public Folder {
   std::optional<std::filesystem::path> local_path(const std::string& directory) const override {
     return folder_->local_path(directory);
   }
-  std::string place() const override { return folder_->place(); }
+  std::string location() const override { return folder_->location(); }
   std::set<std::string> ignored(const std::string& directory) const override {
     return folder_->ignored(directory);
   }

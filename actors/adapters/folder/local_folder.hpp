@@ -25,7 +25,7 @@ class LocalFolder : public Folder {
   std::optional<std::filesystem::path> local_path(const std::string& directory) const override {
     return root_ / directory;
   }
-  std::string place() const override { return root_.lexically_normal().string(); }
+  std::string location() const override { return root_.lexically_normal().string(); }
   std::set<std::string> ignored(const std::string& directory) const override {
     return ignored_.in(directory);
   }

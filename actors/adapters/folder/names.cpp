@@ -45,8 +45,8 @@ std::optional<std::size_t> digits_at(std::string_view archived) {
 
 // Expands a template. The callback receives the name of each placeholder and returns its
 // replacement.
-template <class Place>
-Result<std::string> walk_template(std::string_view text, const Place& place) {
+template <class Expand>
+Result<std::string> walk_template(std::string_view text, const Expand& expand) {
   std::string out;
   while (!text.empty()) {
     const std::size_t open = text.find('{');
@@ -55,7 +55,7 @@ Result<std::string> walk_template(std::string_view text, const Place& place) {
     const std::size_t close = text.find('}', open);
     if (close == std::string_view::npos)
       return fail(Errc::invalid_argument, "every '{' must have a closing '}'");
-    TRY_ASSIGN(const std::string part, place(text.substr(open + 1, close - open - 1)));
+    TRY_ASSIGN(const std::string part, expand(text.substr(open + 1, close - open - 1)));
     out += part;
     text.remove_prefix(close + 1);
   }

@@ -145,7 +145,7 @@ Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
     const auto call = lookup_call(out, *applied);
     if (!call || !can_look_up(out, *applied)) continue;
     TRY_ASSIGN(const http::Reply reply, calls.call(*call));
-    found = static_cast<bool>(check_answer(reply, calls.place().answers, ""));
+    found = static_cast<bool>(check_answer(reply, calls.endpoint().answers, ""));
   }
   return found;
 }
@@ -167,7 +167,7 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   // Most searches report absence with an empty list, so an unfamiliar 404 from a search is suspect.
   if (!out.lookup_items.empty() && !is_familiar) return false;
   const bool is_suspect = looks_like_gateway(reply) && !is_familiar;
-  const std::string& probe = calls.place().probe;
+  const std::string& probe = calls.endpoint().probe;
   const std::string& path = probe.empty() ? evidence.list_path : probe;
   if (path.empty()) return !has_changed && !is_suspect;
   // The applied operation may have been archived, or the gateway may have lost only this route.
@@ -220,7 +220,7 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
 Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
                                               const Effect& effect,
                                               const LookupEvidence& evidence) {
-  const Answers& answers = calls.place().answers;
+  const Answers& answers = calls.endpoint().answers;
   const bool is_search = !out.lookup_items.empty();
   TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
   // The lookup is repeated after the checks, because the gateway's route may have been restored

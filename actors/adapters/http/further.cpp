@@ -77,11 +77,11 @@ Says of_member(const Value& object, const std::string& word, const Value& value,
 
 // Returns the first field that indicates more items. If there is none, the result is `no` if any
 // field indicates the end of the list.
-Further look_into(const Value& object, const std::string& place, std::size_t items, int levels) {
+Further look_into(const Value& object, const std::string& pointer, std::size_t items, int levels) {
   Further found;
   for (const auto& [name, value] : object.members()) {
     Further here{of_member(object, word_of(name), value, items),
-                 std::string{place}.append("/").append(name)};
+                 std::string{pointer}.append("/").append(name)};
     if (here.says == Says::nothing && value.is(Type::object) && levels > 1)
       here = look_into(value, here.where, items, levels - 1);
     if (here.says == Says::yes) return here;

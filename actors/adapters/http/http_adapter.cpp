@@ -106,8 +106,8 @@ std::vector<integration::Notice> notices_of_ambiguous(const HttpPoll& poll,
 
 HttpAdapter::HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock)
     : options_{std::move(options)}, clock_{clock}, boot_{boot_id()} {
-  if (!options_.place) return;
-  calls_ = std::make_unique<HttpCalls>(*options_.place, clock_);
+  if (!options_.endpoint) return;
+  calls_ = std::make_unique<HttpCalls>(*options_.endpoint, clock_);
   for (auto* pages : {&past_, &observed_}) pages->emplace(*calls_);
 }
 
@@ -136,7 +136,7 @@ Result<Value> HttpAdapter::parse_position(const std::string& text) const {
                 "by a different kind of adapter. Run `mainstay flow position " +
                     options_.name + " --reset` to read from the beginning");
   if (options_.polls.empty()) return at;
-  const std::string& url = options_.place->url;
+  const std::string& url = options_.endpoint->url;
   if (const std::string before = text_of(at, "url"); !before.empty() && before != url) {
     log_warn("adapter",
              "{}: the saved read position belongs to {}, but 'url' is now {}. The adapter reads "
@@ -330,13 +330,13 @@ Result<void> HttpAdapter::probe() {
   // If storing the notices fails, the next probe tries again. The failure does not concern the
   // external system.
   if (!confirmed_.empty() && report(confirmed_)) confirmed_.clear();
-  if (!options_.place || options_.place->probe.empty()) return Adapter::probe();
-  const auto reply = calls_->call({.target = options_.place->probe});
+  if (!options_.endpoint || options_.endpoint->probe.empty()) return Adapter::probe();
+  const auto reply = calls_->call({.target = options_.endpoint->probe});
   // An HTML page is acceptable, for example at "/".
   if (reply && reply->status < 300 && is_page(reply->body)) return {};
-  const EffectResult answer = judge(reply, false, options_.place->answers, clock_.wall());
+  const EffectResult answer = judge(reply, false, options_.endpoint->answers, clock_.wall());
   if (answer.verdict != Verdict::transient && answer.verdict != Verdict::unknown) return {};
-  return fail(Errc::unavailable, "GET " + options_.place->probe + ": " + answer.detail);
+  return fail(Errc::unavailable, "GET " + options_.endpoint->probe + ": " + answer.detail);
 }
 
 Result<Page> HttpAdapter::backfill(const integration::Range& range, const std::string& position,

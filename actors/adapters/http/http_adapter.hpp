@@ -53,7 +53,7 @@ struct HttpOut {
 
 struct HttpAdapterOptions {
   std::string name;
-  std::optional<HttpPlace> place;
+  std::optional<HttpEndpoint> endpoint;
   std::vector<HttpPoll> polls;
   std::vector<HttpPoll> observes;
   std::vector<HttpOut> out;

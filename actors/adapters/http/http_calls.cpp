@@ -84,16 +84,16 @@ Result<HttpUrl> parse_url(std::string_view text) {
   return url;
 }
 
-HttpCalls::HttpCalls(HttpPlace place, const sys::Clock& clock)
-    : place_{std::move(place)},
-      url_{parse_url(place_.url).value()},
+HttpCalls::HttpCalls(HttpEndpoint endpoint, const sys::Clock& clock)
+    : endpoint_{std::move(endpoint)},
+      url_{parse_url(endpoint_.url).value()},
       clock_{clock},
-      transport_{place_.transport},
-      uses_csrf_{!place_.csrf_path.empty()} {}
+      transport_{endpoint_.transport},
+      uses_csrf_{!endpoint_.csrf_path.empty()} {}
 
 Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool* sent) {
   const Millis timeout =
-      until_ ? std::chrono::floor<Millis>(*until_ - clock_.monotonic()) : place_.call_timeout;
+      until_ ? std::chrono::floor<Millis>(*until_ - clock_.monotonic()) : endpoint_.call_timeout;
   if (timeout <= Millis{0})
     return fail(Errc::unavailable,
                 "the operation was not sent, because the requests that prepare it did not finish "
@@ -106,15 +106,15 @@ Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool
   if (const auto pause = retry_after(reply->headers, clock_.wall()); pause && reply->status >= 300)
     rests_until_ = clock_.monotonic() + *pause;
   const bool is_own = server.endpoint == url_.endpoint;
-  if (is_own && (place_.login || uses_csrf_)) keep_cookies(reply->headers);
+  if (is_own && (endpoint_.login || uses_csrf_)) keep_cookies(reply->headers);
   reply->body = utf8_body(std::move(reply->body), reply->headers);
   met_gateway_ = may_be_no_route(*reply) || is_redirect(*reply);
   return reply;
 }
 
 Result<void> HttpCalls::add_common_headers(http::Call& call) const {
-  for (const auto& [name, value] : place_.headers) add_header(call, name, value);
-  for (const auto& [name, file] : place_.header_files) {
+  for (const auto& [name, value] : endpoint_.headers) add_header(call, name, value);
+  for (const auto& [name, file] : endpoint_.header_files) {
     TRY_ASSIGN(std::string value, read_secret(file));
     add_header(call, name, std::move(value));
   }
@@ -124,19 +124,20 @@ Result<void> HttpCalls::add_common_headers(http::Call& call) const {
 
 Result<void> HttpCalls::add_credentials(http::Call& call) const {
   std::string token = token_;
-  if (!place_.token_file.empty()) {
-    TRY_ASSIGN(token, read_secret(place_.token_file));
+  if (!endpoint_.token_file.empty()) {
+    TRY_ASSIGN(token, read_secret(endpoint_.token_file));
   }
-  if (!place_.user.empty()) {
-    TRY_ASSIGN(const std::string password, read_secret(place_.password_file));
-    add_header(call, place_.token_header, "Basic " + base64(place_.user + ":" + password));
-  } else if (!token.empty() && !place_.token_parameter.empty()) {
+  if (!endpoint_.user.empty()) {
+    TRY_ASSIGN(const std::string password, read_secret(endpoint_.password_file));
+    add_header(call, endpoint_.token_header, "Basic " + base64(endpoint_.user + ":" + password));
+  } else if (!token.empty() && !endpoint_.token_parameter.empty()) {
     call.target += (call.target.find('?') == std::string::npos ? "?" : "&") +
-                   http::percent_encode(place_.token_parameter) + "=" + http::percent_encode(token);
-  } else if (!token.empty() && place_.login) {
-    add_header(call, place_.login->header, place_.login->prefix + token);
+                   http::percent_encode(endpoint_.token_parameter) + "=" +
+                   http::percent_encode(token);
+  } else if (!token.empty() && endpoint_.login) {
+    add_header(call, endpoint_.login->header, endpoint_.login->prefix + token);
   } else if (!token.empty()) {
-    add_header(call, place_.token_header, place_.token_prefix + token);
+    add_header(call, endpoint_.token_header, endpoint_.token_prefix + token);
   }
   std::string cookies;
   for (const auto& [name, value] : cookies_)
@@ -149,7 +150,7 @@ Result<http::Reply> HttpCalls::send_authorized(http::Call call, bool* sent) {
   TRY(add_credentials(call));
   TRY(add_common_headers(call));
   auto reply = send(url_, std::move(call), sent);
-  if (reply && reply->status == 401 && !place_.login) {
+  if (reply && reply->status == 401 && !endpoint_.login) {
     cookies_.clear();
     csrf_token_.clear();
   }
@@ -159,7 +160,7 @@ Result<http::Reply> HttpCalls::send_authorized(http::Call call, bool* sent) {
 // Sends the call, with a CSRF token where the server needs one. A stale token is renewed once.
 Result<http::Reply> HttpCalls::attempt(http::Call call, bool* sent) {
   if (call.method == http::Method::get) return send_authorized(std::move(call), sent);
-  const std::string& path = !place_.csrf_path.empty() ? place_.csrf_path : place_.probe;
+  const std::string& path = !endpoint_.csrf_path.empty() ? endpoint_.csrf_path : endpoint_.probe;
   const http::Call fetch{.target = path.empty() ? "/" : path,
                          .headers = {{std::string{csrf_header}, "Fetch"}}};
   for (int round = 0; round < 2; ++round) {
@@ -195,7 +196,7 @@ Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
             "in " +
             std::to_string(std::chrono::ceil<std::chrono::seconds>(rests_until_ - now).count()) +
             " s");
-  if (!place_.login) return attempt(std::move(call), sent);
+  if (!endpoint_.login) return attempt(std::move(call), sent);
   if (!logged_in_ || clock_.monotonic() >= renew_at_) TRY(log_in());
   auto reply = attempt(call, sent);
   if (!reply) return reply;
@@ -223,8 +224,8 @@ Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
 }
 
 bool HttpCalls::has_lost_session(const http::Reply& reply) const {
-  return reply.status == 401 || (!place_.answers.session_lost.empty() &&
-                                 what_it_says(reply.body, place_.answers) == Said::session_lost);
+  return reply.status == 401 || (!endpoint_.answers.session_lost.empty() &&
+                                 what_it_says(reply.body, endpoint_.answers) == Said::session_lost);
 }
 
 // Recognizes ambiguous signs of an expired session. These are status 403, the non-standard statuses
@@ -248,7 +249,7 @@ void HttpCalls::keep_cookies(const http::Headers& headers) {
 }
 
 Result<void> HttpCalls::accept_login(const http::Reply& reply) {
-  const HttpLogin& login = *place_.login;
+  const HttpLogin& login = *endpoint_.login;
   const std::string server = login.server ? to_string(login.server->endpoint) : "";
   TRY(check_answer(reply, login.answers, "the login at " + server + login.path));
   const Value answer = json::parse(reply.body).value_or(Value{});
@@ -267,7 +268,7 @@ Result<void> HttpCalls::accept_login(const http::Reply& reply) {
 }
 
 Result<void> HttpCalls::log_in() {
-  const HttpLogin& login = *place_.login;
+  const HttpLogin& login = *endpoint_.login;
   logged_in_ = false;
   token_.clear();
   csrf_token_.clear();
@@ -296,7 +297,7 @@ Result<void> HttpCalls::log_in() {
 }
 
 Result<std::string> HttpCalls::path_of_link(std::string_view given, std::string_view target) const {
-  const std::string link = without_parameter(std::string{given}, place_.token_parameter);
+  const std::string link = without_parameter(std::string{given}, endpoint_.token_parameter);
   std::string path = resolved(link, url_.path + std::string{target});
   if (path.starts_with("//")) path.insert(0, url_.tls ? "https:" : "http:");
   if (!path.starts_with('/')) {

@@ -65,7 +65,7 @@ struct HttpLogin {
 };
 
 // The address, credentials and connection settings of an external system.
-struct HttpPlace {
+struct HttpEndpoint {
   std::string url;  // For example, "https://erp.example:8443/api".
   TransportOptions transport;
   HttpHeaders headers;
@@ -93,7 +93,7 @@ struct HttpPlace {
 class HttpCalls {
  public:
   // REQUIRES: the URL is valid. `clock` must outlive this object.
-  HttpCalls(HttpPlace place, const sys::Clock& clock);
+  HttpCalls(HttpEndpoint endpoint, const sys::Clock& clock);
 
   // Sends a request, whose target is relative to the configured URL. `*sent` is set to true if the
   // server may have processed it.
@@ -107,7 +107,7 @@ class HttpCalls {
   // takes over an operation waits only that long before it trusts a lookup.
   template <class Calls>
   auto together(const Calls& calls) {
-    until_ = clock_.monotonic() + place_.call_timeout;
+    until_ = clock_.monotonic() + endpoint_.call_timeout;
     auto result = calls();
     until_.reset();
     return result;
@@ -117,7 +117,7 @@ class HttpCalls {
   // system.
   bool met_gateway() const { return met_gateway_; }
 
-  const HttpPlace& place() const { return place_; }
+  const HttpEndpoint& endpoint() const { return endpoint_; }
   const sys::Clock& clock() const { return clock_; }
 
   // Resolves a link from the response to the request for `target`. Both `target` and the result are
@@ -136,7 +136,7 @@ class HttpCalls {
   bool has_lost_session(const http::Reply& reply) const;
   bool may_have_lost_session(const http::Reply& reply) const;
 
-  const HttpPlace place_;
+  const HttpEndpoint endpoint_;
   const HttpUrl url_;
   const sys::Clock& clock_;
   HttpTransport transport_;
@@ -182,4 +182,9 @@ Result<std::string> fill_path(std::string_view text, const integration::Effect& 
 // Fills the same placeholders in all strings of a JSON body.
 Result<json::Value> fill_body(const json::Value& body, const integration::Effect& effect);
 
+}  // namespace mainstay::adapters
+
+// Released names that remain for compatibility.
+namespace mainstay::adapters {
+using HttpPlace = HttpEndpoint;
 }  // namespace mainstay::adapters

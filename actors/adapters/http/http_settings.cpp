@@ -22,8 +22,8 @@ class Reader {
     Settings settings{context_.settings};
     HttpAdapterOptions options;
     options.name = context_.name;
-    if (settings.has("url")) options.place = take_place(settings);
-    if (options.place) answers_ = options.place->answers;
+    if (settings.has("url")) options.endpoint = take_endpoint(settings);
+    if (options.endpoint) answers_ = options.endpoint->answers;
     for (Settings& table : settings.tables("poll")) options.polls.push_back(take_poll(table, true));
     for (Settings& table : settings.tables("observe"))
       options.observes.push_back(take_poll(table, false));
@@ -41,51 +41,51 @@ class Reader {
     return take_file(settings, context_.directory, name);
   }
 
-  HttpPlace take_place(Settings& settings) const {
-    HttpPlace place;
-    place.url = settings.required_text("url");
-    const auto url = parse_url(place.url);
+  HttpEndpoint take_endpoint(Settings& settings) const {
+    HttpEndpoint endpoint;
+    endpoint.url = settings.required_text("url");
+    const auto url = parse_url(endpoint.url);
     if (!url) settings.wrong("url", url.error().message);
-    place.transport = take_transport(settings, context_.directory, "authority");
-    place.headers = take_headers(settings);
-    place.header_files = take_headers(settings, "header_files");
-    for (auto& [name, path] : place.header_files)
+    endpoint.transport = take_transport(settings, context_.directory, "authority");
+    endpoint.headers = take_headers(settings);
+    endpoint.header_files = take_headers(settings, "header_files");
+    for (auto& [name, path] : endpoint.header_files)
       path = (std::filesystem::path{context_.directory} / path).string();
-    place.token_file = file(settings, "token_file");
+    endpoint.token_file = file(settings, "token_file");
     const std::string own_header = settings.text("token_header", "");
-    if (!own_header.empty()) place.token_header = own_header;
-    place.token_prefix = settings.text("token_prefix", own_header.empty() ? "Bearer " : "");
-    place.user = settings.text("user", "");
-    place.password_file = file(settings, "password_file");
-    if (place.user.empty() != place.password_file.empty())
+    if (!own_header.empty()) endpoint.token_header = own_header;
+    endpoint.token_prefix = settings.text("token_prefix", own_header.empty() ? "Bearer " : "");
+    endpoint.user = settings.text("user", "");
+    endpoint.password_file = file(settings, "password_file");
+    if (endpoint.user.empty() != endpoint.password_file.empty())
       settings.wrong("user", "'user' and 'password_file' must be set together");
-    if (!place.user.empty() && !place.token_file.empty())
+    if (!endpoint.user.empty() && !endpoint.token_file.empty())
       settings.wrong("user", "set either 'user' or 'token_file', not both");
-    if (auto table = settings.table("answers")) place.answers = take_answers(*table, {});
-    take_session(settings, place);
-    place.probe = optional_path(settings, "probe");
-    place.csrf_path = optional_path(settings, "csrf_path");
-    place.call_timeout = context_.call_timeout;
-    return place;
+    if (auto table = settings.table("answers")) endpoint.answers = take_answers(*table, {});
+    take_session(settings, endpoint);
+    endpoint.probe = optional_path(settings, "probe");
+    endpoint.csrf_path = optional_path(settings, "csrf_path");
+    endpoint.call_timeout = context_.call_timeout;
+    return endpoint;
   }
 
-  void take_session(Settings& settings, HttpPlace& place) const {
+  void take_session(Settings& settings, HttpEndpoint& endpoint) const {
     if (auto table = settings.table("login")) {
-      place.login = take_login(*table, context_.directory);
-      if (auto rules = table->table("answers")) place.login->answers = take_answers(*rules, {});
+      endpoint.login = take_login(*table, context_.directory);
+      if (auto rules = table->table("answers")) endpoint.login->answers = take_answers(*rules, {});
     }
-    const bool has_other = place.login || !(place.user + place.token_file).empty();
-    if (place.login && !(place.user + place.token_file).empty())
+    const bool has_other = endpoint.login || !(endpoint.user + endpoint.token_file).empty();
+    if (endpoint.login && !(endpoint.user + endpoint.token_file).empty())
       settings.wrong("login", "set only one of 'login', 'user' and 'token_file'");
     if (auto table = settings.table("oauth")) {
       if (has_other)
         settings.wrong("oauth", "set only one of 'oauth', 'login', 'user' and 'token_file'");
-      place.login = take_oauth(*table, context_.directory);
+      endpoint.login = take_oauth(*table, context_.directory);
     }
-    place.token_parameter = settings.text("token_parameter", "");
+    endpoint.token_parameter = settings.text("token_parameter", "");
     const bool has_token =
-        !place.token_file.empty() || (place.login && !place.login->token.empty());
-    if (!place.token_parameter.empty() && !has_token)
+        !endpoint.token_file.empty() || (endpoint.login && !endpoint.login->token.empty());
+    if (!endpoint.token_parameter.empty() && !has_token)
       settings.wrong("token_parameter", "needs a token from 'token_file', 'oauth' or 'login'");
   }
 
@@ -104,7 +104,8 @@ class Reader {
   }
 
   // Reads a setting that holds either a JSON pointer into a response body or a header name.
-  static std::string place(Settings& settings, std::string_view name, std::string_view otherwise) {
+  static std::string pointer_or_header(Settings& settings, std::string_view name,
+                                       std::string_view otherwise) {
     std::string text = settings.text(name, otherwise);
     const bool is_field = text.find_first_not_of(
                               "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") ==
@@ -165,8 +166,8 @@ class Reader {
   }
 
   // Returns true if the poll's path or body contains the given placeholder, such as {since}.
-  static bool names(const HttpPoll& poll, std::string_view place) {
-    const std::string name = "{" + std::string{place} + "}";
+  static bool names(const HttpPoll& poll, std::string_view placeholder) {
+    const std::string name = "{" + std::string{placeholder} + "}";
     return (poll.path + json::to_text(poll.body)).find(name) != std::string::npos;
   }
 
@@ -180,9 +181,12 @@ class Reader {
                   : paging == "cursor" ? Paging::cursor
                                        : Paging::link;
     poll.items = pointer(settings, "items", odata ? "/value" : odata2 ? "/d/results" : "");
-    poll.next = place(settings, "next", odata ? "/@odata.nextLink" : odata2 ? "/d/__next" : "");
-    poll.more = place(settings, "more", "");
-    poll.total = place(settings, "total", "");
+    poll.next = pointer_or_header(settings, "next",
+                                  odata    ? "/@odata.nextLink"
+                                  : odata2 ? "/d/__next"
+                                           : "");
+    poll.more = pointer_or_header(settings, "more", "");
+    poll.total = pointer_or_header(settings, "total", "");
     poll.only_first = paging == "none" && settings.has("paging");
     const bool counts = poll.paging != Paging::link;
     if (counts) poll.parameter = settings.text("parameter", names(poll, paging) ? "" : paging);
@@ -425,7 +429,7 @@ class Reader {
       settings.wrong("poll",
                      "expected at least one of the tables 'poll', 'webhook', 'out' and 'observe'");
     const bool calls = !options.polls.empty() || !options.observes.empty() || !options.out.empty();
-    if (calls && !options.place)
+    if (calls && !options.endpoint)
       settings.wrong("url", "is required and must start with http:// or https://");
     std::set<std::string> types;
     for (const HttpPoll& poll : options.polls)

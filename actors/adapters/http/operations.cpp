@@ -71,7 +71,7 @@ Result<Current> read_current(HttpCalls& calls, const HttpRead& read, const Effec
   const auto reply = calls.call(call);
   if (!reply) return fail(Errc::unavailable, reply.error().message);
   if (may_be_no_route(*reply)) return fail(Errc::conflict, name + ": " + status_text(*reply));
-  TRY(check_answer(*reply, calls.place().answers, name));
+  TRY(check_answer(*reply, calls.endpoint().answers, name));
   const Value body = json::parse(reply->body).value_or(Value{});
   if (!read.items) {
     const auto header = reply->headers.find("ETag");
@@ -203,8 +203,8 @@ bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   const auto call = lookup_call(out, effect);
   if (!call) return false;
   const auto reply = calls.call(*call);
-  return reply && check_answer(*reply, calls.place().answers, "") &&
-         !tells_error(reply->body, calls.place().answers) &&
+  return reply && check_answer(*reply, calls.endpoint().answers, "") &&
+         !tells_error(reply->body, calls.endpoint().answers) &&
          was_applied(out, effect, reply->body).value_or(false);
 }
 
@@ -344,7 +344,7 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
 Result<std::optional<Value>> look_up_operation(HttpCalls& calls, const HttpOut& out,
                                                const Effect& effect,
                                                const LookupEvidence& evidence) {
-  const Answers& answers = calls.place().answers;
+  const Answers& answers = calls.endpoint().answers;
   TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
   const std::string name = name_of(call);
   TRY_ASSIGN(const auto found, ask_lookup(calls, out, effect, evidence));

@@ -59,21 +59,22 @@ Value scalar_in(std::string_view body, const std::string& pointer) {
 
 // Returns the response's value at a location from the settings, which is a JSON pointer into the
 // body or a header name.
-Value told(const http::Reply& reply, const std::string& place) {
-  if (place.starts_with('/')) return scalar_in(reply.body, place);
-  const auto field = place.empty() ? std::nullopt : reply.headers.find(place);
+Value told(const http::Reply& reply, const std::string& pointer_or_header) {
+  if (pointer_or_header.starts_with('/')) return scalar_in(reply.body, pointer_or_header);
+  const auto field =
+      pointer_or_header.empty() ? std::nullopt : reply.headers.find(pointer_or_header);
   return field ? Value::string(std::string{*field}) : Value{};
 }
 
-std::string text_told(const http::Reply& reply, const std::string& place) {
-  const Value value = told(reply, place);
+std::string text_told(const http::Reply& reply, const std::string& pointer_or_header) {
+  const Value value = told(reply, pointer_or_header);
   return value.is(Type::string) || value.is(Type::number) ? value.text() : "";
 }
 
 // OData 4.01 may omit the prefix "odata.", and OData 3 has no "@".
-std::string link_told(const http::Reply& reply, const std::string& place) {
-  std::string link = text_told(reply, place);
-  if (place != "/@odata.nextLink") return link;
+std::string link_told(const http::Reply& reply, const std::string& pointer_or_header) {
+  std::string link = text_told(reply, pointer_or_header);
+  if (pointer_or_header != "/@odata.nextLink") return link;
   for (const char* other : {"/@nextLink", "/odata.nextLink"})
     if (link.empty()) link = text_told(reply, other);
   return link;
@@ -365,7 +366,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
     TRY_ASSIGN(next, next_cursor(poll, mark, asked, answer));
   } else if (std::string link = link_told(reply, poll.next); !link.empty()) {
     next = path_from_url(link, asked.call.target);
-    if (!next.empty()) link = parse_url(calls_.place().url).value().path + next;
+    if (!next.empty()) link = parse_url(calls_.endpoint().url).value().path + next;
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
   } else if (link = next_link(reply.headers); !link.empty()) {
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
@@ -470,10 +471,10 @@ Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Question& qu
   if (now.reply.status == 304) return {};
   const auto end = end_of_item(poll, now.array(), last);
   if (!end) return order_changed(asked.name);
-  std::size_t place = 0;
+  std::size_t index = 0;
   json::Items items{now.array()};
-  while (items.at() < *end && items.next()) ++place;
-  if (place >= count_of(page.array()) || !items.next()) return {};
+  while (items.at() < *end && items.next()) ++index;
+  if (index >= count_of(page.array()) || !items.next()) return {};
   return order_changed(asked.name);
 }
 

@@ -90,7 +90,7 @@ Result<void> PolledTable::check_polling_column() {
                   by_version ? "a whole number" : "a date or a timestamp"));
 }
 
-std::size_t PolledTable::place_of(const Column& column) {
+std::size_t PolledTable::index_of(const Column& column) {
   for (std::size_t i = 0; i < selected_.size(); ++i)
     if (selected_[i].name == column.name) return i;
   selected_.push_back(column.name == column_.name ? column_ : column);
@@ -103,21 +103,21 @@ Result<void> PolledTable::choose_columns() {
   const bool hides_status = !poll_->done.empty() && poll_->pending.size() == 1;
   if (poll_->columns.empty())
     for (const Column& column : relation_.columns())
-      if (!hides_status || column.name != column_.name) place_of(column);
+      if (!hides_status || column.name != column_.name) index_of(column);
   for (const std::string& name : poll_->columns) {
     TRY_ASSIGN(const Column column, relation_.column(name));
-    place_of(column);
+    index_of(column);
   }
   document_columns_ = selected_.size();
   for (const std::string& name : poll_->key) {
     TRY_ASSIGN(const Column column, relation_.column(name));
-    key_places_.push_back(place_of(column));
-    keys_.push_back(selected_[key_places_.back()]);
+    key_indexes_.push_back(index_of(column));
+    keys_.push_back(selected_[key_indexes_.back()]);
   }
-  if (!poll_->column.empty()) column_place_ = place_of(column_);
+  if (!poll_->column.empty()) column_index_ = index_of(column_);
   if (poll_->subject.empty()) return {};
   TRY_ASSIGN(const Column subject, relation_.column(poll_->subject));
-  subject_place_ = place_of(subject);
+  subject_index_ = index_of(subject);
   return {};
 }
 
@@ -158,13 +158,13 @@ Failure PolledTable::key_is_ambiguous(const std::vector<std::string>& key) const
 
 Result<std::vector<std::string>> PolledTable::key_of(const Row& row) const {
   std::vector<std::string> key;
-  for (const std::size_t place : key_places_) {
-    const Cell& cell = row.at(place);
+  for (const std::size_t index : key_indexes_) {
+    const Cell& cell = row.at(index);
     if (!cell)
       return fail(Errc::invalid_argument,
                   fmt::format("{} has a row whose key column {} is NULL. Correct the row, or "
                               "exclude it with the setting 'where'",
-                              poll_->table, selected_[place].name));
+                              poll_->table, selected_[index].name));
     key.push_back(*cell);
   }
   return key;
@@ -181,7 +181,7 @@ Result<PolledRow> PolledTable::row_of(const Row& row, json::Object lines) const 
   integration::RawMessage& message = polled.message;
   message.id = message_id(poll_->type, polled.key);
   message.type = poll_->type;
-  if (subject_place_) message.subject = row.at(*subject_place_).value_or("");
+  if (subject_index_) message.subject = row.at(*subject_index_).value_or("");
   message.body = json::to_text(json::Value::object(std::move(fields)));
   message.version = integration::state_version(message.body);
   if (!integration::fits_in_letter(message.body)) integration::set_kept_in(message, poll_->table);
@@ -211,7 +211,7 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
                       fmt::join(keys[0], ", "), poll_->table, header_lines_max, settings.table));
     for (std::size_t i = 0; i < rows.size(); ++i) {
       Row identity(keys[i].begin(), keys[i].end());
-      identity.push_back(rows[i].at(column_place_));
+      identity.push_back(rows[i].at(column_index_));
       // Without a snapshot, the header may have changed since it was read.
       if (auto lines = found->extract(identity))
         fields[i].emplace_back(settings.field, json::Value::array(std::move(lines.mapped())));
@@ -310,21 +310,21 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
                                        const std::vector<std::string>& after,
                                        std::size_t rows_max) const {
   // The polling column may be a key column, and SQL Server rejects sorting by a column twice.
-  std::vector<std::size_t> places = key_places_;
+  std::vector<std::size_t> indexes = key_indexes_;
   if (order == RowOrder::by_column) {
-    std::erase(places, column_place_);
-    places.insert(places.begin(), column_place_);
+    std::erase(indexes, column_index_);
+    indexes.insert(indexes.begin(), column_index_);
   }
   std::vector<Column> sorted;
-  sorted.reserve(places.size());
-  for (const std::size_t place : places) sorted.push_back(selected_[place]);
+  sorted.reserve(indexes.size());
+  for (const std::size_t index : indexes) sorted.push_back(selected_[index]);
   const Dialect& dialect = relation_.dialect();
   std::vector<Expression> expressions = expressions_of(dialect, selected_);
   for (std::size_t i = 0; reads_only_keys_ && i < expressions.size(); ++i)
-    if (std::ranges::count(places, i) == 0) expressions[i] = {"null", column_of("", "text")};
+    if (std::ranges::count(indexes, i) == 0) expressions[i] = {"null", column_of("", "text")};
   if (std::ranges::any_of(sorted, is_local_instant))
     for (const Column& column : sorted) {
-      places.push_back(expressions.size());
+      indexes.push_back(expressions.size());
       expressions.push_back(is_local_instant(column) ? repeated_instant(dialect, column)
                                                      : Expression{"''", column_of("", "text")});
     }
@@ -343,8 +343,8 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
   RowPage page;
   TRY_ASSIGN(page.rows, leading_rows(std::span{rows}.first(std::min(rows.size(), rows_max))));
   if (page.rows.size() == rows.size()) return page;
-  for (const std::size_t place : places)
-    page.after.push_back(rows[page.rows.size() - 1].at(place).value_or(""));
+  for (const std::size_t index : indexes)
+    page.after.push_back(rows[page.rows.size() - 1].at(index).value_or(""));
   return page;
 }
 

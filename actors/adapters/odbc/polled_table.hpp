@@ -82,7 +82,7 @@ class PolledTable {
 
   Result<void> choose_columns();
   Result<void> check_polling_column();
-  std::size_t place_of(const Column& column);
+  std::size_t index_of(const Column& column);
   Filter with_key(Filter filter, const std::vector<std::string>& key) const;
   Result<void> open_lines();
   Result<std::vector<std::string>> key_of(const Row& row) const;
@@ -102,9 +102,9 @@ class PolledTable {
   // members hold indexes into this list.
   std::vector<Column> selected_;
   std::size_t document_columns_ = 0;
-  std::vector<std::size_t> key_places_;
-  std::size_t column_place_ = 0;
-  std::optional<std::size_t> subject_place_;
+  std::vector<std::size_t> key_indexes_;
+  std::size_t column_index_ = 0;
+  std::optional<std::size_t> subject_index_;
   // The readers of the line tables, in the order of the poll's settings.
   std::vector<PolledLines> lines_;
   bool reads_only_keys_ = false;  // Reads only the key columns and the polling column.

@@ -127,12 +127,12 @@ Filter& Filter::after(const std::vector<Column>& columns, const std::vector<std:
   if (values.empty()) return *this;
   if (dialect_->compares_rows) {
     std::vector<std::string> names;
-    std::vector<std::string> places;
+    std::vector<std::string> placeholders;
     for (std::size_t i = 0; i < columns.size(); ++i) {
       names.push_back(qualified(*dialect_, columns[i]));
-      places.push_back(bound(columns[i], values.at(i)));
+      placeholders.push_back(bound(columns[i], values.at(i)));
     }
-    return with(fmt::format("({}) > ({})", fmt::join(names, ", "), fmt::join(places, ", ")));
+    return with(fmt::format("({}) > ({})", fmt::join(names, ", "), fmt::join(placeholders, ", ")));
   }
   // A local time that occurs twice is compared as an instant, because it is sorted as one.
   const auto has_instant = [&](std::size_t i) {
@@ -293,11 +293,11 @@ Result<std::int64_t> Relation::update(const std::vector<Column>& columns, const 
 Result<Inserted> Relation::insert(const std::vector<Column>& columns, const Row& values,
                                   const std::string& id_column) const {
   std::vector<std::string> names;
-  std::vector<std::string> places;
+  std::vector<std::string> placeholders;
   Statement statement;
   for (std::size_t i = 0; i < columns.size(); ++i) {
     names.push_back(quoted_name(*dialect_, columns[i].name));
-    places.push_back(placeholder(*dialect_, columns[i]));
+    placeholders.push_back(placeholder(*dialect_, columns[i]));
     statement.parameters.push_back(parameter_of(columns[i], values.at(i)));
   }
   Column id;
@@ -311,7 +311,7 @@ Result<Inserted> Relation::insert(const std::vector<Column>& columns, const Row&
   statement.sql = fmt::format(
       fmt::runtime(returns ? dialect_->insert_returning : "insert into {into} values ({values})"),
       fmt::arg("into", fmt::format("{} ({})", source_, fmt::join(names, ", "))),
-      fmt::arg("values", fmt::format("{}", fmt::join(places, ", "))),
+      fmt::arg("values", fmt::format("{}", fmt::join(placeholders, ", "))),
       fmt::arg("id", quoted_name(*dialect_, id.name)));
   // Resets last_insert_id(). If a trigger sets the ID, it would otherwise return the ID of an
   // earlier row.

@@ -388,7 +388,7 @@ Result<void> Writer::call() {
                connection_.run({std::string{dialect_->parameter_types}, {{write_.procedure}}}));
   }
   Statement statement{write_.statement};
-  std::vector<std::string> places;
+  std::vector<std::string> placeholders;
   for (std::size_t i = 0; i < write_.parameters.size(); ++i) {
     const std::string& source = write_.parameters[i];
     const std::string target = fmt::format(
@@ -404,7 +404,7 @@ Result<void> Writer::call() {
     TRY_ASSIGN(const Cell cell,
                exact_cell(connection_, target, column, source, value_of(source, nullptr)));
     statement.parameters.push_back(parameter_of(column, cell));
-    places.push_back(placeholder(*dialect_, column));
+    placeholders.push_back(placeholder(*dialect_, column));
     if (!column.narrow || dialect_->stored_characters.empty() || is_ascii(cell.value_or("")))
       continue;
     TRY_ASSIGN(const Rows echo, connection_.run({"select cast(? as varchar(max))", {{cell}}}));
@@ -414,8 +414,9 @@ Result<void> Writer::call() {
                               source));
   }
   if (!write_.procedure.empty())
-    statement.sql = fmt::format(fmt::runtime(dialect_->call), fmt::arg("name", write_.procedure),
-                                fmt::arg("parameters", fmt::format("{}", fmt::join(places, ", "))));
+    statement.sql =
+        fmt::format(fmt::runtime(dialect_->call), fmt::arg("name", write_.procedure),
+                    fmt::arg("parameters", fmt::format("{}", fmt::join(placeholders, ", "))));
   TRY_ASSIGN(const Rows result, connection_.run(statement));
   return check_row_count(result);
 }

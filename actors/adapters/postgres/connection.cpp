@@ -63,7 +63,7 @@ SqlFailure failure_of(const PGresult* result) {
 }
 
 // Returns the host, address and port that libpq is currently trying.
-std::string place_of(const PGconn* connection) {
+std::string server_address_of(const PGconn* connection) {
   return fmt::format("{} {} {}", PQhost(connection), PQhostaddr(connection), PQport(connection));
 }
 
@@ -187,11 +187,11 @@ void Connection::Impl::start(const Hosts& hosts) {
 // Each address gets the full timeout, as with libpq's own connect_timeout.
 Attempt Connection::Impl::finish_connecting() {
   short events = POLLOUT;
-  std::string place;
+  std::string address;
   MonotonicTime deadline;
   while (true) {
-    if (std::string tried = place_of(handle.get()); tried != place) {
-      place = std::move(tried);
+    if (std::string tried = server_address_of(handle.get()); tried != address) {
+      address = std::move(tried);
       deadline = sys::monotonic_now() + options.connect_timeout;
     }
     if (!wait_for(handle.get(), events, deadline)) return Attempt::silent;

@@ -145,8 +145,9 @@ Statement rows_wait(const std::vector<OutboxTable>& outboxes, const std::string&
   return {"select " + tests, {horizon}};
 }
 
-Statement read_overtaken(const OutboxTable& outbox, std::size_t place, const OutboxPosition& after,
-                         std::int64_t below, const std::set<std::string>& subjects) {
+Statement read_overtaken(const OutboxTable& outbox, std::size_t outbox_index,
+                         const OutboxPosition& after, std::int64_t below,
+                         const std::set<std::string>& subjects) {
   json::Array names;
   for (const std::string& subject : subjects) names.push_back(json::Value::string(subject));
   // The columns are listed explicitly, because the database user may be allowed to read only these.
@@ -159,7 +160,7 @@ Statement read_overtaken(const OutboxTable& outbox, std::size_t place, const Out
                       "({1}, {2}::bigint) > ($1::xid8, $2::bigint) order by {1}, {2} limit {5}) o "
                       "where o.{2}::bigint < $3::bigint and o.{6}::text in (select "
                       "jsonb_array_elements_text($4::jsonb))",
-                      place, quoted_name(outbox.transaction), quoted_name(outbox.id),
+                      outbox_index, quoted_name(outbox.transaction), quoted_name(outbox.id),
                       message_columns(outbox), quoted_name(outbox.table), lookahead_rows_max,
                       quoted_name(outbox.subject), fmt::join(columns, ", ")),
           {std::to_string(after.transaction), std::to_string(after.id), std::to_string(below),
@@ -249,16 +250,16 @@ Result<void> check_exact(const InboxTable& inbox, const integration::Effect& eff
 Statement insert(const InboxTable& inbox, const integration::Effect& effect,
                  const ColumnTypes& types) {
   std::string columns = quoted_name(inbox.message);
-  std::string places = "$1";
+  std::string placeholders = "$1";
   std::vector<std::optional<std::string>> values{effect.key};
   for (const Filled& filled : filled_by(inbox, effect, types)) {
     values.push_back(filled.value);
     columns += ", " + quoted_name(filled.column);
-    places += fmt::format(", ${}", values.size());
+    placeholders += fmt::format(", ${}", values.size());
   }
   return {
       fmt::format("insert into {} ({}) values ({}) on conflict ({}) do nothing returning {}::text",
-                  quoted_name(inbox.table), columns, places, quoted_name(inbox.message),
+                  quoted_name(inbox.table), columns, placeholders, quoted_name(inbox.message),
                   quoted_name(inbox.receipt)),
       values};
 }

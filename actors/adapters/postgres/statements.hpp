@@ -38,8 +38,9 @@ Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPo
 Statement rows_wait(const std::vector<OutboxTable>& outboxes, const std::string& horizon);
 // Selects the rows after `after` that have an ordering key in `subjects` and an id below `below`.
 // The columns are the same as for read_outboxes().
-Statement read_overtaken(const OutboxTable& outbox, std::size_t place, const OutboxPosition& after,
-                         std::int64_t below, const std::set<std::string>& subjects);
+Statement read_overtaken(const OutboxTable& outbox, std::size_t outbox_index,
+                         const OutboxPosition& after, std::int64_t below,
+                         const std::set<std::string>& subjects);
 // Marks or deletes about `rows_max` rows after `after`, up to and including `last`. The caller
 // repeats the statement until it affects fewer than `rows_max` rows.
 Statement consume(const OutboxTable& outbox, Consumed how, const OutboxPosition& after,

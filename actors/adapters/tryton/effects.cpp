@@ -155,18 +155,18 @@ Result<void> Effects::post(std::string_view model, Id id, std::string_view link)
 }
 
 Result<std::vector<Effects::Line>> Effects::lines_of(const Value& document,
-                                                     std::string_view place) {
+                                                     std::string_view location_pointer) {
   std::vector<Line> lines;
   for (const Value& said : lines_in(document)) {
-    TRY_ASSIGN(Line line, line_of(said, place));
+    TRY_ASSIGN(Line line, line_of(said, location_pointer));
     lines.push_back(std::move(line));
   }
   return lines;
 }
 
-// Resolves one line of a document to Tryton IDs. `place` is the JSON pointer to the line's location
-// code, or empty if the line cannot have a location.
-Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place) {
+// Resolves one line of a document to Tryton IDs. `location_pointer` is the JSON pointer to the
+// line's location code, or empty if the line cannot have a location.
+Result<Effects::Line> Effects::line_of(const Value& said, std::string_view location_pointer) {
   Line line;
   TRY_ASSIGN(line.item, required(said, "/item"));
   TRY_ASSIGN(const json::Array products,
@@ -198,7 +198,8 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
                 "the quantity " + line.quantity.to_string() + " of item " + line.item +
                     " has more decimal places than its unit allows in the ERP");
   line.quantity = *exact;
-  if (const std::string code = place.empty() ? "" : text_at(said, place); !code.empty()) {
+  if (const std::string code = location_pointer.empty() ? "" : text_at(said, location_pointer);
+      !code.empty()) {
     TRY_ASSIGN(line.location, location(code));
   }
   if (const std::string number = text_at(said, "/lot"); !number.empty() && number != "-") {

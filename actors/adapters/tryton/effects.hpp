@@ -116,8 +116,9 @@ class Effects {
   Result<std::string> state_of(std::string_view model, Id id);
   Receipt receipt_of(std::string_view model, Id id);
   Result<void> post(std::string_view model, Id id, std::string_view link);
-  Result<std::vector<Line>> lines_of(const json::Value& document, std::string_view place);
-  Result<Line> line_of(const json::Value& line, std::string_view place);
+  Result<std::vector<Line>> lines_of(const json::Value& document,
+                                     std::string_view location_pointer);
+  Result<Line> line_of(const json::Value& line, std::string_view location_pointer);
   Result<Decimal> quantity_in(Id unit, const Line& line);
   Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);

@@ -151,10 +151,10 @@ Result<void> Effects::post_output(const Production& job) {
   TRY_ASSIGN(const Id company, rpc_.company());
 
   Value changes = Value::array();
-  const auto want = [&](std::size_t place, const Decimal& amount) {
-    if (place < open.size()) {
+  const auto want = [&](std::size_t index, const Decimal& amount) {
+    if (index < open.size()) {
       changes.items().push_back(
-          list({text("write"), ids({id_of(open[place])}),
+          list({text("write"), ids({id_of(open[index])}),
                 object({{"quantity", quantity(amount)}, {"uom", integer(unit)}})}));
       return;
     }

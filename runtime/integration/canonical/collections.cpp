@@ -27,9 +27,9 @@ const record::Declaration* declaration_of(const std::string& collection) {
 }
 
 std::optional<std::string> violation_of(const record::Declaration& declaration,
-                                        const json::Value& value, const std::string& place) {
+                                        const json::Value& value, const std::string& path) {
   if (declaration.schema == nullptr) return std::nullopt;
-  return explain_violation(*declaration.schema, value, place);
+  return explain_violation(*declaration.schema, value, path);
 }
 
 }  // namespace

@@ -495,12 +495,12 @@ class InstructionBuilder {
   }
 
   void describe_departure(const std::map<std::string, Share>& shares) {
-    std::set<std::string> places;
+    std::set<std::string> destinations;
     for (const auto& [suffix, share] : shares)
       if (const Fact* order = share.related.order())
-        places.insert(text_of(order->value, "ship_to"));
-    if (whole_.value.find("ship_to") == nullptr && places.size() == 1)
-      whole_.set("ship_to", *places.begin());
+        destinations.insert(text_of(order->value, "ship_to"));
+    if (whole_.value.find("ship_to") == nullptr && destinations.size() == 1)
+      whole_.set("ship_to", *destinations.begin());
     if (record_.value.find("shipped_at") == nullptr)
       whole_.set("shipped_at", text_of(record_.value, "delivered_at"));
     add_delivery_lines();

@@ -26,7 +26,7 @@ std::string index_at(const std::string& collection, const std::string& pointer) 
   return "";
 }
 
-NamePlace place_at(std::string collection, std::string pointer) {
+NameField name_field_at(std::string collection, std::string pointer) {
   std::string index = index_at(collection, pointer);
   return {std::move(collection), std::move(pointer), std::move(index)};
 }
@@ -56,8 +56,8 @@ const std::vector<Relation>& canonical_relations() {
           // "orders/order" means the field /order of the collection `orders`.
           const std::size_t slash = to.text().find('/');
           ASSERT_MSG(slash != std::string::npos, "a relation leads to a collection's member");
-          all.push_back({place_at(one.name, pointer),
-                         place_at(to.text().substr(0, slash), to.text().substr(slash)),
+          all.push_back({name_field_at(one.name, pointer),
+                         name_field_at(to.text().substr(0, slash), to.text().substr(slash)),
                          kind == "uses"});
         }
     }

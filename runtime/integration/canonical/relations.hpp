@@ -13,12 +13,12 @@
 namespace mainstay::integration {
 
 // A field that holds an identifier, such as /order in the collection `orders`.
-struct NamePlace {
+struct NameField {
   std::string collection;
   std::string pointer;  // A JSON pointer, in which the step '*' matches every array item.
   std::string index;    // The name of the index on this field, or "" if there is none.
 
-  auto operator<=>(const NamePlace&) const = default;
+  auto operator<=>(const NameField&) const = default;
 };
 
 // A reference: the value at `from` equals the value at `to` in a related record. If `uses` is
@@ -26,7 +26,7 @@ struct NamePlace {
 // the first record only uses a product of the second, as a shipment uses the lot of a production
 // order.
 struct Relation {
-  NamePlace from, to;
+  NameField from, to;
   bool uses = false;
 };
 
@@ -35,4 +35,9 @@ const std::vector<Relation>& canonical_relations();
 // Returns the distinct non-empty strings at a JSON pointer whose steps may be '*'.
 std::vector<std::string> texts_at(const json::Value& root, std::string_view pointer);
 
+}  // namespace mainstay::integration
+
+// Released names that remain for compatibility.
+namespace mainstay::integration {
+using NamePlace = NameField;
 }  // namespace mainstay::integration

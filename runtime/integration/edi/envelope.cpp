@@ -184,14 +184,14 @@ class InterchangeReader {
   static void judge(Transaction& made, const Segment& s, const Segment& end) {
     const std::size_t count = made.segments.size() + 2;
     if (made.set.empty())
-      made.fault = {"6", place_of(s) + ": the transaction set identifier is missing"};
+      made.fault = {"6", location_of(s) + ": the transaction set identifier is missing"};
     else if (made.control.empty())
-      made.fault = {"7", place_of(s) + ": the control number is missing"};
+      made.fault = {"7", location_of(s) + ": the control number is missing"};
     else if (!same_number(end.text(2), made.control))
-      made.fault = {"3", place_of(end) + ": has the control number " + end.text(2) +
+      made.fault = {"3", location_of(end) + ": has the control number " + end.text(2) +
                              ", but the header has " + made.control};
     else if (!is_count(end.text(1), count))
-      made.fault = {"4", place_of(end) + ": declares a count of " + end.text(1) +
+      made.fault = {"4", location_of(end) + ": declares a count of " + end.text(1) +
                              ", but the number of segments in the transaction is " +
                              std::to_string(count)};
   }

@@ -217,20 +217,20 @@ class DocumentWriter {
                     const std::string& where) {
     for (const SegmentRule& rule : rules) {
       const Value* value = object.find(rule.name);
-      const std::string place = below(where, rule.name);
+      const std::string path = below(where, rule.name);
       const bool none = value == nullptr || (value->is(Type::array) && value->items().empty());
       if (none && rule.required)
         return fail(Errc::invalid_argument,
-                    place + " is missing. It is required for the segment " + rule.tag);
+                    path + " is missing. It is required for the segment " + rule.tag);
       if (none) continue;
       if (!value->is(Type::array)) {
-        TRY(segment(rule, *value, place));
+        TRY(segment(rule, *value, path));
         continue;
       }
       if (!rule.many)
-        return fail(Errc::invalid_argument, place + ": " + rule.tag + " may occur only once");
+        return fail(Errc::invalid_argument, path + ": " + rule.tag + " may occur only once");
       for (std::size_t i = 0; i < value->items().size(); ++i)
-        TRY(segment(rule, value->items()[i], below(place, std::to_string(i))));
+        TRY(segment(rule, value->items()[i], below(path, std::to_string(i))));
     }
     return {};
   }
@@ -370,11 +370,11 @@ class DocumentWriter {
     }
     const Value* found = rule.kind == Kind::unused ? nullptr : value.find(rule.name);
     if (found == nullptr || found->is(Type::null)) return element;
-    const std::string place = below(where, rule.name);
-    if (rule.kind == Kind::simple) return element_of(*found, place);
+    const std::string path = below(where, rule.name);
+    if (rule.kind == Kind::simple) return element_of(*found, path);
     const json::Array one{*found};
     for (const Value& item : found->is(Type::array) ? found->items() : one) {
-      TRY_ASSIGN(Components components, components_of(item, rule.parts, place));
+      TRY_ASSIGN(Components components, components_of(item, rule.parts, path));
       element.repeats.push_back(std::move(components));
     }
     return element;
@@ -384,36 +384,36 @@ class DocumentWriter {
                                    const std::string& where, Segment& made) {
     const std::size_t end = made.elements.size() + rule.groups_max * rule.parts.size();
     const Value* groups = value.find(rule.name);
-    const std::string place = below(where, rule.name);
-    if (groups != nullptr) TRY(add_groups(rule, *groups, place, made));
+    const std::string path = below(where, rule.name);
+    if (groups != nullptr) TRY(add_groups(rule, *groups, path, made));
     if (rule.groups_max == 0) return {};
     if (made.elements.size() > end)
       return fail(Errc::invalid_argument,
-                  place + " has more than " + std::to_string(rule.groups_max) + " items");
+                  path + " has more than " + std::to_string(rule.groups_max) + " items");
     made.elements.resize(end);
     return {};
   }
 
   static Result<void> add_groups(const ElementRule& rule, const Value& groups,
-                                 const std::string& place, Segment& made) {
-    if (!groups.is(Type::array)) return fail(Errc::invalid_argument, place + ": expected an array");
+                                 const std::string& path, Segment& made) {
+    if (!groups.is(Type::array)) return fail(Errc::invalid_argument, path + ": expected an array");
     for (const Value& group : groups.items()) {
       if (!group.is(Type::object) || made.elements.size() > elements_max)
         return fail(
             Errc::invalid_argument,
-            place +
+            path +
                 ": expected an array of objects that is short enough to fit into one EDI segment");
       for (const auto& [member, unused] : group.members())
         if (std::count(rule.parts.begin(), rule.parts.end(), member) == 0)
           return fail(Errc::invalid_argument,
-                      below(place, member) + " is not a known component of this element");
+                      below(path, member) + " is not a known component of this element");
       for (const std::string& part : rule.parts) {
         const Value* found = group.find(part);
         if (found == nullptr) {
           made.elements.emplace_back();
           continue;
         }
-        TRY_ASSIGN(Element element, element_of(*found, below(place, part)));
+        TRY_ASSIGN(Element element, element_of(*found, below(path, part)));
         made.elements.push_back(std::move(element));
       }
     }

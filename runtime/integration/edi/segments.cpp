@@ -185,13 +185,13 @@ std::string Segment::text(std::size_t position) const {
   return element == nullptr ? std::string{} : element->text();
 }
 
-std::string place_of(const Segment& segment) {
+std::string location_of(const Segment& segment) {
   return "segment " + std::to_string(segment.number) + " (" + segment.tag + ") at byte " +
          std::to_string(segment.begin);
 }
 
 Failure wrong(const Segment& segment, const std::string& what) {
-  return fail(Errc::invalid_argument, place_of(segment) + ": " + what);
+  return fail(Errc::invalid_argument, location_of(segment) + ": " + what);
 }
 
 Result<std::vector<Segments>> read_segments(std::string_view text) {

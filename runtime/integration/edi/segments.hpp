@@ -55,7 +55,7 @@ struct Segment {
 };
 
 // Returns a position for error messages, such as "segment 7 (PO1) at byte 312".
-std::string place_of(const Segment& segment);
+std::string location_of(const Segment& segment);
 // Returns an invalid_argument error whose message begins with the segment's position.
 Failure wrong(const Segment& segment, const std::string& what);
 
@@ -73,4 +73,9 @@ Result<std::vector<Segments>> read_segments(std::string_view text);
 // delimiter that cannot be escaped.
 Result<std::string> write_segment(const Segment& segment, const Delimiters& delimiters);
 
+}  // namespace mainstay::edi
+
+// Released names that remain for compatibility.
+namespace mainstay::edi {
+inline constexpr auto& place_of = location_of;
 }  // namespace mainstay::edi

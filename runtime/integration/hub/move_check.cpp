@@ -53,7 +53,7 @@ struct MoveCheck::Move {
     return text_of(own != nullptr && own->find(name) != nullptr ? *own : entry, name);
   }
   // Returns the key prefix of the balances at one end ("from" or "to") of the move.
-  std::string place(const char* end) const {
+  std::string position(const char* end) const {
     return dimension(end, "item") + '\0' + dimension(end, "lot") + '\0' +
            dimension(end, "location") + '\0';
   }
@@ -91,17 +91,17 @@ struct MoveCheck::Move {
 
 void MoveCheck::note(std::string_view key, const Move& move) {
   if (!move.time) return;
-  const auto keep_first = [key](SeenMoves& moves, const std::string& place, WallTime time) {
-    Seen& seen = moves[place];
+  const auto keep_first = [key](SeenMoves& moves, const std::string& position, WallTime time) {
+    Seen& seen = moves[position];
     if (seen.key.empty() || time < seen.time) seen = {std::string{key}, time};
   };
   if (move.is_opening) {
     keep_first(openings_, move.dimension("to", "location"), *move.time);
-    return keep_first(openings_, move.place("to"), *move.time);
+    return keep_first(openings_, move.position("to"), *move.time);
   }
   if (of_others_.size() > 2 * other_moves_max) of_others_.clear();
   for (const char* end : {"from", "to"}) {
-    keep_first(earliest_, move.place(end), move.latest());
+    keep_first(earliest_, move.position(end), move.latest());
     if (!move.system.empty() && move.system != adapter_)
       keep_first(of_others_, move.content(end, 0), *move.time);
   }
@@ -139,14 +139,14 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
   if (!move.is_opening) {
     for (const char* end : {"from", "to"}) {
       const std::string location = move.dimension(end, "location");
-      const bool is_counted = openings_.contains(move.place(end));
-      const auto at = openings_.find(is_counted ? move.place(end) : location);
+      const bool is_counted = openings_.contains(move.position(end));
+      const auto at = openings_.find(is_counted ? move.position(end) : location);
       if (at == openings_.end() || move.latest() >= at->second.time) continue;
       if (is_counted) return at->second.key;
       // A lot that was empty when the location was counted has neither an opening move nor a
       // balance.
       bool has_history = false;
-      view.scan_balances(checked_ledger, move.place(end), "", [&has_history](auto, const auto&) {
+      view.scan_balances(checked_ledger, move.position(end), "", [&has_history](auto, const auto&) {
         has_history = true;
         return false;
       });
@@ -155,14 +155,14 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
     return "";
   }
   if (!reads_all_) {
-    view.scan_balances(checked_ledger, move.place("to"), "", [this](auto, const auto&) {
+    view.scan_balances(checked_ledger, move.position("to"), "", [this](auto, const auto&) {
       reads_all_ = true;
       revision_.reset();
       return false;
     });
     keep_up(view, now);
   }
-  const auto at = earliest_.find(move.place("to"));
+  const auto at = earliest_.find(move.position("to"));
   return at != earliest_.end() && at->second.time < *move.time ? at->second.key : "";
 }
 

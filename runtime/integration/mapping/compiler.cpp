@@ -43,8 +43,8 @@ bool is_rule(const Value& text) {
 
 }  // namespace
 
-Failure wrong(const std::string& place, std::string_view what) {
-  return fail(Errc::invalid_argument, place + ": " + std::string{what});
+Failure wrong(const std::string& location, std::string_view what) {
+  return fail(Errc::invalid_argument, location + ": " + std::string{what});
 }
 
 Result<void> Compiler::read_tables(const Value& tables) {
@@ -53,15 +53,15 @@ Result<void> Compiler::read_tables(const Value& tables) {
                  "expected an object of lookup tables, such as {\"units\": {\"u\": \"C62\"}}");
   std::size_t rows = 0;
   for (const auto& [name, rows_text] : tables.members()) {
-    const std::string place = "tables." + name.substr(0, 64);
+    const std::string location = "tables." + name.substr(0, 64);
     if (!rows_text.is(Type::object))
-      return wrong(place, "expected an object that maps keys to values");
+      return wrong(location, "expected an object that maps keys to values");
     Table table;
     for (const auto& [key, value] : rows_text.members()) table.emplace(key, value);
     rows += table.size();
     if (rows > limits::mapping_table_rows_max)
-      return wrong(place, "the lookup tables have more than " +
-                              std::to_string(limits::mapping_table_rows_max) + " rows");
+      return wrong(location, "the lookup tables have more than " +
+                                 std::to_string(limits::mapping_table_rows_max) + " rows");
     tables_.emplace(name, std::make_shared<const Table>(std::move(table)));
   }
   return {};
@@ -79,49 +79,51 @@ std::shared_ptr<const Table> Compiler::table(std::string_view name) const {
   return at == tables_.end() ? nullptr : at->second;
 }
 
-Result<void> Compiler::enter(const std::string& place) {
+Result<void> Compiler::enter(const std::string& location) {
   if (++rules_ > limits::mapping_rules_max)
-    return wrong(place, "a mapping can have at most " + std::to_string(limits::mapping_rules_max) +
-                            " rules");
+    return wrong(location, "a mapping can have at most " +
+                               std::to_string(limits::mapping_rules_max) + " rules");
   if (depth_ >= limits::mapping_depth_max)
-    return wrong(place, "rules can be nested at most " + std::to_string(limits::mapping_depth_max) +
-                            " levels deep");
+    return wrong(location, "rules can be nested at most " +
+                               std::to_string(limits::mapping_depth_max) + " levels deep");
   ++depth_;
   return {};
 }
 
-Result<RulePtr> Compiler::rule(const Value& text, const std::string& place) {
-  TRY(enter(place));
-  auto made = text.is(Type::object) && is_rule(text) ? operation(text, place) : plain(text, place);
+Result<RulePtr> Compiler::rule(const Value& text, const std::string& location) {
+  TRY(enter(location));
+  auto made =
+      text.is(Type::object) && is_rule(text) ? operation(text, location) : plain(text, location);
   --depth_;
   return made;
 }
 
-Result<RulePtr> Compiler::plain(const Value& text, const std::string& place) {
+Result<RulePtr> Compiler::plain(const Value& text, const std::string& location) {
   Result<RulePtr> made = [&]() -> Result<RulePtr> {
-    if (text.is(Type::object)) return make_object(*this, text, place);
-    if (text.is(Type::array)) return make_array(*this, text, place);
-    if (text.is(Type::string)) return make_path(text, place);
+    if (text.is(Type::object)) return make_object(*this, text, location);
+    if (text.is(Type::array)) return make_array(*this, text, location);
+    if (text.is(Type::string)) return make_path(text, location);
     return make_constant(text);
   }();
   if (!made) return made;
   Rule::Common common;
-  common.place = place;
+  common.location = location;
   common.keep_null = text.is(Type::null);
   (*made)->set(std::move(common));
   return made;
 }
 
-Result<RulePtr> Compiler::operation(const Value& text, const std::string& place) {
+Result<RulePtr> Compiler::operation(const Value& text, const std::string& location) {
   const Operator* chosen = nullptr;
   for (const auto& [name, member] : text.members()) {
     if (name.empty() || name.front() != '$') continue;
     const Operator* one = find_operator(name);
     if (one == nullptr)
-      return wrong(
-          place, "unknown rule '" + name.substr(0, 64) + "'. Available rules: " + operator_names());
+      return wrong(location, "unknown rule '" + name.substr(0, 64) +
+                                 "'. Available rules: " + operator_names());
     if (chosen != nullptr)
-      return wrong(place, "a rule cannot have both " + std::string{chosen->name} + " and " + name);
+      return wrong(location,
+                   "a rule cannot have both " + std::string{chosen->name} + " and " + name);
     chosen = one;
   }
   for (const json::Member& member : text.members()) {
@@ -131,91 +133,93 @@ Result<RulePtr> Compiler::operation(const Value& text, const std::string& place)
                        std::any_of(chosen->options.begin(), chosen->options.end(), is) ||
                        std::any_of(std::begin(common_options), std::end(common_options), is);
     if (!known)
-      return wrong(place, "unknown field '" + name.substr(0, 64) +
-                              "'. Allowed fields: " + known_options(*chosen));
+      return wrong(location, "unknown field '" + name.substr(0, 64) +
+                                 "'. Allowed fields: " + known_options(*chosen));
   }
-  TRY_ASSIGN(Rule::Common options, common(text, place));
+  TRY_ASSIGN(Rule::Common options, common(text, location));
   if (chosen->name == "$const") options.keep_null = true;
-  TRY_ASSIGN(RulePtr made, chosen->build(*this, text, place));
+  TRY_ASSIGN(RulePtr made, chosen->build(*this, text, location));
   made->set(std::move(options));
   return made;
 }
 
-Result<Rule::Common> Compiler::common(const Value& text, const std::string& place) {
+Result<Rule::Common> Compiler::common(const Value& text, const std::string& location) {
   Rule::Common common;
-  common.place = place;
+  common.location = location;
   if (const Value* when = text.find("when"); when != nullptr) {
-    TRY_ASSIGN(common.when, condition(*when, place + ".when"));
+    TRY_ASSIGN(common.when, condition(*when, location + ".when"));
   }
   if (const Value* fallback = text.find("default"); fallback != nullptr) {
-    TRY_ASSIGN(common.fallback, rule(*fallback, place + ".default"));
+    TRY_ASSIGN(common.fallback, rule(*fallback, location + ".default"));
   }
-  TRY_ASSIGN(common.required, flag(text, "required", place));
-  TRY_ASSIGN(common.keep_null, flag(text, "keep_null", place));
+  TRY_ASSIGN(common.required, flag(text, "required", location));
+  TRY_ASSIGN(common.keep_null, flag(text, "keep_null", location));
   return common;
 }
 
-Result<std::vector<EachPath>> Compiler::lists(const Value& text, const std::string& place) {
+Result<std::vector<EachPath>> Compiler::lists(const Value& text, const std::string& location) {
   std::vector<EachPath> lists;
   const json::Array several = text.is(Type::array) ? text.items() : json::Array{text};
   for (const Value& one : several) {
-    TRY_ASSIGN(EachPath path, list(one, place));
+    TRY_ASSIGN(EachPath path, list(one, location));
     lists.push_back(std::move(path));
   }
   if (lists.empty())
-    return wrong(place,
+    return wrong(location,
                  "the list is empty. Give the path of at least one array, such as \"/lines\"");
   return lists;
 }
 
-Result<EachPath> Compiler::list(const Value& text, const std::string& place) {
+Result<EachPath> Compiler::list(const Value& text, const std::string& location) {
   EachPath each;
   const Value* path = &text;
   if (text.is(Type::object)) {
-    TRY(check_members(text, place, {"path", "single"}));
-    TRY_ASSIGN(each.single, flag(text, "single", place));
+    TRY(check_members(text, location, {"path", "single"}));
+    TRY_ASSIGN(each.single, flag(text, "single", location));
     path = text.find("path");
   }
   if (path == nullptr || !path->is(Type::string))
-    return wrong(place,
+    return wrong(location,
                  "expected the path of an array, such as \"/lines\" or "
                  "{\"path\":\"/line\",\"single\":true}");
   auto parsed = Path::parse(path->text());
-  if (!parsed) return wrong(place, parsed.error().message);
+  if (!parsed) return wrong(location, parsed.error().message);
   each.path = *std::move(parsed);
   return each;
 }
 
-Result<std::vector<RulePtr>> Compiler::rules(const Value& text, const std::string& place) {
+Result<std::vector<RulePtr>> Compiler::rules(const Value& text, const std::string& location) {
   if (!text.is(Type::array) || text.items().empty())
-    return wrong(place, "expected a non-empty array of rules");
+    return wrong(location, "expected a non-empty array of rules");
   std::vector<RulePtr> rules;
   for (const Value& item : text.items()) {
-    TRY_ASSIGN(RulePtr made, rule(item, place + "[" + std::to_string(rules.size()) + "]"));
+    TRY_ASSIGN(RulePtr made, rule(item, location + "[" + std::to_string(rules.size()) + "]"));
     rules.push_back(std::move(made));
   }
   return rules;
 }
 
-Result<bool> Compiler::flag(const Value& text, std::string_view option, const std::string& place) {
+Result<bool> Compiler::flag(const Value& text, std::string_view option,
+                            const std::string& location) {
   const Value* value = text.find(option);
   if (value == nullptr) return false;
   if (!value->is(Type::boolean))
-    return wrong(place + "." + std::string{option}, "expected true or false");
+    return wrong(location + "." + std::string{option}, "expected true or false");
   return value->as_boolean();
 }
 
 Result<std::string> Compiler::word(const Value& text, std::string_view option,
-                                   const std::string& place) {
+                                   const std::string& location) {
   const Value* value = text.find(option);
   if (value == nullptr) return std::string{};
   if (!value->is(Type::string) || value->text().empty())
-    return wrong(place + "." + std::string{option}, "expected a non-empty string");
+    return wrong(location + "." + std::string{option}, "expected a non-empty string");
   return value->text();
 }
 
 Result<std::optional<std::uint64_t>> Compiler::count(const Value& text, std::string_view option,
-                                                     std::uint64_t most, const std::string& place) {
+                                                     std::uint64_t most,
+                                                     const std::string& location) {
   const Value* value = text.find(option);
   if (value == nullptr) return std::nullopt;
   std::uint64_t number = 0;
@@ -226,7 +230,7 @@ Result<std::optional<std::uint64_t>> Compiler::count(const Value& text, std::str
     good = error == std::errc{} && rest == end && number <= most;
   }
   if (!good)
-    return wrong(place + "." + std::string{option},
+    return wrong(location + "." + std::string{option},
                  "expected a whole number from 0 to " + std::to_string(most));
   return number;
 }

@@ -1,6 +1,6 @@
-// Compiles the JSON text of a mapping into rules and conditions. A `place` parameter is a location
-// in the mapping, such as "records[0].key", and is used in error messages. This header is private
-// to the mapping's sources.
+// Compiles the JSON text of a mapping into rules and conditions. A `location` parameter is a
+// location in the mapping, such as "records[0].key", and is used in error messages. This header is
+// private to the mapping's sources.
 #pragma once
 
 #include <map>
@@ -23,7 +23,7 @@ class Compiler;
 struct Operator {
   std::string_view name;
   std::vector<std::string_view> options;
-  Result<RulePtr> (*build)(Compiler& compiler, const Value& text, const std::string& place);
+  Result<RulePtr> (*build)(Compiler& compiler, const Value& text, const std::string& location);
 };
 // Each function returns the operators of one source file, in alphabetical order.
 const std::vector<Operator>& shape_operators();   // Defined in shape.cpp.
@@ -40,20 +40,20 @@ class Compiler {
   // the same key.
   void extend_table(const std::string& name, const Value& rows);
 
-  Result<RulePtr> rule(const Value& text, const std::string& place);
-  Result<ConditionPtr> condition(const Value& text, const std::string& place);
+  Result<RulePtr> rule(const Value& text, const std::string& location);
+  Result<ConditionPtr> condition(const Value& text, const std::string& location);
   // Compiles the list paths of an iteration. `text` is a path such as "lines", an object such as
   // {"path":"lines","single":true}, or an array of these for nested lists.
-  Result<std::vector<EachPath>> lists(const Value& text, const std::string& place);
+  Result<std::vector<EachPath>> lists(const Value& text, const std::string& location);
 
   // Helpers for operators. rules() compiles an array of rules. flag(), word() and count() read a
   // boolean, string or integer option by name.
-  Result<std::vector<RulePtr>> rules(const Value& text, const std::string& place);
-  Result<bool> flag(const Value& text, std::string_view option, const std::string& place);
+  Result<std::vector<RulePtr>> rules(const Value& text, const std::string& location);
+  Result<bool> flag(const Value& text, std::string_view option, const std::string& location);
   // Returns an empty string if the option is absent.
-  Result<std::string> word(const Value& text, std::string_view option, const std::string& place);
+  Result<std::string> word(const Value& text, std::string_view option, const std::string& location);
   Result<std::optional<std::uint64_t>> count(const Value& text, std::string_view option,
-                                             std::uint64_t most, const std::string& place);
+                                             std::uint64_t most, const std::string& location);
   // Returns null if there is no lookup table with this name.
   std::shared_ptr<const Table> table(std::string_view name) const;
 
@@ -62,15 +62,15 @@ class Compiler {
   bool is_alone = false;
 
  private:
-  Result<EachPath> list(const Value& text, const std::string& place);
-  Result<RulePtr> operation(const Value& text, const std::string& place);
-  Result<RulePtr> plain(const Value& text, const std::string& place);
-  Result<Rule::Common> common(const Value& text, const std::string& place);
-  Result<ConditionPtr> condition_parts(const Value& text, const std::string& place);
-  Result<ConditionPtr> comparison(const Value& text, const std::string& place);
+  Result<EachPath> list(const Value& text, const std::string& location);
+  Result<RulePtr> operation(const Value& text, const std::string& location);
+  Result<RulePtr> plain(const Value& text, const std::string& location);
+  Result<Rule::Common> common(const Value& text, const std::string& location);
+  Result<ConditionPtr> condition_parts(const Value& text, const std::string& location);
+  Result<ConditionPtr> comparison(const Value& text, const std::string& location);
   // Counts one more rule and one more nesting level, and checks both limits. After a success, the
   // caller must decrement `depth_`.
-  Result<void> enter(const std::string& place);
+  Result<void> enter(const std::string& location);
 
   std::map<std::string, std::shared_ptr<const Table>, std::less<>> tables_;
   std::size_t rules_ = 0;
@@ -78,13 +78,13 @@ class Compiler {
 };
 
 // Returns an invalid_argument error for a location in the mapping.
-Failure wrong(const std::string& place, std::string_view what);
+Failure wrong(const std::string& location, std::string_view what);
 
 // These functions compile the rules that have no operator: an object of rules, an array of rules, a
 // path and a constant. They are defined in shape.cpp.
-Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::string& place);
-Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& place);
-Result<RulePtr> make_path(const Value& text, const std::string& place);
+Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::string& location);
+Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& location);
+Result<RulePtr> make_path(const Value& text, const std::string& location);
 RulePtr make_constant(Value value);
 
 }  // namespace mainstay::integration::rules

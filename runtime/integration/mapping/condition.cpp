@@ -96,70 +96,70 @@ class Comparison final : public Condition {
 };
 
 Result<std::optional<json::Number>> bound_of(const Value& text, std::string_view name,
-                                             const std::string& place) {
+                                             const std::string& location) {
   const Value* bound = text.find(name);
   if (bound == nullptr) return std::nullopt;
   const bool good =
       (bound->is(Type::number) || bound->is(Type::string)) && json::is_number(bound->text());
-  if (!good) return wrong(place + "." + std::string{name}, "expected a number");
+  if (!good) return wrong(location + "." + std::string{name}, "expected a number");
   return json::number_of(bound->text());
 }
 
 }  // namespace
 
-Result<ConditionPtr> Compiler::condition(const Value& text, const std::string& place) {
-  TRY(enter(place));
-  auto made = condition_parts(text, place);
+Result<ConditionPtr> Compiler::condition(const Value& text, const std::string& location) {
+  TRY(enter(location));
+  auto made = condition_parts(text, location);
   --depth_;
   return made;
 }
 
-Result<ConditionPtr> Compiler::condition_parts(const Value& text, const std::string& place) {
-  if (text.find("value") != nullptr) return comparison(text, place);
-  TRY(check_members(text, place, {"value", "all", "any", "not"}));
+Result<ConditionPtr> Compiler::condition_parts(const Value& text, const std::string& location) {
+  if (text.find("value") != nullptr) return comparison(text, location);
+  TRY(check_members(text, location, {"value", "all", "any", "not"}));
   if (text.members().size() != 1)
-    return wrong(place,
+    return wrong(location,
                  "expected one of {\"value\": …, \"equals\": …}, {\"all\": […]}, {\"any\": […]}, "
                  "{\"not\": …}");
   const auto& [name, parts_text] = text.members().front();
   if (name == "not") {
-    TRY_ASSIGN(ConditionPtr part, condition(parts_text, place + ".not"));
+    TRY_ASSIGN(ConditionPtr part, condition(parts_text, location + ".not"));
     return std::make_unique<const Not>(std::move(part));
   }
   if (!parts_text.is(Type::array) || parts_text.items().empty())
-    return wrong(place + "." + name, "expected a non-empty array of conditions");
+    return wrong(location + "." + name, "expected a non-empty array of conditions");
   std::vector<ConditionPtr> parts;
   for (const Value& item : parts_text.items()) {
     TRY_ASSIGN(ConditionPtr part,
-               condition(item, fmt::format("{}.{}[{}]", place, name, parts.size())));
+               condition(item, fmt::format("{}.{}[{}]", location, name, parts.size())));
     parts.push_back(std::move(part));
   }
   return std::make_unique<const Group>(name == "all", std::move(parts));
 }
 
-Result<ConditionPtr> Compiler::comparison(const Value& text, const std::string& place) {
-  TRY(check_members(text, place, {"value", "equals", "in", "same", "exists", "above", "below"}));
+Result<ConditionPtr> Compiler::comparison(const Value& text, const std::string& location) {
+  TRY(check_members(text, location, {"value", "equals", "in", "same", "exists", "above", "below"}));
   if (text.members().size() < 2)
-    return wrong(place,
+    return wrong(location,
                  "a condition needs \"value\" and one of these operators: equals, in, same, "
                  "exists, above, below");
-  TRY_ASSIGN(RulePtr value, rule(*text.find("value"), place + ".value"));
+  TRY_ASSIGN(RulePtr value, rule(*text.find("value"), location + ".value"));
   Test test;
   if (const Value* equals = text.find("equals"); equals != nullptr) test.among = {*equals};
   if (const Value* in = text.find("in"); in != nullptr) {
-    if (!in->is(Type::array)) return wrong(place + ".in", "expected an array of constants");
-    if (!test.among.empty()) return wrong(place, "use either \"equals\" or \"in\", not both");
+    if (!in->is(Type::array)) return wrong(location + ".in", "expected an array of constants");
+    if (!test.among.empty()) return wrong(location, "use either \"equals\" or \"in\", not both");
     test.among = in->items();
   }
   if (const Value* same = text.find("same"); same != nullptr) {
-    TRY_ASSIGN(test.same, rule(*same, place + ".same"));
+    TRY_ASSIGN(test.same, rule(*same, location + ".same"));
   }
   test.has_among = text.find("equals") != nullptr || text.find("in") != nullptr;
   if (text.find("exists") != nullptr) {
-    TRY_ASSIGN(test.exists, flag(text, "exists", place));
+    TRY_ASSIGN(test.exists, flag(text, "exists", location));
   }
-  TRY_ASSIGN(test.above, bound_of(text, "above", place));
-  TRY_ASSIGN(test.below, bound_of(text, "below", place));
+  TRY_ASSIGN(test.above, bound_of(text, "above", location));
+  TRY_ASSIGN(test.below, bound_of(text, "below", location));
   return std::make_unique<const Comparison>(std::move(value), std::move(test));
 }
 

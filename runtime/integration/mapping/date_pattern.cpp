@@ -121,9 +121,9 @@ class Reading {
 
  private:
   template <class T>
-  bool number(T& place, std::size_t digits_min) {
+  bool number(T& target, std::size_t digits_min) {
     const auto value = take_digits(rest_, digits_min, std::max<std::size_t>(digits_min, 2));
-    if (value) place = static_cast<T>(*value);
+    if (value) target = static_cast<T>(*value);
     return value.has_value();
   }
 

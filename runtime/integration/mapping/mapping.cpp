@@ -31,7 +31,7 @@ using Operation = MappedRecord::Operation;
 // One entry of the mapping's "records" or "effects" (outbound operations). It is evaluated once, or
 // once for each item of the innermost `each` list.
 struct Output {
-  std::string place;
+  std::string location;
   std::vector<EachPath> each;  // The nested lists, outermost first.
   ConditionPtr when;
   RulePtr key;
@@ -70,12 +70,12 @@ bool is_collection(std::string_view name) {
          name.front() != '-' && std::all_of(name.begin(), name.end(), good);
 }
 
-Result<Operation> operation_of(const std::string& word, const std::string& place) {
+Result<Operation> operation_of(const std::string& word, const std::string& location) {
   if (word.empty() || word == "put") return Operation::put;
   if (word == "merge") return Operation::merge;
   if (word == "remove") return Operation::remove;
   if (word == "post") return Operation::post;
-  return wrong(place + ".operation", "expected \"put\", \"merge\", \"remove\" or \"post\"");
+  return wrong(location + ".operation", "expected \"put\", \"merge\", \"remove\" or \"post\"");
 }
 
 // Returns whether a rule reads a value that changes with every write of the record, regardless of
@@ -149,92 +149,94 @@ class Reader {
     if (list == nullptr) return {};
     if (!list->is(Type::array)) return wrong(name, "expected an array");
     for (const Value& item : list->items()) {
-      const std::string place = name + "[" + std::to_string(outputs.size()) + "]";
-      TRY_ASSIGN(Output output, name == "records" ? record(item, place) : effect(item, place));
+      const std::string location = name + "[" + std::to_string(outputs.size()) + "]";
+      TRY_ASSIGN(Output output,
+                 name == "records" ? record(item, location) : effect(item, location));
       outputs.push_back(std::move(output));
     }
     return {};
   }
 
-  Result<Output> record(const Value& text, const std::string& place) {
-    TRY(check_members(text, place,
+  Result<Output> record(const Value& text, const std::string& location) {
+    TRY(check_members(text, location,
                       {"collection", "key", "operation", "sequence", "value", "lists", "initial",
                        "each", "when"}));
     Output output;
-    TRY(read_common(text, place, output));
-    TRY_ASSIGN(output.collection, compiler_.word(text, "collection", place));
+    TRY(read_common(text, location, output));
+    TRY_ASSIGN(output.collection, compiler_.word(text, "collection", location));
     if (!is_collection(output.collection) ||
         output.collection.substr(0, hub_prefix.size()) == hub_prefix)
       return wrong(
-          place + ".collection",
+          location + ".collection",
           "expected a valid collection name, such as \"orders\". Names that start with \"" +
               std::string{hub_prefix} + "\" are reserved for the integration hub");
-    TRY_ASSIGN(const std::string operation, compiler_.word(text, "operation", place));
-    TRY_ASSIGN(output.operation, operation_of(operation, place));
-    TRY_ASSIGN(output.sequence, optional_rule(text, "sequence", place));
-    TRY_ASSIGN(output.value, optional_rule(text, "value", place));
+    TRY_ASSIGN(const std::string operation, compiler_.word(text, "operation", location));
+    TRY_ASSIGN(output.operation, operation_of(operation, location));
+    TRY_ASSIGN(output.sequence, optional_rule(text, "sequence", location));
+    TRY_ASSIGN(output.value, optional_rule(text, "value", location));
     if ((output.value == nullptr) != (output.operation == Operation::remove))
-      return wrong(place + ".value", output.value == nullptr
-                                         ? "is required unless \"operation\" is \"remove\""
-                                         : "is not allowed when \"operation\" is \"remove\"");
-    TRY_ASSIGN(output.initial, optional_rule(text, "initial", place));
+      return wrong(location + ".value", output.value == nullptr
+                                            ? "is required unless \"operation\" is \"remove\""
+                                            : "is not allowed when \"operation\" is \"remove\"");
+    TRY_ASSIGN(output.initial, optional_rule(text, "initial", location));
     if (output.initial && output.operation != Operation::merge)
-      return wrong(place + ".initial", "is allowed only with the operation \"merge\"");
+      return wrong(location + ".initial", "is allowed only with the operation \"merge\"");
     if (const Value* lists = text.find("lists"); lists != nullptr) {
       if (!lists->is(json::Type::object) || output.operation != Operation::merge)
-        return wrong(place + ".lists",
+        return wrong(location + ".lists",
                      "requires the operation \"merge\" and an object that maps each list to the "
                      "field that identifies its items, such as {\"lines\": \"line\"}");
       for (const auto& [list, member] : lists->members()) {
         if (!member.is(json::Type::string))
-          return wrong(fmt::format("{}.lists.{}", place, list), "expected a field name");
+          return wrong(fmt::format("{}.lists.{}", location, list), "expected a field name");
         output.lists.emplace_back(list, member.text());
       }
     }
     return output;
   }
 
-  Result<Output> effect(const Value& text, const std::string& place) {
-    TRY(check_members(text, place,
+  Result<Output> effect(const Value& text, const std::string& location) {
+    TRY(check_members(text, location,
                       {"type", "key", "subject", "document", "revisions", "each", "when"}));
     Output output;
-    TRY(read_common(text, place, output));
-    TRY_ASSIGN(output.type, compiler_.word(text, "type", place));
-    if (output.type.empty()) return wrong(place + ".type", "is missing");
-    TRY_ASSIGN(output.subject, optional_rule(text, "subject", place));
-    TRY_ASSIGN(output.value, optional_rule(text, "document", place));
-    if (output.value == nullptr) return wrong(place + ".document", "is missing");
-    TRY_ASSIGN(output.revisions, compiler_.flag(text, "revisions", place));
+    TRY(read_common(text, location, output));
+    TRY_ASSIGN(output.type, compiler_.word(text, "type", location));
+    if (output.type.empty()) return wrong(location + ".type", "is missing");
+    TRY_ASSIGN(output.subject, optional_rule(text, "subject", location));
+    TRY_ASSIGN(output.value, optional_rule(text, "document", location));
+    if (output.value == nullptr) return wrong(location + ".document", "is missing");
+    TRY_ASSIGN(output.revisions, compiler_.flag(text, "revisions", location));
     const std::string why =
         "must not use the record's version or time. These values change with every write, so the "
         "hub would send unchanged content again. ";
     if (reads_write(*text.find("key"), true))
-      return wrong(place + ".key", why +
-                                       "Build the key only from fields that identify the record, "
-                                       "and set \"revisions\": true");
+      return wrong(location + ".key",
+                   why +
+                       "Build the key only from fields that identify the record, "
+                       "and set \"revisions\": true");
     if (output.revisions && reads_write(*text.find("document"), false))
-      return wrong(place + ".document", why + "Use {\"$context\": \"revision\"} instead");
+      return wrong(location + ".document", why + "Use {\"$context\": \"revision\"} instead");
     return output;
   }
 
-  Result<void> read_common(const Value& text, const std::string& place, Output& output) {
-    output.place = place;
+  Result<void> read_common(const Value& text, const std::string& location, Output& output) {
+    output.location = location;
     if (const Value* each = text.find("each"); each != nullptr) {
-      TRY_ASSIGN(output.each, compiler_.lists(*each, place + ".each"));
+      TRY_ASSIGN(output.each, compiler_.lists(*each, location + ".each"));
     }
     if (const Value* when = text.find("when"); when != nullptr) {
-      TRY_ASSIGN(output.when, compiler_.condition(*when, place + ".when"));
+      TRY_ASSIGN(output.when, compiler_.condition(*when, location + ".when"));
     }
-    TRY_ASSIGN(output.key, optional_rule(text, "key", place));
-    if (output.key == nullptr) return wrong(place + ".key", "is missing");
+    TRY_ASSIGN(output.key, optional_rule(text, "key", location));
+    if (output.key == nullptr) return wrong(location + ".key", "is missing");
     return {};
   }
 
   Result<RulePtr> optional_rule(const Value& text, std::string_view name,
-                                const std::string& place) {
+                                const std::string& location) {
     const Value* rule = text.find(name);
     if (rule == nullptr) return RulePtr{};
-    return compiler_.rule(*rule, place + "." + std::string{name});
+    return compiler_.rule(*rule, location + "." + std::string{name});
   }
 
   Result<void> read_drop(const Value& text, Content& content) {
@@ -245,9 +247,9 @@ class Reader {
       return wrong("drop",
                    "can have at most " + std::to_string(limits::mapping_rules_max) + " pointers");
     for (const Value& item : list->items()) {
-      const std::string place = "drop[" + std::to_string(content.drop.size()) + "]";
+      const std::string location = "drop[" + std::to_string(content.drop.size()) + "]";
       if (!item.is(Type::string) || item.text().empty() || !json::check_pointer(item.text()))
-        return wrong(place,
+        return wrong(location,
                      "expected a JSON pointer such as \"/lines/*/note\", where * matches any field "
                      "or index");
       content.drop.push_back(rules::steps_of(item.text()));
@@ -280,7 +282,7 @@ std::size_t depth_of(const Value& value, std::size_t most) {
 // --- Applying a compiled mapping ---
 
 // Maps a collection and a key to the record's index in Mapped::records.
-using RecordPlaces = std::map<std::pair<std::string, std::string>, std::size_t>;
+using RecordIndexes = std::map<std::pair<std::string, std::string>, std::size_t>;
 
 class Compiled final : public Mapping {
  public:
@@ -298,10 +300,10 @@ class Compiled final : public Mapping {
       if (!wanted) return Mapped{};
     }
     Mapped mapped;
-    RecordPlaces places;
+    RecordIndexes indexes;
     for (const Output& output : content_.records)
       TRY(each(output, scope,
-               [&](const Scope& at) { return add_record(output, at, mapped, places); }));
+               [&](const Scope& at) { return add_record(output, at, mapped, indexes); }));
     for (const Output& output : content_.effects)
       TRY(each(output, scope, [&](const Scope& at) { return add_effect(output, at, mapped); }));
     if (content_.trace) {
@@ -436,7 +438,7 @@ class Compiled final : public Mapping {
   }
 
   static Result<void> add_record(const Output& output, const Scope& scope, Mapped& mapped,
-                                 RecordPlaces& places) {
+                                 RecordIndexes& indexes) {
     MappedRecord record;
     record.operation = output.operation;
     record.collection = output.collection;
@@ -452,9 +454,10 @@ class Compiled final : public Mapping {
     if (output.value) {
       TRY_ASSIGN(record.value, value(output, scope));
     }
-    const auto [place, is_new] = places.try_emplace({record.collection, record.key}, places.size());
+    const auto [entry, is_new] =
+        indexes.try_emplace({record.collection, record.key}, indexes.size());
     if (!is_new) {
-      const MappedRecord& other = mapped.records[place->second];
+      const MappedRecord& other = mapped.records[entry->second];
       const bool same = other.operation == record.operation && other.value == record.value &&
                         other.sequence == record.sequence;
       if (same) return {};

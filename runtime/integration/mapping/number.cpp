@@ -164,77 +164,77 @@ class UnitOf final : public Rule {
 
 // --- Compiling the rules ---
 
-Result<Form> form_of(Compiler& compiler, const Value& text, const std::string& place) {
+Result<Form> form_of(Compiler& compiler, const Value& text, const std::string& location) {
   Form form;
-  TRY_ASSIGN(const auto scale, compiler.count(text, "scale", Decimal::scale_max, place));
+  TRY_ASSIGN(const auto scale, compiler.count(text, "scale", Decimal::scale_max, location));
   if (scale) form.digits.scale = static_cast<unsigned>(*scale);
-  TRY_ASSIGN(const std::string round, compiler.word(text, "round", place));
+  TRY_ASSIGN(const std::string round, compiler.word(text, "round", location));
   if (!round.empty()) {
     const auto rounding = rounding_of(round);
     if (!rounding)
-      return wrong(place + ".round",
+      return wrong(location + ".round",
                    "expected the rounding mode \"half_even\", \"half_up\", \"down\" or \"up\"");
-    if (!scale) return wrong(place + ".round", "requires \"scale\"");
+    if (!scale) return wrong(location + ".round", "requires \"scale\"");
     form.digits.rounding = *rounding;
   }
-  TRY_ASSIGN(const std::string as, compiler.word(text, "as", place));
+  TRY_ASSIGN(const std::string as, compiler.word(text, "as", location));
   if (!as.empty() && as != "text" && as != "number" && as != ",")
-    return wrong(place + ".as",
+    return wrong(location + ".as",
                  "expected \"text\", \"number\", or \",\" (text with a decimal comma)");
   form.as_number = as == "number";
   if (as == ",") form.point = ',';
-  TRY_ASSIGN(form.negate, compiler.flag(text, "negate", place));
-  TRY_ASSIGN(form.absolute, compiler.flag(text, "absolute", place));
+  TRY_ASSIGN(form.negate, compiler.flag(text, "negate", location));
+  TRY_ASSIGN(form.absolute, compiler.flag(text, "absolute", location));
   return form;
 }
 
 Result<char> sign_of(Compiler& compiler, const Value& text, std::string_view option, char otherwise,
-                     const std::string& place) {
-  TRY_ASSIGN(const std::string word, compiler.word(text, option, place));
+                     const std::string& location) {
+  TRY_ASSIGN(const std::string word, compiler.word(text, option, location));
   if (word.empty()) return otherwise;
   const std::string sign = plain_signs(word);
   if (sign.size() != 1 || std::string_view{"0123456789+-eE"}.find(sign) != std::string_view::npos)
-    return wrong(place + "." + std::string{option},
+    return wrong(location + "." + std::string{option},
                  "expected one separator character, such as \",\"");
   return sign.front();
 }
 
-Result<RulePtr> build_decimal(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$decimal"), place + ".$decimal"));
-  TRY_ASSIGN(const Form form, form_of(compiler, text, place));
+Result<RulePtr> build_decimal(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$decimal"), location + ".$decimal"));
+  TRY_ASSIGN(const Form form, form_of(compiler, text, location));
   NumberStyle style;
-  TRY_ASSIGN(style.point, sign_of(compiler, text, "point", '.', place));
-  TRY_ASSIGN(style.group, sign_of(compiler, text, "group", '\0', place));
+  TRY_ASSIGN(style.point, sign_of(compiler, text, "point", '.', location));
+  TRY_ASSIGN(style.group, sign_of(compiler, text, "group", '\0', location));
   if (style.point == style.group)
-    return wrong(place + ".group", "must be different from the decimal separator (\"point\")");
+    return wrong(location + ".group", "must be different from the decimal separator (\"point\")");
   return std::make_unique<DecimalOf>(std::move(value), style, form);
 }
 
 template <bool sum>
-Result<RulePtr> build_total(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> build_total(Compiler& compiler, const Value& text, const std::string& location) {
   const std::string name = sum ? "$sum" : "$product";
   const Value& parts_text = *text.find(name);
-  TRY_ASSIGN(RulePtr parts, compiler.rule(parts_text, place + "." + name));
-  TRY_ASSIGN(const Form form, form_of(compiler, text, place));
+  TRY_ASSIGN(RulePtr parts, compiler.rule(parts_text, location + "." + name));
+  TRY_ASSIGN(const Form form, form_of(compiler, text, location));
   const std::size_t factors = !sum && parts_text.is(Type::array) ? parts_text.items().size() : 0;
   return std::make_unique<Total>(sum, std::move(parts), factors, form);
 }
 
-Result<RulePtr> build_unit(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> build_unit(Compiler& compiler, const Value& text, const std::string& location) {
   const Value* from_text = text.find("from");
   const Value* to_text = text.find("to");
   if (from_text == nullptr || to_text == nullptr)
-    return wrong(place,
+    return wrong(location,
                  "a unit conversion requires the options \"from\" and \"to\". Set each option to a "
                  "rule that produces a unit code, such as {\"$const\": \"KGM\"}");
-  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$unit"), place + ".$unit"));
-  TRY_ASSIGN(RulePtr from, compiler.rule(*from_text, place + ".from"));
-  TRY_ASSIGN(RulePtr to, compiler.rule(*to_text, place + ".to"));
+  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$unit"), location + ".$unit"));
+  TRY_ASSIGN(RulePtr from, compiler.rule(*from_text, location + ".from"));
+  TRY_ASSIGN(RulePtr to, compiler.rule(*to_text, location + ".to"));
   RulePtr item;
   if (const Value* item_text = text.find("item"); item_text != nullptr) {
-    TRY_ASSIGN(item, compiler.rule(*item_text, place + ".item"));
+    TRY_ASSIGN(item, compiler.rule(*item_text, location + ".item"));
   }
-  TRY_ASSIGN(const Form form, form_of(compiler, text, place));
+  TRY_ASSIGN(const Form form, form_of(compiler, text, location));
   return std::make_unique<UnitOf>(std::move(value), std::move(from), std::move(to), std::move(item),
                                   form);
 }

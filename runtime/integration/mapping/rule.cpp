@@ -109,7 +109,7 @@ std::string Rule::where(const Scope& scope) const {
 
 Failure Rule::refuse(const Scope& scope, std::string_view what) const {
   return fail(Errc::invalid_argument,
-              "at '" + where(scope) + "': " + common_.place + ": " + std::string{what});
+              "at '" + where(scope) + "': " + common_.location + ": " + std::string{what});
 }
 
 // --- Path ---

@@ -103,7 +103,7 @@ class Rule {
 
   // The options that every rule accepts in addition to its own.
   struct Common {
-    std::string place;  // The rule's location in the mapping.
+    std::string location;  // The rule's location in the mapping.
     ConditionPtr when;
     RulePtr fallback;
     bool required = false;

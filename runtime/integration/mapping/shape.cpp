@@ -301,7 +301,7 @@ Result<RulePtr> build_const(Compiler&, const Value& text, const std::string&) {
   return make_constant(*text.find("$const"));
 }
 
-Result<RulePtr> build_context(Compiler&, const Value& text, const std::string& place) {
+Result<RulePtr> build_context(Compiler&, const Value& text, const std::string& location) {
   constexpr std::array<std::pair<std::string_view, std::string MapContext::*>, 6> members = {
       {{"adapter", &MapContext::adapter},
        {"id", &MapContext::message_id},
@@ -312,119 +312,121 @@ Result<RulePtr> build_context(Compiler&, const Value& text, const std::string& p
   const Value& name = *text.find("$context");
   for (const auto& [known, member] : members)
     if (name.is(Type::string) && name.text() == known) return std::make_unique<FromContext>(member);
-  return wrong(place + ".$context",
+  return wrong(location + ".$context",
                "expected \"adapter\", \"id\", \"version\", \"time\", \"topic\" or \"revision\"");
 }
 
 // Compiles the list paths of $each or $pick. The rule's option "single" applies to all of these
 // lists.
 Result<std::vector<EachPath>> lists_of(Compiler& compiler, const Value& text, std::string_view name,
-                                       const std::string& place) {
+                                       const std::string& location) {
   TRY_ASSIGN(std::vector<EachPath> lists,
-             compiler.lists(*text.find(name), place + "." + std::string{name}));
-  TRY_ASSIGN(const bool single, compiler.flag(text, "single", place));
+             compiler.lists(*text.find(name), location + "." + std::string{name}));
+  TRY_ASSIGN(const bool single, compiler.flag(text, "single", location));
   for (EachPath& list : lists) list.single = list.single || single;
   return lists;
 }
 
-Result<RulePtr> build_each(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(std::vector<EachPath> lists, lists_of(compiler, text, "$each", place));
+Result<RulePtr> build_each(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(std::vector<EachPath> lists, lists_of(compiler, text, "$each", location));
   ConditionPtr where;
   if (const Value* given = text.find("where"); given != nullptr) {
-    TRY_ASSIGN(where, compiler.condition(*given, place + ".where"));
+    TRY_ASSIGN(where, compiler.condition(*given, location + ".where"));
   }
   const Value* value = text.find("value");
   if (value == nullptr)
-    return wrong(place,
+    return wrong(location,
                  "the option \"value\" is missing. Set it to the rule to apply to each array item");
-  TRY_ASSIGN(RulePtr rule, compiler.rule(*value, place + ".value"));
+  TRY_ASSIGN(RulePtr rule, compiler.rule(*value, location + ".value"));
   return std::make_unique<Loop>(std::move(lists), std::move(where), std::move(rule));
 }
 
-Result<RulePtr> build_first(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(std::vector<RulePtr> rules, compiler.rules(*text.find("$first"), place + ".$first"));
+Result<RulePtr> build_first(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(std::vector<RulePtr> rules,
+             compiler.rules(*text.find("$first"), location + ".$first"));
   return std::make_unique<FirstOf>(std::move(rules));
 }
 
-Result<RulePtr> build_if(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(ConditionPtr test, compiler.condition(*text.find("$if"), place + ".$if"));
+Result<RulePtr> build_if(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(ConditionPtr test, compiler.condition(*text.find("$if"), location + ".$if"));
   const Value* then_text = text.find("then");
   const Value* else_text = text.find("else");
-  if (then_text == nullptr) return wrong(place, "requires \"then\" (\"else\" is optional)");
-  TRY_ASSIGN(RulePtr then, compiler.rule(*then_text, place + ".then"));
+  if (then_text == nullptr) return wrong(location, "requires \"then\" (\"else\" is optional)");
+  TRY_ASSIGN(RulePtr then, compiler.rule(*then_text, location + ".then"));
   RulePtr otherwise;
   if (else_text != nullptr) {
-    TRY_ASSIGN(otherwise, compiler.rule(*else_text, place + ".else"));
+    TRY_ASSIGN(otherwise, compiler.rule(*else_text, location + ".else"));
   }
   return std::make_unique<Choice>(std::move(test), std::move(then), std::move(otherwise));
 }
 
-Result<RulePtr> build_index(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> build_index(Compiler& compiler, const Value& text, const std::string& location) {
   constexpr std::uint64_t start_max = 1'000'000'000;
-  TRY_ASSIGN(const auto start, compiler.count(text, "$index", start_max, place));
+  TRY_ASSIGN(const auto start, compiler.count(text, "$index", start_max, location));
   return std::make_unique<Index>(*start);
 }
 
-Result<RulePtr> build_path(Compiler&, const Value& text, const std::string& place) {
-  return make_path(*text.find("$path"), place + ".$path");
+Result<RulePtr> build_path(Compiler&, const Value& text, const std::string& location) {
+  return make_path(*text.find("$path"), location + ".$path");
 }
 
 Result<Pick::Qualifier> qualifier_of(const std::string& member, const Value& wanted,
-                                     const std::string& place) {
+                                     const std::string& location) {
   auto path = Path::parse(member);
-  if (!path) return wrong(place, path.error().message);
+  if (!path) return wrong(location, path.error().message);
   const bool several = wanted.is(Type::array);
   if (wanted.is(Type::object) || (several && wanted.items().empty()))
-    return wrong(place,
+    return wrong(location,
                  "expected the value to match, such as \"ST\", or a list of values in order of "
                  "preference, such as [\"ST\", \"BY\"]");
   return Pick::Qualifier{*std::move(path), several ? wanted.items() : json::Array{wanted}};
 }
 
-Result<RulePtr> build_pick(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(std::vector<EachPath> lists, lists_of(compiler, text, "$pick", place));
+Result<RulePtr> build_pick(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(std::vector<EachPath> lists, lists_of(compiler, text, "$pick", location));
   const Value* by = text.find("by");
   if (by == nullptr || !by->is(Type::object) || by->members().empty())
     return wrong(
-        place + ".by",
+        location + ".by",
         "expected the field values that select the item, such as {\"entity\": \"ST\"}. To accept "
         "several values, list them in order of preference, such as {\"entity\": [\"ST\", \"BY\"]}");
   std::vector<Pick::Qualifier> qualifiers;
   for (const auto& [member, wanted] : by->members()) {
-    TRY_ASSIGN(auto one, qualifier_of(member, wanted, place + ".by." + member.substr(0, 64)));
+    TRY_ASSIGN(auto one, qualifier_of(member, wanted, location + ".by." + member.substr(0, 64)));
     qualifiers.push_back(std::move(one));
   }
   const Value itself = Value::string(".");
   const Value* value = text.find("value");
-  TRY_ASSIGN(RulePtr rule, compiler.rule(value == nullptr ? itself : *value, place + ".value"));
-  TRY_ASSIGN(const bool first, compiler.flag(text, "first", place));
+  TRY_ASSIGN(RulePtr rule, compiler.rule(value == nullptr ? itself : *value, location + ".value"));
+  TRY_ASSIGN(const bool first, compiler.flag(text, "first", location));
   return std::make_unique<Pick>(std::move(lists), std::move(qualifiers), std::move(rule), first);
 }
 
 }  // namespace
 
-Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::string& location) {
   ObjectOf::Members members;
   for (const auto& [name, member] : text.members()) {
-    TRY_ASSIGN(RulePtr rule, compiler.rule(member, place + "." + name.substr(0, 64)));
+    TRY_ASSIGN(RulePtr rule, compiler.rule(member, location + "." + name.substr(0, 64)));
     members.emplace_back(name, std::move(rule));
   }
   return std::make_unique<ObjectOf>(std::move(members));
 }
 
-Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& location) {
   std::vector<RulePtr> items;
   for (const Value& item : text.items()) {
-    TRY_ASSIGN(RulePtr rule, compiler.rule(item, place + "[" + std::to_string(items.size()) + "]"));
+    TRY_ASSIGN(RulePtr rule,
+               compiler.rule(item, location + "[" + std::to_string(items.size()) + "]"));
     items.push_back(std::move(rule));
   }
   return std::make_unique<ArrayOf>(std::move(items));
 }
 
-Result<RulePtr> make_path(const Value& text, const std::string& place) {
-  if (!text.is(Type::string)) return wrong(place, "expected a path as a string");
+Result<RulePtr> make_path(const Value& text, const std::string& location) {
+  if (!text.is(Type::string)) return wrong(location, "expected a path as a string");
   auto path = Path::parse(text.text());
-  if (!path) return wrong(place, path.error().message);
+  if (!path) return wrong(location, path.error().message);
   return std::make_unique<Copy>(*std::move(path));
 }
 

@@ -204,46 +204,46 @@ class Joined final : public Rule {
 // --- Compiling the rules ---
 
 Result<RulePtr> argument(Compiler& compiler, const Value& text, std::string_view name,
-                         const std::string& place) {
-  return compiler.rule(*text.find(name), place + "." + std::string{name});
+                         const std::string& location) {
+  return compiler.rule(*text.find(name), location + "." + std::string{name});
 }
 
-Result<RulePtr> build_text(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$text", place));
-  TRY_ASSIGN(const bool trim, compiler.flag(text, "trim", place));
-  TRY_ASSIGN(const std::string letters, compiler.word(text, "case", place));
+Result<RulePtr> build_text(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$text", location));
+  TRY_ASSIGN(const bool trim, compiler.flag(text, "trim", location));
+  TRY_ASSIGN(const std::string letters, compiler.word(text, "case", location));
   if (!letters.empty() && letters != "upper" && letters != "lower")
-    return wrong(place + ".case", "expected \"upper\" or \"lower\"");
+    return wrong(location + ".case", "expected \"upper\" or \"lower\"");
   const Case how = letters.empty()      ? Case::as_it_is
                    : letters == "upper" ? Case::upper
                                         : Case::lower;
   constexpr std::uint64_t width_max = 100;
-  TRY_ASSIGN(const auto width, compiler.count(text, "width", width_max, place));
+  TRY_ASSIGN(const auto width, compiler.count(text, "width", width_max, location));
   return std::make_unique<TextOf>(std::move(value), trim, how, width.value_or(0));
 }
 
-Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$lookup", place));
-  TRY_ASSIGN(std::string name, compiler.word(text, "table", place));
+Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$lookup", location));
+  TRY_ASSIGN(std::string name, compiler.word(text, "table", location));
   auto table = compiler.table(name);
   if (table == nullptr && name == "symbols" && compiler.is_alone)
     return std::make_unique<TextOf>(std::move(value), false, Case::as_it_is, 0);
   if (table == nullptr && (name == "symbols" || name == "units"))
-    return wrong(place + ".table",
+    return wrong(location + ".table",
                  "expected the name of a lookup table defined in \"tables\". This one can also "
                  "come from [units] in the adapter's definition");
   if (table == nullptr)
-    return wrong(place + ".table", "expected the name of a lookup table defined in \"tables\"");
+    return wrong(location + ".table", "expected the name of a lookup table defined in \"tables\"");
   return std::make_unique<Lookup>(std::move(value), std::move(name), std::move(table));
 }
 
-Result<RulePtr> build_split(Compiler& compiler, const Value& text, const std::string& place) {
+Result<RulePtr> build_split(Compiler& compiler, const Value& text, const std::string& location) {
   constexpr std::uint64_t parts_max = 1000;
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$split", place));
-  TRY_ASSIGN(std::string by, compiler.word(text, "by", place));
-  TRY_ASSIGN(const auto part, compiler.count(text, "part", parts_max, place));
+  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$split", location));
+  TRY_ASSIGN(std::string by, compiler.word(text, "by", location));
+  TRY_ASSIGN(const auto part, compiler.count(text, "part", parts_max, location));
   if (by.empty() || !part)
-    return wrong(place,
+    return wrong(location,
                  "splitting a text requires the options \"by\" (the separator) and \"part\" (which "
                  "part to return, where 0 is the first)");
   return std::make_unique<Split>(std::move(value), std::move(by), *part);
@@ -251,75 +251,76 @@ Result<RulePtr> build_split(Compiler& compiler, const Value& text, const std::st
 
 // Returns the time zone that `option` names, or null if the option is absent.
 Result<ZonePtr> zone_of(Compiler& compiler, const Value& text, std::string_view option,
-                        const std::string& place) {
-  TRY_ASSIGN(const std::string name, compiler.word(text, option, place));
+                        const std::string& location) {
+  TRY_ASSIGN(const std::string name, compiler.word(text, option, location));
   if (name.empty()) return ZonePtr{};
   if (option == "offset") {
     if (const auto offset = offset_of(name); !offset)
-      return wrong(place + ".offset", offset.error().message);
+      return wrong(location + ".offset", offset.error().message);
   }
   auto zone = find_zone(name);
-  if (!zone) return wrong(place + "." + std::string{option}, zone.error().message);
+  if (!zone) return wrong(location + "." + std::string{option}, zone.error().message);
   return zone;
 }
 
-Result<std::optional<DatePattern>> pattern_of(const std::string& text, const std::string& place) {
+Result<std::optional<DatePattern>> pattern_of(const std::string& text,
+                                              const std::string& location) {
   if (text.empty()) return std::nullopt;
   auto pattern = DatePattern::parse(text);
-  if (!pattern) return wrong(place, pattern.error().message);
+  if (!pattern) return wrong(location, pattern.error().message);
   return *std::move(pattern);
 }
 
-Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$date", place));
-  TRY_ASSIGN(const std::string pattern, compiler.word(text, "pattern", place));
-  TRY_ASSIGN(std::string as, compiler.word(text, "as", place));
-  TRY_ASSIGN(const ZonePtr zone, zone_of(compiler, text, "zone", place));
-  TRY_ASSIGN(const ZonePtr offset, zone_of(compiler, text, "offset", place));
-  if (zone && offset) return wrong(place, "use either \"zone\" or \"offset\", not both");
+Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$date", location));
+  TRY_ASSIGN(const std::string pattern, compiler.word(text, "pattern", location));
+  TRY_ASSIGN(std::string as, compiler.word(text, "as", location));
+  TRY_ASSIGN(const ZonePtr zone, zone_of(compiler, text, "zone", location));
+  TRY_ASSIGN(const ZonePtr offset, zone_of(compiler, text, "offset", location));
+  if (zone && offset) return wrong(location, "use either \"zone\" or \"offset\", not both");
   const bool by_pattern = as.find('%') != std::string::npos;
   if (!as.empty() && as != "time" && as != "date" && !by_pattern)
-    return wrong(place + ".as", "expected \"time\", \"date\" or a pattern such as \"%Y%m%d\"");
+    return wrong(location + ".as", "expected \"time\", \"date\" or a pattern such as \"%Y%m%d\"");
   if (by_pattern && offset)
-    return wrong(place + ".offset",
+    return wrong(location + ".offset",
                  "cannot be combined with a date pattern in the option \"as\". Use the option "
                  "\"zone\" instead, for example \"zone\": \"+01:00\"");
   if (as == "time") as.clear();
   if (as == "date") as = "%Y-%m-%d";
   DateForm form{{}, zone ? zone : offset, {}, zone};
   TRY_ASSIGN(form.pattern,
-             pattern_of(std::string{trimmed(plain_signs(pattern))}, place + ".pattern"));
-  TRY_ASSIGN(form.as, pattern_of(as, place + ".as"));
+             pattern_of(std::string{trimmed(plain_signs(pattern))}, location + ".pattern"));
+  TRY_ASSIGN(form.as, pattern_of(as, location + ".as"));
   if (const auto good = check_form(form); !good)
-    return wrong(place + ".pattern", good.error().message);
+    return wrong(location + ".pattern", good.error().message);
   return std::make_unique<DateOf>(std::move(value), std::move(form));
 }
 
-Result<RulePtr> build_hash(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$hash", place));
+Result<RulePtr> build_hash(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$hash", location));
   return std::make_unique<Hash>(std::move(value));
 }
 
-Result<RulePtr> build_concat(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$concat"), place + ".$concat"));
-  TRY_ASSIGN(std::string separator, compiler.word(text, "separator", place));
+Result<RulePtr> build_concat(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$concat"), location + ".$concat"));
+  TRY_ASSIGN(std::string separator, compiler.word(text, "separator", location));
   return std::make_unique<Joined>(Joined::How::concat, std::move(separator), std::move(parts));
 }
 
-Result<RulePtr> build_key(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$key"), place + ".$key"));
+Result<RulePtr> build_key(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$key"), location + ".$key"));
   return std::make_unique<Joined>(Joined::How::key, "/", std::move(parts));
 }
 
-Result<RulePtr> build_id(Compiler& compiler, const Value& text, const std::string& place) {
-  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$uuid"), place + ".$uuid"));
+Result<RulePtr> build_id(Compiler& compiler, const Value& text, const std::string& location) {
+  TRY_ASSIGN(auto parts, compiler.rules(*text.find("$uuid"), location + ".$uuid"));
   return std::make_unique<Joined>(Joined::How::id, "", std::move(parts));
 }
 
 // Compiles a template such as "SO-{/number}-{line}" into a concatenation of literal texts and
 // paths.
-Result<RulePtr> build_format(Compiler& compiler, const Value& text, const std::string& place) {
-  const std::string at = place + ".$format";
+Result<RulePtr> build_format(Compiler& compiler, const Value& text, const std::string& location) {
+  const std::string at = location + ".$format";
   const Value& form = *text.find("$format");
   if (!form.is(Type::string)) return wrong(at, "expected a string such as \"SO-{/number}\"");
   std::string_view rest = form.text();

@@ -91,8 +91,8 @@ class CommitMerger {
   Result<void> stage(const PageChange& change) {
     if (!is_replicated(change.collection, change.key))
       return contradiction(change.collection, "that collection is not replicated");
-    Place& place = context_.collections.find(change.collection);
-    if (place.declaration() == nullptr)
+    OpenCollection& collection = context_.collections.find(change.collection);
+    if (collection.declaration() == nullptr)
       return contradiction(change.collection, "there is no such collection here");
     const Action& action =
         actions_.emplace_back(Action{ActionKind::put, change.collection, change.key, change.value});
@@ -103,12 +103,12 @@ class CommitMerger {
     note_fenced_call(change);
     if (change.collection == system_collection::collections)
       TRY(stage_declaration_of(change, before));
-    else if (place.declaration()->ledger)
-      return stage_entry(place, action, change, before);
+    else if (collection.declaration()->ledger)
+      return stage_entry(collection, action, change, before);
     if (!wins(change, before))
-      note_loser(place, change, *before);
-    else if (!is_dropped_by_mutant(place, change))
-      keep(place, action, change, before);
+      note_loser(collection, change, *before);
+    else if (!is_dropped_by_mutant(collection, change))
+      keep(collection, action, change, before);
     return {};
   }
 
@@ -118,14 +118,15 @@ class CommitMerger {
     return std::tie(change.stamp, sender_) > std::tie(before->stamp, before->origin_region);
   }
 
-  static bool is_dropped_by_mutant(const Place& place, const PageChange& change) {
+  static bool is_dropped_by_mutant(const OpenCollection& collection, const PageChange& change) {
     if (!MUTANT(region_merge_checks_schema)) return false;
     const auto value = json::parse(change.value.view());
-    return value && !check_schema(*place.declaration(), *value, "");
+    return value && !check_schema(*collection.declaration(), *value, "");
   }
 
-  void keep(Place& place, const Action& action, const PageChange& change, const Before& before) {
-    set_version(change, draft_.stage_merged(place, action, before, {change.stamp, sender_}));
+  void keep(OpenCollection& collection, const Action& action, const PageChange& change,
+            const Before& before) {
+    set_version(change, draft_.stage_merged(collection, action, before, {change.stamp, sender_}));
     winners_.push_back(&change);
   }
 
@@ -137,58 +138,60 @@ class CommitMerger {
     auto declaration = parse_declaration(change.value.view());
     if (!declaration || !check_collection_name(change.key) || change.key.starts_with('_'))
       return contradiction(system_collection::collections, "the declaration is not valid");
-    Place& place = context_.collections.find(change.key);
-    if (place.has_row && !check_change(*place.declaration(), *declaration))
+    OpenCollection& collection = context_.collections.find(change.key);
+    if (collection.has_row && !check_change(*collection.declaration(), *declaration))
       return contradiction(change.key,
                            "the regions declared it with different kinds, dimensions or scales. "
                            "One region must be removed and join again");
     if (!wins(change, before)) return {};
-    const auto staged = stage_declaration(draft_, place, *std::move(declaration));
+    const auto staged = stage_declaration(draft_, collection, *std::move(declaration));
     if (!staged) return contradiction(change.key, staged.error().message);
     return {};
   }
 
   // If both regions posted the same ledger entry, it counts once and appears in the change feed
   // once.
-  Result<void> stage_entry(Place& place, const Action& action, const PageChange& change,
-                           const Before& before) {
-    const LedgerDeclaration& ledger = *place.declaration()->ledger;
+  Result<void> stage_entry(OpenCollection& collection, const Action& action,
+                           const PageChange& change, const Before& before) {
+    const LedgerDeclaration& ledger = *collection.declaration()->ledger;
     const auto entry = parse_entry(ledger, change.key, change.value.view());
-    if (!entry) return contradiction(place.name, "it is not an entry of this ledger");
+    if (!entry) return contradiction(collection.name, "it is not an entry of this ledger");
     if (is_live(before) && before->value == change.value) {
       set_version(change, before->version);
       return {};
     }
     if (!wins(change, before)) {
-      note_loser(place, change, *before);
+      note_loser(collection, change, *before);
       return {};
     }
-    const auto moved = replace_entry(place, action, change, before, *entry);
-    if (!moved) return contradiction(place.name, moved.error().message);
-    keep(place, action, change, before);
+    const auto moved = replace_entry(collection, action, change, before, *entry);
+    if (!moved) return contradiction(collection.name, moved.error().message);
+    keep(collection, action, change, before);
     return {};
   }
 
-  Result<void> replace_entry(Place& place, const Action& action, const PageChange& change,
-                             const Before& before, const LedgerEntry& entry) {
+  Result<void> replace_entry(OpenCollection& collection, const Action& action,
+                             const PageChange& change, const Before& before,
+                             const LedgerEntry& entry) {
     const std::size_t position = actions_.size() - 1;
     std::optional<std::string> reversed_before;
     if (is_live(before)) {
       TRY_ASSIGN(LedgerEntry old,
-                 parse_entry(*place.declaration()->ledger, change.key, before->value.view()));
+                 parse_entry(*collection.declaration()->ledger, change.key, before->value.view()));
       std::swap(old.from, old.to);
-      if (!MUTANT(region_replaced_entry_counts)) TRY(move_quantity(draft_, place, old, position));
+      if (!MUTANT(region_replaced_entry_counts))
+        TRY(move_quantity(draft_, collection, old, position));
       reversed_before = old.reverses;
     }
     if (reversed_before && reversed_before != entry.reverses)
-      draft_.stage_withdrawn_reversal(place, *reversed_before, action.key);
+      draft_.stage_withdrawn_reversal(collection, *reversed_before, action.key);
     if (entry.reverses && entry.reverses != reversed_before) {
-      if (draft_.is_reversed(place, *entry.reverses))
+      if (draft_.is_reversed(collection, *entry.reverses))
         note_applied(ConflictReason::reversed_twice, change,
                      {{"entry", json::Value::string(*entry.reverses)}});
-      draft_.stage_reversal(place, *entry.reverses, action.key);
+      draft_.stage_reversal(collection, *entry.reverses, action.key);
     }
-    return move_quantity(draft_, place, entry, position);
+    return move_quantity(draft_, collection, entry, position);
   }
 
   Conflict& note(ConflictReason reason, const PageChange& change, ConflictRule rule) {
@@ -210,19 +213,21 @@ class CommitMerger {
 
   // Only the region that receives the losing version records the conflict, so each conflict is
   // recorded once.
-  void note_loser(const Place& place, const PageChange& change, const Record& winner) {
-    auto rule = rule_for_losers(place.name, *place.declaration(), context_.options.version);
+  void note_loser(const OpenCollection& collection, const PageChange& change,
+                  const Record& winner) {
+    auto rule =
+        rule_for_losers(collection.name, *collection.declaration(), context_.options.version);
     if (!rule || MUTANT(region_loser_not_recorded)) return;
     const ConflictVersion kept{winner.stamp, winner.origin_region, winner.tombstone};
     if (change.value == winner.value) {
-      if (!winner.tombstone && !is_internal(place.name))
+      if (!winner.tombstone && !is_internal(collection.name))
         equals_.push_back({&change, *rule, kept, winner.revision != winner.created_revision});
       return;
     }
     // A purge that loses means that the purged record still exists, so a person must review the
     // conflict.
     if (rule == ConflictRule::last_writer_wins && change.value.empty() &&
-        !is_internal(place.name) && is_purge())
+        !is_internal(collection.name) && is_purge())
       rule = ConflictRule::keep_both;
     note(ConflictReason::concurrent_write, change, *rule).winner = kept;
   }
@@ -275,7 +280,7 @@ class CommitMerger {
   void note_broken_bounds() {
     for (const Draft::StagedBalance& balance : draft_.balances()) {
       if (!breaks_bound(balance)) continue;
-      const LedgerDeclaration& ledger = *balance.place->declaration()->ledger;
+      const LedgerDeclaration& ledger = *balance.collection->declaration()->ledger;
       note_applied(ConflictReason::bound_broken, commit_.changes[balance.lowered_by],
                    {{"at", json::Value::string(text_of(dimensions_of(ledger, balance.position)))},
                     {"balance", json::Value::string(balance.now.to_string())},

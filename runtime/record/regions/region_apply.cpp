@@ -126,17 +126,18 @@ Result<void> check_may_reverse(const ApplyContext& context, const std::string& l
                       "reverse entries of '" + ledger + "'");
 }
 
-Result<void> check_may_declare(const ApplyContext& context, const Place& place,
+Result<void> check_may_declare(const ApplyContext& context, const OpenCollection& collection,
                                const Declaration* next) {
-  if (!context.is_paired() || !is_replicated(system_collection::collections, place.name)) return {};
+  if (!context.is_paired() || !is_replicated(system_collection::collections, collection.name))
+    return {};
   // The peer may have records that have not arrived yet, so even an empty collection cannot be
   // deleted.
   if (next == nullptr)
     return fail(Errc::conflict,
                 "a collection cannot be deleted while the cluster is paired with another region");
   TRY(check_holder(*context.regions, default_home, region_moment(context),
-                   "declare '" + std::string{place.name} + "'"));
-  if (!place.has_row || check_change(*place.declaration(), *next)) return {};
+                   "declare '" + std::string{collection.name} + "'"));
+  if (!collection.has_row || check_change(*collection.declaration(), *next)) return {};
   return fail(Errc::conflict,
               "the kind, dimensions and scale of a collection cannot change while the cluster is "
               "paired with another region");

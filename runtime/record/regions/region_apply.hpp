@@ -27,7 +27,7 @@ Result<void> check_home(ApplyContext& context, const Action& action);
 Result<void> check_may_reverse(const ApplyContext& context, const std::string& ledger);
 // Checks a change of a declaration. `next` is null if the collection is deleted. Errors:
 // wrong_region, conflict.
-Result<void> check_may_declare(const ApplyContext& context, const Place& place,
+Result<void> check_may_declare(const ApplyContext& context, const OpenCollection& collection,
                                const Declaration* next);
 // Checks that the staged values fit into one page for the other region. Errors: too_large.
 Result<void> check_fits_page(const Draft& draft);

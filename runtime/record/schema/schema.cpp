@@ -49,10 +49,11 @@ class Compiler {
  public:
   Result<SchemaNodes> compile(const Value& schema) {
     TRY(node(schema, ""));
-    for (const auto& [from, target, place] : refs_) {
-      const auto at = places_.find(target);
-      if (at == places_.end())
-        return fail(Errc::invalid_argument, "at '" + place + "': refers to nothing in the schema");
+    for (const auto& [from, target, pointer] : refs_) {
+      const auto at = nodes_by_pointer_.find(target);
+      if (at == nodes_by_pointer_.end())
+        return fail(Errc::invalid_argument,
+                    "at '" + pointer + "': refers to nothing in the schema");
       nodes_[from].ref = at->second;
     }
     TRY(check_chains());
@@ -60,29 +61,29 @@ class Compiler {
   }
 
  private:
-  using Place = const std::string&;
+  using Pointer = const std::string&;
 
-  static Failure wrong(Place place, std::string_view what) {
-    return fail(Errc::invalid_argument, "at '" + place + "': " + std::string{what});
+  static Failure wrong(Pointer pointer, std::string_view what) {
+    return fail(Errc::invalid_argument, "at '" + pointer + "': " + std::string{what});
   }
 
-  Result<std::size_t> node(const Value& schema, Place place) {
+  Result<std::size_t> node(const Value& schema, Pointer pointer) {
     const std::size_t at = nodes_.size();
     nodes_.emplace_back();
-    places_.emplace(place, at);
+    nodes_by_pointer_.emplace(pointer, at);
     if (schema.is(Type::boolean)) {
       nodes_[at].always = schema.as_boolean();
       return at;
     }
-    if (!schema.is(Type::object)) return wrong(place, "a schema is an object, true or false");
+    if (!schema.is(Type::object)) return wrong(pointer, "a schema is an object, true or false");
     for (const auto& [name, value] : schema.members())
-      TRY(keyword(at, name, value, place + json::step_to(name)));
+      TRY(keyword(at, name, value, pointer + json::step_to(name)));
     return at;
   }
 
-  Result<void> keyword(std::size_t at, std::string_view name, const Value& value, Place place) {
+  Result<void> keyword(std::size_t at, std::string_view name, const Value& value, Pointer pointer) {
     static const std::map<std::string_view,
-                          Result<void> (Compiler::*)(std::size_t, const Value&, Place)>
+                          Result<void> (Compiler::*)(std::size_t, const Value&, Pointer)>
         handlers = {
             {"type", &Compiler::on_type},
             {"enum", &Compiler::on_enum},
@@ -127,32 +128,33 @@ class Compiler {
                                                 "default",  "examples",   "format",
                                                 "readOnly", "deprecated", "writeOnly"};
     const auto handler = handlers.find(name);
-    if (handler != handlers.end()) return (this->*handler->second)(at, value, place);
+    if (handler != handlers.end()) return (this->*handler->second)(at, value, pointer);
     if (std::find(std::begin(annotations), std::end(annotations), name) != std::end(annotations))
       return {};
-    return wrong(place, "this keyword is not supported; docs/data-model.md lists those that are");
+    return wrong(pointer, "this keyword is not supported; docs/data-model.md lists those that are");
   }
 
   template <auto Member>
-  Result<void> on_node(std::size_t at, const Value& value, Place place) {
-    TRY_ASSIGN(const std::size_t child, node(value, place));
+  Result<void> on_node(std::size_t at, const Value& value, Pointer pointer) {
+    TRY_ASSIGN(const std::size_t child, node(value, pointer));
     nodes_[at].*Member = child;
     return {};
   }
 
   template <auto Member>
-  Result<void> on_list(std::size_t at, const Value& value, Place place) {
+  Result<void> on_list(std::size_t at, const Value& value, Pointer pointer) {
     if (!value.is(Type::array) || value.items().empty())
-      return wrong(place, "is an array of at least one schema");
+      return wrong(pointer, "is an array of at least one schema");
     for (std::size_t i = 0; i < value.items().size(); ++i) {
-      TRY_ASSIGN(const std::size_t child, node(value.items()[i], place + "/" + std::to_string(i)));
+      TRY_ASSIGN(const std::size_t child,
+                 node(value.items()[i], pointer + "/" + std::to_string(i)));
       (nodes_[at].*Member).push_back(child);
     }
     return {};
   }
 
   template <auto Member>
-  Result<void> on_count(std::size_t at, const Value& value, Place place) {
+  Result<void> on_count(std::size_t at, const Value& value, Pointer pointer) {
     constexpr std::int64_t digits_max = 15;
     if (value.is(Type::number)) {
       const json::Number number = json::number_of(value.text());
@@ -163,26 +165,26 @@ class Compiler {
         return {};
       }
     }
-    return wrong(place, "is a whole number, 0 or more");
+    return wrong(pointer, "is a whole number, 0 or more");
   }
 
   template <auto Member>
-  Result<void> on_number(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::number)) return wrong(place, "is a number");
+  Result<void> on_number(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::number)) return wrong(pointer, "is a number");
     nodes_[at].*Member = json::number_of(value.text());
     return {};
   }
 
-  Result<void> on_multiple_of(std::size_t at, const Value& value, Place place) {
-    TRY(on_number<&SchemaNode::multiple_of>(at, value, place));
+  Result<void> on_multiple_of(std::size_t at, const Value& value, Pointer pointer) {
+    TRY(on_number<&SchemaNode::multiple_of>(at, value, pointer));
     const json::Number& number = *nodes_[at].multiple_of;
-    if (number.is_zero() || number.negative) return wrong(place, "is greater than 0");
+    if (number.is_zero() || number.negative) return wrong(pointer, "is greater than 0");
     if (number.digits.size() > multiple_digits_max)
-      return wrong(place, "has at most 18 significant digits");
+      return wrong(pointer, "has at most 18 significant digits");
     return {};
   }
 
-  Result<void> on_type(std::size_t at, const Value& value, Place place) {
+  Result<void> on_type(std::size_t at, const Value& value, Pointer pointer) {
     SchemaNode& node = nodes_[at];
     node.types = 0;
     const auto take = [&](const Value& name) {
@@ -204,119 +206,119 @@ class Compiler {
     else
       good = take(value);
     if (!good)
-      return wrong(place,
+      return wrong(pointer,
                    "is null, boolean, integer, number, string, array or object, or several of "
                    "them in an array");
     return {};
   }
 
-  Result<void> on_enum(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::array)) return wrong(place, "is an array");
+  Result<void> on_enum(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::array)) return wrong(pointer, "is an array");
     nodes_[at].enumeration = value.items();
     return {};
   }
 
-  Result<void> on_const(std::size_t at, const Value& value, Place) {
+  Result<void> on_const(std::size_t at, const Value& value, Pointer) {
     nodes_[at].constant = value;
     return {};
   }
 
-  Result<void> on_ref(std::size_t at, const Value& value, Place place) {
+  Result<void> on_ref(std::size_t at, const Value& value, Pointer pointer) {
     if (!value.is(Type::string) || !value.text().starts_with('#'))
-      return wrong(place, "refers to a place within this schema: \"#/$defs/…\"");
+      return wrong(pointer, "refers to a place within this schema: \"#/$defs/…\"");
     const auto target = unescaped(std::string_view{value.text()}.substr(1));
     if (!target || !json::check_pointer(*target))
-      return wrong(place, "is '#' and a JSON pointer into this schema");
-    refs_.push_back({at, *target, place});
+      return wrong(pointer, "is '#' and a JSON pointer into this schema");
+    refs_.push_back({at, *target, pointer});
     return {};
   }
 
-  Result<void> on_definitions(std::size_t, const Value& value, Place place) {
-    if (!value.is(Type::object)) return wrong(place, "is an object of schemas");
+  Result<void> on_definitions(std::size_t, const Value& value, Pointer pointer) {
+    if (!value.is(Type::object)) return wrong(pointer, "is an object of schemas");
     for (const auto& [name, schema] : value.members())
-      TRY(node_only(schema, place + json::step_to(name)));
+      TRY(node_only(schema, pointer + json::step_to(name)));
     return {};
   }
-  Result<void> node_only(const Value& schema, Place place) {
-    TRY_ASSIGN([[maybe_unused]] const std::size_t made, node(schema, place));
+  Result<void> node_only(const Value& schema, Pointer pointer) {
+    TRY_ASSIGN([[maybe_unused]] const std::size_t made, node(schema, pointer));
     return {};
   }
 
-  Result<void> on_properties(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::object)) return wrong(place, "is an object of schemas");
+  Result<void> on_properties(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::object)) return wrong(pointer, "is an object of schemas");
     for (const auto& [name, schema] : value.members()) {
-      TRY_ASSIGN(const std::size_t child, node(schema, place + json::step_to(name)));
+      TRY_ASSIGN(const std::size_t child, node(schema, pointer + json::step_to(name)));
       nodes_[at].properties.emplace(name, child);
     }
     return {};
   }
 
-  Result<Pattern> expression(const std::string& text, Place place) {
+  Result<Pattern> expression(const std::string& text, Pointer pointer) {
     if (++patterns_ > patterns_max)
-      return wrong(place, "a schema has at most " + std::to_string(patterns_max) + " patterns");
+      return wrong(pointer, "a schema has at most " + std::to_string(patterns_max) + " patterns");
     auto pattern = Pattern::compile(text);
-    if (!pattern) return wrong(place, "RE2 refuses the pattern: " + pattern.error().message);
+    if (!pattern) return wrong(pointer, "RE2 refuses the pattern: " + pattern.error().message);
     return pattern;
   }
 
-  Result<void> on_pattern(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::string)) return wrong(place, "is a string");
-    TRY_ASSIGN(nodes_[at].pattern, expression(value.text(), place));
+  Result<void> on_pattern(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::string)) return wrong(pointer, "is a string");
+    TRY_ASSIGN(nodes_[at].pattern, expression(value.text(), pointer));
     return {};
   }
 
-  Result<void> on_pattern_properties(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::object)) return wrong(place, "is an object of schemas");
+  Result<void> on_pattern_properties(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::object)) return wrong(pointer, "is an object of schemas");
     for (const auto& [pattern, schema] : value.members()) {
-      TRY_ASSIGN(auto compiled, expression(pattern, place));
-      TRY_ASSIGN(const std::size_t child, node(schema, place + json::step_to(pattern)));
+      TRY_ASSIGN(auto compiled, expression(pattern, pointer));
+      TRY_ASSIGN(const std::size_t child, node(schema, pointer + json::step_to(pattern)));
       nodes_[at].pattern_properties.emplace_back(std::move(compiled), child);
     }
     return {};
   }
 
-  static Result<std::vector<std::string>> names(const Value& value, Place place) {
+  static Result<std::vector<std::string>> names(const Value& value, Pointer pointer) {
     std::vector<std::string> names;
-    if (!value.is(Type::array)) return wrong(place, "is an array of names");
+    if (!value.is(Type::array)) return wrong(pointer, "is an array of names");
     for (const Value& name : value.items()) {
-      if (!name.is(Type::string)) return wrong(place, "is an array of names");
+      if (!name.is(Type::string)) return wrong(pointer, "is an array of names");
       names.push_back(name.text());
     }
     return names;
   }
 
-  Result<void> on_required(std::size_t at, const Value& value, Place place) {
-    TRY_ASSIGN(nodes_[at].required, names(value, place));
+  Result<void> on_required(std::size_t at, const Value& value, Pointer pointer) {
+    TRY_ASSIGN(nodes_[at].required, names(value, pointer));
     return {};
   }
 
-  Result<void> on_dependent_required(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::object)) return wrong(place, "is an object of arrays of names");
+  Result<void> on_dependent_required(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::object)) return wrong(pointer, "is an object of arrays of names");
     for (const auto& [name, list] : value.members()) {
-      TRY_ASSIGN(auto wanted, names(list, place + json::step_to(name)));
+      TRY_ASSIGN(auto wanted, names(list, pointer + json::step_to(name)));
       nodes_[at].dependent_required.emplace_back(name, std::move(wanted));
     }
     return {};
   }
 
-  Result<void> on_unique_items(std::size_t at, const Value& value, Place place) {
-    if (!value.is(Type::boolean)) return wrong(place, "is true or false");
+  Result<void> on_unique_items(std::size_t at, const Value& value, Pointer pointer) {
+    if (!value.is(Type::boolean)) return wrong(pointer, "is true or false");
     nodes_[at].unique_items = value.as_boolean();
     return {};
   }
 
-  Result<void> on_dialect(std::size_t, const Value& value, Place place) {
+  Result<void> on_dialect(std::size_t, const Value& value, Pointer pointer) {
     constexpr std::string_view dialect = "https://json-schema.org/draft/2020-12/schema";
-    if (!value.is(Type::string) || value.text() != dialect || place != "/$schema")
-      return wrong(place, "is \"" + std::string{dialect} + "\", at the top only");
+    if (!value.is(Type::string) || value.text() != dialect || pointer != "/$schema")
+      return wrong(pointer, "is \"" + std::string{dialect} + "\", at the top only");
     return {};
   }
 
   // $id is allowed only at the top level, because in a subschema it would change the meaning of
   // '#'.
-  Result<void> on_id(std::size_t, const Value& value, Place place) {
-    if (!value.is(Type::string) || place != "/$id")
-      return wrong(place, "is a string, at the top only");
+  Result<void> on_id(std::size_t, const Value& value, Pointer pointer) {
+    if (!value.is(Type::string) || pointer != "/$id")
+      return wrong(pointer, "is a string, at the top only");
     return {};
   }
 
@@ -364,10 +366,10 @@ class Compiler {
   struct Ref {
     std::size_t from;
     std::string target;
-    std::string place;
+    std::string pointer;
   };
   SchemaNodes nodes_;
-  std::map<std::string, std::size_t, std::less<>> places_;
+  std::map<std::string, std::size_t, std::less<>> nodes_by_pointer_;
   std::vector<Ref> refs_;
   std::size_t patterns_ = 0;
 };

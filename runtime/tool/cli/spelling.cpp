@@ -44,9 +44,9 @@ std::string meant_below(const CLI::App& command, const std::string& word) {
 }
 
 // Tracks the position in the command tree while a command line is scanned.
-class Place {
+class CommandPath {
  public:
-  explicit Place(const CLI::App& app) : chain_{&app} {}
+  explicit CommandPath(const CLI::App& app) : chain_{&app} {}
 
   const CLI::App& command() const { return *chain_.back(); }
   bool has_commands() const { return !children().empty(); }
@@ -103,29 +103,29 @@ class Place {
 }  // namespace
 
 std::string unknown_word(const CLI::App& app, const std::vector<std::string>& arguments) {
-  Place place{app};
+  CommandPath path{app};
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const std::string& word = arguments[i];
     if (word == "--") break;
     if (word.starts_with("--")) {
       const std::size_t equals = word.find('=');
       const std::string name = word.substr(0, equals);
-      const CLI::Option* option = place.option(name);
-      if (option == nullptr) return place.no_option(name);
+      const CLI::Option* option = path.option(name);
+      if (option == nullptr) return path.no_option(name);
       // Skip the option's value.
       if (equals == std::string::npos && option->get_items_expected_max() > 0) ++i;
-    } else if (!word.starts_with("-") && place.has_commands() && !place.enter(word)) {
-      return place.no_command(word);
+    } else if (!word.starts_with("-") && path.has_commands() && !path.enter(word)) {
+      return path.no_command(word);
     }
   }
   return {};
 }
 
 const CLI::App& command_named(const CLI::App& app, const std::vector<std::string>& words) {
-  Place place{app};
+  CommandPath path{app};
   for (const std::string& word : words)
-    if (!place.enter(word)) break;
-  return place.command();
+    if (!path.enter(word)) break;
+  return path.command();
 }
 
 }  // namespace mainstay::tool

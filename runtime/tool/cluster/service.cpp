@@ -157,16 +157,16 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
 std::vector<std::vector<std::string>> letter_groups(Run& run, const json::Array& letters,
                                                     bool is_retry) {
   std::vector<std::vector<std::string>> groups;
-  std::map<std::string, std::size_t> places;  // Maps each actor to the index of its group.
+  std::map<std::string, std::size_t> group_indexes;  // Maps each actor to the index of its group.
   for (const json::Value& letter : letters) {
     if (is_retry && !is_retried_with_all(run, letter)) continue;
-    const auto [place, is_new] = places.try_emplace(text_of(letter, "key"));
+    const auto [entry, is_new] = group_indexes.try_emplace(text_of(letter, "key"));
     if (is_new || !is_retry || run.plan || letter.find("method") == nullptr ||
-        groups[place->second].size() == retried_together_max) {
-      place->second = groups.size();
+        groups[entry->second].size() == retried_together_max) {
+      entry->second = groups.size();
       groups.emplace_back();
     }
-    groups[place->second].push_back(text_of(letter, "id"));
+    groups[entry->second].push_back(text_of(letter, "id"));
   }
   return groups;
 }

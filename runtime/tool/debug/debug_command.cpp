@@ -81,14 +81,14 @@ class Bundle {
     const Look seen = look(**session, run_.look_wait(), true);
     evidence_.nodes = doctor::nodes_seen(seen, seen);
     for (const NodeStatus& node : seen.nodes) {
-      const std::string place =
+      const std::string prefix =
           "nodes/" + (node.id ? "node-" + to_string(node.id) : node.address) + "/";
-      if (node.view) TRY(add(place + "cluster.json", json::to_text(node.answered) + "\n"));
-      if (!node.metrics.empty()) TRY(add(place + "metrics.txt", node.metrics));
+      if (node.view) TRY(add(prefix + "cluster.json", json::to_text(node.answered) + "\n"));
+      if (!node.metrics.empty()) TRY(add(prefix + "metrics.txt", node.metrics));
       std::string checks;
       for (const cluster::Check& check : node.checks)
         checks += (check.ok ? "ok      " : "failing ") + check.name + " " + check.detail + "\n";
-      if (!checks.empty()) TRY(add(place + "readyz.txt", checks));
+      if (!checks.empty()) TRY(add(prefix + "readyz.txt", checks));
       if (!node.problem.empty()) miss(node.address, node.problem);
     }
     return {};

@@ -145,7 +145,7 @@ Result<int> show(const Run& run, const CertsOptions& options) {
                    time_text(info.not_after) + host_list);
 }
 
-void add_place(CLI::App* command, const CertsOptionsPtr& options) {
+void add_ca_directory(CLI::App* command, const CertsOptionsPtr& options) {
   command
       ->add_option(
           "--directory", options->directory,
@@ -184,13 +184,13 @@ void add_certs_commands(CLI::App& app, Run& run) {
       certs->add_subcommand("init-ca",
                             "Create the cluster's certificate authority (CA). Copy `ca.pem` to "
                             "every node. Keep `ca.key` in a safe place away from the nodes.");
-  add_place(init, options);
+  add_ca_directory(init, options);
   add_cluster(init, options);
   on(run, init, [&run, options] { return init_authority(run, *options); });
 
   CLI::App* node = certs->add_subcommand("node", "Create the certificate and key of a node.");
   add_node(node, options);
-  add_place(node, options);
+  add_ca_directory(node, options);
   add_cluster(node, options);
   add_validity(node, options,
                "Host name or IP address to include in the certificate. Repeat the option to "
@@ -202,7 +202,7 @@ void add_certs_commands(CLI::App& app, Run& run) {
                             "Replace the certificate and key of a node. Copy the new files to the "
                             "node's host. A running node loads them without a restart.");
   add_node(rotate_command, options);
-  add_place(rotate_command, options);
+  add_ca_directory(rotate_command, options);
   add_validity(rotate_command, options,
                "Host name or IP address to include in the certificate. Repeat the option to "
                "include several. Default: the hosts of the old certificate.");
@@ -215,7 +215,7 @@ void add_certs_commands(CLI::App& app, Run& run) {
   api->add_option("name", options->name,
                   "Name for the certificate file (`NAME.pem`) and the key file (`NAME.key`).")
       ->required();
-  add_place(api, options);
+  add_ca_directory(api, options);
   add_validity(api, options,
                "Host name or IP address that clients use to reach the API. Repeat the option to "
                "include several in the certificate.");

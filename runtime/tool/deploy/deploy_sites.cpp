@@ -20,15 +20,15 @@ constexpr const char* default_services_directory = "/etc/mainstay/services";
 
 // Returns whether the file was changed.
 Result<bool> update_configuration(const SiteOptions& options, const std::filesystem::path& folder,
-                                  const DeployHost& host, std::size_t place,
+                                  const DeployHost& host, std::size_t index,
                                   const std::string& name) {
   TRY_ASSIGN(const config::Config known, configuration_in(folder, host.node));
   TRY_ASSIGN(const std::string before, sys::read_text_file(folder / name, site_file_bytes_max));
   std::string after = before;
-  if (!options.priorities.empty() && options.priorities[place] != known.node_priority)
-    after = with_toml_option(after, "node", "priority", std::to_string(options.priorities[place]));
-  if (!options.zones.empty() && options.zones[place] != known.node_zone)
-    after = with_toml_option(after, "node", "zone", "\"" + options.zones[place] + "\"");
+  if (!options.priorities.empty() && options.priorities[index] != known.node_priority)
+    after = with_toml_option(after, "node", "priority", std::to_string(options.priorities[index]));
+  if (!options.zones.empty() && options.zones[index] != known.node_zone)
+    after = with_toml_option(after, "node", "zone", "\"" + options.zones[index] + "\"");
   if (!options.region_endpoints.empty() && known.services_directory.empty())
     after = with_toml_option(after, "services", "directory",
                              fmt::format("\"{}\"", default_services_directory));
@@ -173,10 +173,10 @@ Result<std::vector<std::string>> apply_site_options(const SiteOptions& options,
                                                     const std::filesystem::path& folder,
                                                     const std::vector<DeployHost>& hosts) {
   std::vector<std::string> changed;
-  for (std::size_t place = 0; place < hosts.size(); ++place) {
-    const DeployHost& host = hosts[place];
+  for (std::size_t index = 0; index < hosts.size(); ++index) {
+    const DeployHost& host = hosts[index];
     const std::string name = "node-" + to_string(host.node) + ".toml";
-    TRY_ASSIGN(const bool is_changed, update_configuration(options, folder, host, place, name));
+    TRY_ASSIGN(const bool is_changed, update_configuration(options, folder, host, index, name));
     if (is_changed) changed.push_back(name);
   }
   if (!options.region_endpoints.empty()) TRY(write_region_link(options, folder, changed));

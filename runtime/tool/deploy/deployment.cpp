@@ -407,13 +407,13 @@ Result<void> Deployment::wait_until_spared_by_old_leader(NodeId node) const {
 Result<std::vector<std::string>> Deployment::run_on(const HostSteps& each, DeployMode mode,
                                                     NodeStart start) {
   const std::string what = mode == DeployMode::plan ? "plan-" : "apply-";
-  const fs::path place = scratch_->path() / (what + to_string(each.host.node));
+  const fs::path directory = scratch_->path() / (what + to_string(each.host.node));
   TRY(make_parcel(each, mode == DeployMode::plan || start == NodeStart::certificates,
-                  place / "parcel"));
+                  directory / "parcel"));
   std::string arguments = arguments_of(each.host, each.configuration);
   constexpr const char* start_words[] = {"", " running", " none", " certificates"};
   arguments += start_words[static_cast<std::size_t>(start)];
-  return set_up(each.host, mode, arguments, place / "parcel", place);
+  return set_up(each.host, mode, arguments, directory / "parcel", directory);
 }
 
 json::Value Deployment::document() const {

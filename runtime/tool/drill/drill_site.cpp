@@ -256,7 +256,7 @@ std::string text_of_passed(const OpenedSource& source, const json::Value& figure
 
 // Returns the directory in which the drill creates its own directory. It must have enough free
 // space.
-fs::path place_of(const SiteOptions& options) {
+fs::path parent_directory_of(const SiteOptions& options) {
   if (!options.keep.empty()) return fs::absolute(options.keep).parent_path();
   if (!options.common.scratch.empty()) return options.common.scratch;
   return fs::temp_directory_path();
@@ -289,7 +289,7 @@ Result<int> drill_site(const Run& run, SiteOptions options) {
   const MonotonicTime began = run.world.clock.monotonic();
   auto source = open_source(run, options.common.source, stop_if_ended);
   if (!source) return end_drill(run, options.common, "site", at, source.error());
-  const fs::path above = place_of(options);
+  const fs::path above = parent_directory_of(options);
   const Room room = room_for(options.nodes, source->rebuild.manifest().row_bytes);
   TRY(check_room(above, room));
   if (run.plan)

@@ -223,7 +223,7 @@ Result<int> move(Run& run, const FlowOptions& options) {
                 "adapter " + options.adapter + " goes to " + where);
 }
 
-std::string progress_place(const FlowOptions& options) {
+std::string progress_hint(const FlowOptions& options) {
   return "to follow the progress, read the record hub-commands/" + options.adapter + "/…";
 }
 
@@ -232,13 +232,13 @@ Result<int> backfill(Run& run, const FlowOptions& options) {
   add(body, "type", options.type);
   add(body, "from", options.from);
   add(body, "to", options.to);
-  return ask(run, options, "/backfill", body, "run a backfill on", progress_place(options));
+  return ask(run, options, "/backfill", body, "run a backfill on", progress_hint(options));
 }
 
 Result<int> sweep(Run& run, const FlowOptions& options) {
   json::Value body = json::Value::object();
   add(body, "type", options.type);
-  return ask(run, options, "/sweep", body, "run a full resync on", progress_place(options));
+  return ask(run, options, "/sweep", body, "run a full resync on", progress_hint(options));
 }
 
 Result<int> reconcile(Run& run, const FlowOptions& options) {

@@ -55,19 +55,19 @@ class Import {
  public:
   // `newest` is the cluster's current revision.
   Import(Run& run, const ImportCommand& options, ImportSource source, ImportReview& review,
-         PositionFile& place, const ImportPosition& from, std::uint64_t newest)
+         PositionFile& position_file, const ImportPosition& from, std::uint64_t newest)
       : run_{run},
         options_{options},
         source_{std::move(source)},
         review_{review},
-        place_{place},
+        position_file_{position_file},
         reached_{from},
         writer_{run, options.source, review, {from.began, newest}, options.keep_going},
         progress_{run.world.err, run.world.err_terminal, "records",
                   size_of_file(options.source.file)} {}
 
   Result<int> all() {
-    keep_place();  // Saves the starting revision, in case the import is interrupted.
+    save_position();  // Saves the starting revision, in case the import is interrupted.
     const auto written = write_lines();
     if (written) progress_.finish(writer_.tally().written);
     review_.tell();
@@ -75,7 +75,7 @@ class Import {
     if (!written) return Failure{written.error()};
     go_to(source_.position());
     TRY_ASSIGN(reached_.ended, newest_revision(run_));
-    keep_place();
+    save_position();
     return print_tally(run_, options_, writer_.tally());
   }
 
@@ -156,15 +156,15 @@ class Import {
     items_.clear();
     keys_.clear();
     bytes_ = 0;
-    keep_place();
+    save_position();
     progress_.show(reached_.bytes, writer_.tally().written, run_.world.clock.monotonic());
     return {};
   }
 
   // Saves the position. If that fails, the import continues after a single warning.
-  void keep_place() {
+  void save_position() {
     reached_.refused = refused_before_ + writer_.tally().refused;
-    const auto kept = place_.write(reached_, options_.source.collection);
+    const auto kept = position_file_.write(reached_, options_.source.collection);
     if (!kept && !std::exchange(told_, true))
       tell_notice(run_,
                   "cannot save the import position, so an interrupted import will start from the "
@@ -176,7 +176,7 @@ class Import {
   const ImportCommand& options_;
   ImportSource source_;
   ImportReview& review_;
-  PositionFile& place_;
+  PositionFile& position_file_;
   ImportPosition reached_;  // The position after the last item that was processed.
   const std::uint64_t refused_before_ = reached_.refused;
   ImportWriter writer_;
@@ -215,7 +215,7 @@ Result<void> reject_changed(Run& run, const ImportCommand& options, const Import
 // Handles an unchanged file that was already imported completely. It writes no records, and checks
 // that the stored records still match the file. Repeating the command must neither undo later
 // changes by others nor report success when the records have changed.
-Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFile& place,
+Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFile& position_file,
                              ImportReview& review, ImportPosition before, std::uint64_t skipped) {
   ImportWriter::Tally tally;
   tally.refused = before.refused;
@@ -226,7 +226,7 @@ Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFil
   review.tell();
   if (options.source.ledger) return print_tally(run, options, tally);  // entries never change
   TRY_ASSIGN(before.ended, newest_revision(run));
-  if (const auto kept = place.write(before, options.source.collection); !kept)
+  if (const auto kept = position_file.write(before, options.source.collection); !kept)
     tell_notice(run, kept.error().message);
   return print_tally(run, options, tally);
 }
@@ -266,12 +266,12 @@ Result<void> take_separator(ImportCommand& options) {
 }
 
 Result<ImportPosition> where_to_begin(Run& run, const ImportCommand& options,
-                                      const PositionFile& place) {
+                                      const PositionFile& position_file) {
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   ImportPosition beginning;
   beginning.cluster = to_string(view.cluster);
   if (options.restart) return beginning;
-  TRY_ASSIGN(auto kept, place.read(options.source.collection));
+  TRY_ASSIGN(auto kept, position_file.read(options.source.collection));
   if (!kept) return beginning;
   if (!kept->cluster.empty() && kept->cluster != beginning.cluster) {
     tell_notice(run,
@@ -301,8 +301,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
                   "the rows are not checked against the declaration: " + parsed.error().message);
   }
   options.source.time_column = entry_time_column(collection);
-  PositionFile place{options.source.file, run.world.environment, options.source.sheet};
-  TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, place));
+  PositionFile position_file{options.source.file, run.world.environment, options.source.sheet};
+  TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, position_file));
   TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
   ImportReview review{run, options.source, collection};
   if (from.items != 0) {
@@ -320,12 +320,12 @@ Result<int> import_file(Run& run, ImportCommand options) {
   if (run.plan) return plan_import(run, options, std::move(source), review);
   if (from.ended != 0) {
     TRY_ASSIGN(const bool more, source.has_more());
-    if (!more) return judge_repetition(run, options, place, review, from, source.skipped());
+    if (!more) return judge_repetition(run, options, position_file, review, from, source.skipped());
   }
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
   if (from.began == 0 || from.ended != 0) from.began = newest;
   from.ended = 0;
-  return Import{run, options, std::move(source), review, place, from, newest}.all();
+  return Import{run, options, std::move(source), review, position_file, from, newest}.all();
 }
 
 void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& options) {

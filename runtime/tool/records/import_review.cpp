@@ -90,8 +90,8 @@ Result<void> ImportReview::read_all() {
   has_all_ = true;
   TRY(each_stored("limit=1000", [this](const json::Value& stored) {
     const std::string bytes = json::to_text(stored);
-    places_[xxh3_128(text_of(stored, options_.ledger ? "id" : "key"))[0]] = {spool_.size(),
-                                                                             bytes.size()};
+    extents_[xxh3_128(text_of(stored, options_.ledger ? "id" : "key"))[0]] = {spool_.size(),
+                                                                              bytes.size()};
     has_all_ = spool_.append(bytes).has_value();
     return has_all_;
   }));
@@ -110,8 +110,8 @@ Result<void> ImportReview::look_up(ImportItem& item) {
                       return false;
                     }));
     if (item.stored.is(json::Type::null)) TRY(read_deleted(item.key));
-  } else if (const auto place = places_.find(xxh3_128(item.key)[0]); place != places_.end()) {
-    TRY_ASSIGN(const std::string bytes, spool_.read(place->second.first, place->second.second));
+  } else if (const auto extent = extents_.find(xxh3_128(item.key)[0]); extent != extents_.end()) {
+    TRY_ASSIGN(const std::string bytes, spool_.read(extent->second.first, extent->second.second));
     TRY_ASSIGN(item.stored, json::parse(bytes));
   }
   return {};

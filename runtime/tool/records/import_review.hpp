@@ -68,7 +68,7 @@ class ImportReview {
   bool has_all_ = false, is_incomplete_ = false;
   workbook::Spool spool_;
   // The offset and size of each record in the spool, by the hash of its key.
-  std::unordered_map<std::uint64_t, std::pair<std::uint64_t, std::size_t>> places_;
+  std::unordered_map<std::uint64_t, std::pair<std::uint64_t, std::size_t>> extents_;
   // The differences, by field name and kind of change.
   std::map<std::pair<std::string, Effect>, Replacements> replaced_;
   // Both map a key to its line number. `revived_` holds the deleted records that the file creates

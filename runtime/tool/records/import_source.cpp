@@ -352,7 +352,7 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
 }
 
 Result<json::Value> ImportSource::object_of(text::TableRow row) const {
-  const std::string place = at_line(row.line);
+  const std::string location = at_line(row.line);
   const auto& table = std::get<text::Table>(reader_);
   TRY_ASSIGN(json::Value object, table.object_of(std::move(row)));
   for (auto& [name, field] : object.members()) {
@@ -361,11 +361,11 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
   }
   const std::string key = json::text_of(object, options_.key);
   if (text::is_cut_number(key))
-    return fail(Errc::invalid_argument, place + "the key '" + key +
+    return fail(Errc::invalid_argument, location + "the key '" + key +
                                             "' is a number that a spreadsheet has shortened. "
                                             "Format the column as text and save the file again");
   if (!options_.keep_totals && text::is_totals_row(labelled_fields(object, options_.key), 0))
-    return fail(Errc::invalid_argument, place + "this row contains totals and is not a record");
+    return fail(Errc::invalid_argument, location + "this row contains totals and is not a record");
   for (const std::string& column : options_.json_columns) {
     json::Value* field = object.find(column);
     // The column was named twice, and its cell has already been converted.
@@ -375,7 +375,7 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
       continue;
     }
     auto value = value_of_cell(column, field->text());
-    if (!value) return fail(value.error().code, place + value.error().message);
+    if (!value) return fail(value.error().code, location + value.error().message);
     *field = std::move(*value);
   }
   return object;

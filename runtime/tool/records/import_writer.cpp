@@ -233,12 +233,12 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
 
 Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Error why,
                                   const std::string& others) {
-  const std::string place = "line " + std::to_string(line);
+  const std::string location = "line " + std::to_string(line);
   const bool shown = !key.empty() && std::none_of(key.begin(), key.end(), [](char c) {
     return static_cast<unsigned char>(c) < ' ';
   });
-  if (!why.message.starts_with(place))
-    why.message = place + (shown ? " (" + key + ")" : "") + ": " + why.message;
+  if (!why.message.starts_with(location))
+    why.message = location + (shown ? " (" + key + ")" : "") + ": " + why.message;
   if (!keep_going_)
     return fail(why.code, why.message + ". " + others +
                               ". Fix this line and run the "

@@ -265,9 +265,9 @@ class RegionComparer {
     std::array<std::uint64_t, 2> counts{};
     while (after[0] || after[1]) {
       const std::size_t side = after[0] && (!after[1] || counts[0] <= counts[1]) ? 0 : 1;
-      std::optional<std::string>& place = after.at(side);
+      std::optional<std::string>& cursor = after.at(side);
       std::string target = listing_target(kind, collection) + "?limit=1000";
-      if (!place->empty()) target += "&after=" + http::percent_encode(*place);
+      if (!cursor->empty()) target += "&after=" + http::percent_encode(*cursor);
       TRY_ASSIGN(const json::Value page, sides_.at(side)->run->get(target));
       for (const json::Value& item : items_at(page, kind.list)) {
         const auto [at, is_new] = unmatched.try_emplace(listed_key_of(kind, item));
@@ -276,8 +276,8 @@ class RegionComparer {
         result_.items += is_new ? 1 : 0;
         ++counts.at(side);
       }
-      place = text_of(page, "next");
-      if (place->empty()) place.reset();
+      cursor = text_of(page, "next");
+      if (cursor->empty()) cursor.reset();
     }
     for (const auto& [key, seen] : unmatched) candidates_.push_back({&kind, collection, key, seen});
     return {};

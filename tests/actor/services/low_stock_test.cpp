@@ -44,8 +44,8 @@ class LowStockTest : public testing::ActorTest {
     const auto outcome = backend.apply(std::move(command));
     ASSERT_FALSE(outcome.refused) << outcome.detail;
   }
-  void level(const std::string& place, const std::string& minimum) {
-    run(record::put_action("levels", place,
+  void level(const std::string& level_key, const std::string& minimum) {
+    run(record::put_action("levels", level_key,
                            json::Value::object({
                                {"minimum", json::Value::string(minimum)},
                                {"order", json::Value::string("100")},
@@ -69,8 +69,8 @@ class LowStockTest : public testing::ActorTest {
       run_for(Millis{50});
     }
   }
-  std::string proposal(const std::string& place) {
-    const auto row = record::find_value(*backend.state, "proposals", place);
+  std::string proposal(const std::string& level_key) {
+    const auto row = record::find_value(*backend.state, "proposals", level_key);
     return row ? json::to_text(*row) : "none";
   }
 

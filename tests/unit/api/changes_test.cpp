@@ -248,19 +248,19 @@ TEST_F(ChangesTest, WhoIsHandedOverLearnsWhereTheRecordsAre) {
   clock.passed = Millis{3LL * 24 * 3600 * 1000};
   put("a");
   put("a");
-  const auto places_of = [&](const std::string& filter) {
+  const auto positions_of = [&](const std::string& filter) {
     const auto late = ask(Method::get, "/v1/changes?after=2" + filter);
     EXPECT_EQ(problem_of(late), "compacted");
     return body_of(late).at("snapshot").at("records").as_object();
   };
-  const auto all = places_of("");
+  const auto all = positions_of("");
   EXPECT_EQ(all.size(), 3U);
   for (const char* collection : {"orders", "other", "stock"}) {
     const auto page = ask(Method::get, std::string{all.at(collection).as_string()});
     EXPECT_EQ(items_of(page, "records").size(), collection == std::string{"other"} ? 0U : 1U);
   }
-  EXPECT_EQ(places_of("&collection=stock,stock").size(), 1U);
-  const auto system = places_of("&collection=other,_collections");
+  EXPECT_EQ(positions_of("&collection=stock,stock").size(), 1U);
+  const auto system = positions_of("&collection=other,_collections");
   EXPECT_EQ(system.size(), 2U);
   const auto page = ask(Method::get, std::string{system.at("_collections").as_string()});
   EXPECT_EQ(items_of(page, "records").size(), 3U);
@@ -283,8 +283,8 @@ TEST_F(ChangesTest, APositionFromBeforeTheClusterWasMadeAnewBeginsAgain) {
   EXPECT_EQ(body_of(refused).at("snapshot").at("revision"), 3);
   const std::string history = header(refused, "Mainstay-History");
   EXPECT_EQ(history, "00000000000000030000000000000004");
-  const std::string place = "after=2&history=" + old;
-  EXPECT_EQ(problem_of(lines(place)->answers[0]), "compacted");
+  const std::string cursor = "after=2&history=" + old;
+  EXPECT_EQ(problem_of(lines(cursor)->answers[0]), "compacted");
   EXPECT_EQ(problem_of(
                 watch("history=" + old, "text/event-stream", {{"Last-Event-ID", "2"}})->answers[0]),
             "compacted");

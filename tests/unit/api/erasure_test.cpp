@@ -58,20 +58,20 @@ TEST_F(ErasureTest, APersonIsNamedUntilTheWholeAccountIsErased) {
   backend.declare("hub-letters");
   put_row(backend, "hub-letters", "wms/1",
           json::parse(R"x({"detail":"discarded by Clerk (clerk17@example.org)"})x").value());
-  const std::vector<std::string> places{"/v1/collections/stock/entries?authors=true",
-                                        "/v1/changes?after=0&wait=0&collection=stock",
-                                        "/v1/collections/customers/records?authors=true",
-                                        records + "A",
-                                        records + "A/history",
-                                        "/v1/audit"};
+  const std::vector<std::string> targets{"/v1/collections/stock/entries?authors=true",
+                                         "/v1/changes?after=0&wait=0&collection=stock",
+                                         "/v1/collections/customers/records?authors=true",
+                                         records + "A",
+                                         records + "A/history",
+                                         "/v1/audit"};
   put_row(backend, "_audit", "9", json::parse(R"({"who":"ci-admin","token":"revoked1"})").value());
   for (const char* other : {"example.org", "Clerk", "ci-admin"})
     EXPECT_THAT(erase(other), Not(HasSubstr(R"("erased":true)")));
-  for (const std::string& place : places)
-    EXPECT_THAT(send(Method::get, place), HasSubstr("clerk17")) << place;
+  for (const std::string& target : targets)
+    EXPECT_THAT(send(Method::get, target), HasSubstr("clerk17")) << target;
   EXPECT_THAT(erase("clerk17@example.org"), Not(HasSubstr(R"("erased":false)")));
-  for (const std::string& place : places)
-    EXPECT_THAT(send(Method::get, place), Not(HasSubstr("clerk17"))) << place;
+  for (const std::string& target : targets)
+    EXPECT_THAT(send(Method::get, target), Not(HasSubstr("clerk17"))) << target;
   backend.state->scan_all_records([](std::string_view collection, std::string_view,
                                      const record::Record& row) {
     EXPECT_THAT(std::string{row.author.view()}.append(row.value.view()), Not(HasSubstr("clerk17")))

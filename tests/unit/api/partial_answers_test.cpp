@@ -177,9 +177,9 @@ TEST_F(PartialAnswerTest, AfterAPurgeSearchStaysCompleteForNamesAndOtherLots) {
 TEST_F(PartialAnswerTest, APurgeKeepsTheStatusOfALotThatIsOnHandOrInTransit) {
   backend.cluster_view.cluster_version = 5;
   backend.declare("lot_status");
-  for (const char* place : {"CUSTOMER", "TRANSIT", "W"}) {
-    book("1", place, "SUPPLIER", place);
-    put("lot_status", place, fmt::format(R"({{"lot":"{}","status":"released"}})", place));
+  for (const char* location : {"CUSTOMER", "TRANSIT", "W"}) {
+    book("1", location, "SUPPLIER", location);
+    put("lot_status", location, fmt::format(R"({{"lot":"{}","status":"released"}})", location));
   }
   const std::string lines =
       at(post("/v1/collections/lot_status/purge", R"({"before":"2099-01-01T00:00:00Z"})", caller),

@@ -52,9 +52,9 @@ TEST(RequestHash, NeverChanges) {
 
 TEST(Places, ComeBackAsTheyWere) {
   const std::string bytes{"\x00\xff\x05 a", 5};
-  EXPECT_EQ(place_of_token(token_of_place(bytes)).value(), bytes);
-  EXPECT_EQ(token_of_place("\xff/"), "ff2f");
-  for (const char* token : {"f", "fg", "FF", "0x"}) EXPECT_FALSE(place_of_token(token)) << token;
+  EXPECT_EQ(position_of_token(token_of_position(bytes)).value(), bytes);
+  EXPECT_EQ(token_of_position("\xff/"), "ff2f");
+  for (const char* token : {"f", "fg", "FF", "0x"}) EXPECT_FALSE(position_of_token(token)) << token;
 }
 
 }  // namespace

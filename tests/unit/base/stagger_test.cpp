@@ -8,9 +8,9 @@ namespace mainstay {
 namespace {
 
 TEST(Stagger, EightNodesInARowHavePlacesOfTheirOwn) {
-  std::set<std::uint64_t> places;
-  for (std::uint64_t node = 5; node < 13; ++node) places.insert(phase_of(NodeId{node}, 800));
-  EXPECT_EQ(places, (std::set<std::uint64_t>{0, 100, 200, 300, 400, 500, 600, 700}));
+  std::set<std::uint64_t> phases;
+  for (std::uint64_t node = 5; node < 13; ++node) phases.insert(phase_of(NodeId{node}, 800));
+  EXPECT_EQ(phases, (std::set<std::uint64_t>{0, 100, 200, 300, 400, 500, 600, 700}));
 }
 
 TEST(Stagger, ThreeNodesInARowLieAQuarterApartAtLeast) {

@@ -87,9 +87,9 @@ class BorrowingTest : public ServerTest {
   // Passes work to the member function `way` of `responder`, and returns where the work ran.
   std::string where(const Responder& responder,
                     void (Responder::*way)(std::function<void()>) const) {
-    std::promise<std::string> place;
-    (responder.*way)([&] { place.set_value(where()); });
-    return place.get_future().get();
+    std::promise<std::string> thread_name;
+    (responder.*way)([&] { thread_name.set_value(where()); });
+    return thread_name.get_future().get();
   }
 
   static std::string get(const std::string& path) {
@@ -141,12 +141,12 @@ TEST_F(BorrowingTest, ABodyThatIsLargeOrOfUnknownSizeIsReadAtHome) {
   };
   const std::string chunked =
       "PUT /brief HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n!\r\n0\r\n\r\n";
-  for (const auto& [request, place] :
+  for (const auto& [request, thread_name] :
        {std::pair{put(16 * limits::kib), "<loop>"}, std::pair{put(16 * limits::kib + 1), "<home>"},
         std::pair{chunked, "<home>"}}) {
     Socket socket{server_->endpoint()};
     ASSERT_EQ(settle(socket), "<loop>");
-    EXPECT_EQ(ask(socket, request), place);
+    EXPECT_EQ(ask(socket, request), thread_name);
     EXPECT_THAT(socket.hear("!"), ::testing::EndsWith("!"));
   }
 }

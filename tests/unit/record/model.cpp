@@ -205,8 +205,8 @@ Outcome Model::run(const Request& request) {
     }
   World next = world_;
   Outcome outcome;
-  std::vector<Place> touched;  // The changed balances, in order and without duplicates.
-  std::map<Place, std::size_t> lowered_by;
+  std::vector<BalanceKey> touched;  // The changed balances, in order and without duplicates.
+  std::map<BalanceKey, std::size_t> lowered_by;
   for (std::size_t i = 0; i < request.acts.size(); ++i) {
     const Act& one = request.acts[i];
     const auto result = act(next, one, touched);
@@ -215,15 +215,15 @@ Outcome Model::run(const Request& request) {
     if (one.kind == ActionKind::post && outcome.results.back().changed)
       lowered_by[{one.collection, one.move.item, one.move.from}] = i;
   }
-  for (const Place& place : touched) {
-    const auto& [collection, item, location] = place;
+  for (const BalanceKey& balance_key : touched) {
+    const auto& [collection, item, location] = balance_key;
     const bool guarded =
         rules(next.collections.at(collection)).is_guarded && location != "SUPPLIER";
-    const auto before = world_.balances.find(place);
+    const auto before = world_.balances.find(balance_key);
     const int was = before == world_.balances.end() ? 0 : before->second;
-    const int is = next.balances[place];
+    const int is = next.balances[balance_key];
     if (guarded && is < 0 && is < was)
-      return refusal(Errc::conflict, Part::action, lowered_by[place]);
+      return refusal(Errc::conflict, Part::action, lowered_by[balance_key]);
   }
   std::vector<Name> removed;
   bool changed = false;
@@ -286,7 +286,7 @@ ActionResult Model::write(World& world, const Name& name, Version next) {
 }
 
 std::variant<Errc, ActionResult> Model::act(World& world, const Act& act,
-                                            std::vector<Place>& touched) {
+                                            std::vector<BalanceKey>& touched) {
   if (act.kind == ActionKind::declare || act.kind == ActionKind::undeclare)
     return declare(world, act);
   const auto at = world.collections.find(act.collection);
@@ -318,7 +318,7 @@ std::variant<Errc, ActionResult> Model::document(World& world, const Act& act) {
 }
 
 std::variant<Errc, ActionResult> Model::post(World& world, const Act& act,
-                                             std::vector<Place>& touched) {
+                                             std::vector<BalanceKey>& touched) {
   const Variant& rule = rules(world.collections.at(act.collection));
   const Move& move = act.move;
   const Name name{act.collection, act.key};
@@ -341,10 +341,11 @@ std::variant<Errc, ActionResult> Model::post(World& world, const Act& act,
     });
     if (!opposite || already) return Errc::conflict;
   }
-  const Place from{act.collection, move.item, move.from};
-  const Place to{act.collection, move.item, move.to};
-  for (const Place& place : {from, to})
-    if (std::find(touched.begin(), touched.end(), place) == touched.end()) touched.push_back(place);
+  const BalanceKey from{act.collection, move.item, move.from};
+  const BalanceKey to{act.collection, move.item, move.to};
+  for (const BalanceKey& balance_key : {from, to})
+    if (std::find(touched.begin(), touched.end(), balance_key) == touched.end())
+      touched.push_back(balance_key);
   world.balances[from] -= move.tenths;
   world.balances[to] += move.tenths;
   Version next;

@@ -95,7 +95,7 @@ std::string text_of(const Doc& doc);
 
 using Name = std::pair<std::string, std::string>;  // A collection and a key.
 // A collection, an item and a location.
-using Place = std::tuple<std::string, std::string, std::string>;
+using BalanceKey = std::tuple<std::string, std::string, std::string>;
 
 // One version of a record.
 struct Version {
@@ -118,7 +118,7 @@ struct Declared {
 struct World {
   std::map<Name, Version> rows;
   std::map<std::string, Declared> collections;
-  std::map<Place, int> balances;
+  std::map<BalanceKey, int> balances;
 };
 
 // The stored outcome of an operation, which a retry receives again.
@@ -160,9 +160,11 @@ class Model {
   Outcome run(const Request& request);
   std::optional<Outcome> check(const Check& check) const;
   std::optional<Outcome> check(const BalanceAtLeast& check) const;
-  std::variant<Errc, ActionResult> act(World& world, const Act& act, std::vector<Place>& touched);
+  std::variant<Errc, ActionResult> act(World& world, const Act& act,
+                                       std::vector<BalanceKey>& touched);
   std::variant<Errc, ActionResult> document(World& world, const Act& act);
-  std::variant<Errc, ActionResult> post(World& world, const Act& act, std::vector<Place>& touched);
+  std::variant<Errc, ActionResult> post(World& world, const Act& act,
+                                        std::vector<BalanceKey>& touched);
   std::variant<Errc, ActionResult> declare(World& world, const Act& act);
   ActionResult write(World& world, const Name& name, Version next);
   void age();

@@ -212,7 +212,7 @@ void expect_same_records(const MemoryState& state, const model::World& world) {
 
 // Checks that each stored balance equals the sum of the live ledger entries.
 void expect_same_balances(const MemoryState& state, const model::World& world) {
-  std::map<model::Place, int> sums;
+  std::map<model::BalanceKey, int> sums;
   for (const auto& [name, row] : world.rows) {
     if (!row.live || !row.move) continue;
     sums[{name.first, row.move->item, row.move->from}] -= row.move->tenths;
@@ -541,9 +541,9 @@ TEST(Properties, IndexesHoldWhatAFilteredScanFinds) {
           RC_ASSERT(index.ready);
           const char field = variant.indexed.at(static_cast<std::size_t>(index.name.back() - '0'));
           std::set<std::pair<std::string, std::string>> expected;
-          for (const auto& [place, version] : model.world().rows)
-            if (const auto value = index_value(version, field); place.first == name && value)
-              expected.emplace(*value, place.second);
+          for (const auto& [record_name, version] : model.world().rows)
+            if (const auto value = index_value(version, field); record_name.first == name && value)
+              expected.emplace(*value, record_name.second);
           std::set<std::pair<std::string, std::string>> found;
           replica.state.scan_index(row->id, index.id, "", "",
                                    [&](std::string_view value, std::string_view key) {

@@ -16,7 +16,7 @@
 namespace mainstay::store {
 namespace {
 
-constexpr SealedFile::Place place{77, 3};
+constexpr SealedFile::FileId file_id{77, 3};
 
 lmdb::EnvOptions options_in(const std::filesystem::path& directory) {
   lmdb::EnvOptions options;
@@ -31,7 +31,7 @@ class NumberedRows {
   static constexpr int rows = 300;
 
   explicit NumberedRows(const std::filesystem::path& directory, bool background = false) {
-    auto opened = CheckpointedEnv::open(options_in(directory), place, background);
+    auto opened = CheckpointedEnv::open(options_in(directory), file_id, background);
     if (!opened) {
       error = to_string(opened.error());
       return;

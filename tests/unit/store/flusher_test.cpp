@@ -222,11 +222,11 @@ TEST_F(FlusherTest, ARowInMemoryDoesNotHideADamagedKey) {
   ASSERT_TRUE(add(1) && records().flush() && add(1));
   const auto path = options_.directory / records_name / "data.mdb";
   const std::string prefix = std::string{orders} + '\0';
-  const auto places = find_all(read_whole(path), prefix + "1");
+  const auto offsets = find_all(read_whole(path), prefix + "1");
   auto file = sys::File::open(path, sys::File::Mode::write).value();
   const auto first_only = [](const auto&...) { return false; };
   for (const char* key : {"2", "3"}) {
-    for (const std::size_t place : places) ASSERT_TRUE(file.write_at(place, prefix + key));
+    for (const std::size_t offset : offsets) ASSERT_TRUE(file.write_at(offset, prefix + key));
     EXPECT_THROW(records().read().value()->state().scan_all_records(first_only), Stopped);
   }
 }

@@ -334,14 +334,14 @@ TEST_F(LogStoreTest, EveryDamagedByteOfARecordIsRefused) {
   ASSERT_TRUE(write(appends({noop(1, 1), opaque(2, 1, payload), noop(3, 1)})));
   close();
   const std::string whole = read_whole(data_file());
-  const auto places = find_all(whole, payload);
-  ASSERT_EQ(places.size(), 1U);
+  const auto offsets = find_all(whole, payload);
+  ASSERT_EQ(offsets.size(), 1U);
   // Corrupt each byte of the stored record before the payload (a 40-byte header and Cap'n Proto's
   // own data), and the first bytes of the payload.
-  const std::size_t begin = whole.rfind(std::string{"\x01\x01\0\0", 4}, places[0]) - 4;
-  ASSERT_LT(places[0] - begin, 200U);
-  for (std::size_t at = begin; at < places[0] + 4; ++at) expect_refused_with_flip_at(whole, at);
-  expect_refused_with_flip_at(whole, places[0] + payload.size() - 1);
+  const std::size_t begin = whole.rfind(std::string{"\x01\x01\0\0", 4}, offsets[0]) - 4;
+  ASSERT_LT(offsets[0] - begin, 200U);
+  for (std::size_t at = begin; at < offsets[0] + 4; ++at) expect_refused_with_flip_at(whole, at);
+  expect_refused_with_flip_at(whole, offsets[0] + payload.size() - 1);
   write_whole(data_file(), whole);
   open();
   EXPECT_EQ(log().last_index(), 3U);
@@ -355,10 +355,10 @@ TEST_F(LogStoreTest, DamageMetWhileRunningStopsTheProcess) {
   ASSERT_TRUE(write(appends(entries)));
   reopen();  // Reopening empties the cache of entries.
   std::string whole = read_whole(data_file());
-  const auto places = find_all(whole, payload);
-  ASSERT_EQ(places.size(), 1U);
+  const auto offsets = find_all(whole, payload);
+  ASSERT_EQ(offsets.size(), 1U);
   sys::File file = sys::File::open(data_file(), sys::File::Mode::write).value();
-  ASSERT_TRUE(file.write_at(places[0], "M"));
+  ASSERT_TRUE(file.write_at(offsets[0], "M"));
   EXPECT_THROW(log().entries(1, 2, no_limit), Stopped);
   EXPECT_EQ(log().verify().error().code, Errc::corrupt);
 }

@@ -124,11 +124,11 @@ class RecordModelTest : public StoreTest {
   void check_snapshot() {
     const Index applied = records().applied();
     const auto made = records().copy_snapshot().value();
-    const auto place = new_directory();
-    write_whole(place / "data.mdb",
+    const auto copy_directory = new_directory();
+    write_whole(copy_directory / "data.mdb",
                 read_whole(options_.directory / snapshots_name / (made.id + ".snap")));
     CopiedRecords copy;
-    ASSERT_TRUE(copy.open(place, options_.record_map_bytes));
+    ASSERT_TRUE(copy.open(copy_directory, options_.record_map_bytes));
     expect_model(TableReader{*copy.txn, copy.tables, options_.fatal}, applied);
   }
 

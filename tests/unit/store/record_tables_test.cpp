@@ -36,7 +36,7 @@ const std::vector<std::string> values{std::string{'\x05'} + "ab", std::string{'\
 
 // Returns the file offset of data that an LMDB transaction returned. This works because each LMDB
 // page begins with its page number.
-std::size_t place_in_file(std::string_view shown) {
+std::size_t offset_in_file(std::string_view shown) {
   constexpr std::size_t page_bytes = 4096;
   const std::size_t within = reinterpret_cast<std::uintptr_t>(shown.data()) % page_bytes;
   std::uint64_t page = 0;
@@ -407,7 +407,7 @@ TEST_F(TablesTest, AKeyThatChangedIsNeverARowThatIsMissing) {
       lmdb::Cursor cursor = lmdb::Cursor::open(read, table).value();
       auto row = cursor.first().value();
       for (std::size_t i = 0; i < victim; ++i) row = cursor.next().value();
-      const std::size_t at = place_in_file(row->key);
+      const std::size_t at = offset_in_file(row->key);
       const std::string key{row->key};
       for (std::size_t i = 0; i < key.size(); ++i) {
         const char changed = static_cast<char>(key[i] ^ (1 << random_.between(0, 7)));

@@ -50,10 +50,10 @@ TEST_F(ScrubTest, ScrubFindsAChangedRow) {
   EXPECT_TRUE(records().scrub());
   close();
   const std::string whole = read_whole(data_file());
-  const auto places = find_all(whole, value);
-  ASSERT_FALSE(places.empty());
+  const auto offsets = find_all(whole, value);
+  ASSERT_FALSE(offsets.empty());
   auto file = sys::File::open(data_file(), sys::File::Mode::write).value();
-  for (const std::size_t place : places) ASSERT_TRUE(file.write_at(place + 3, "F"));
+  for (const std::size_t offset : offsets) ASSERT_TRUE(file.write_at(offset + 3, "F"));
   open();
   EXPECT_EQ(records().scrub().error().code, Errc::corrupt);
   EXPECT_THROW(value_of("A"), Stopped) << "a damaged value is never handed out";
@@ -158,7 +158,7 @@ TEST_F(ScrubTest, ScrubFindsALostRowOfEveryTable) {
   for (const Table table :
        {Table::records, Table::history, Table::commits, Table::operations, Table::balances}) {
     const TemporaryDirectory copy;
-    const SealedFile::Place place = records_checkpoint_of(node_->identity().incarnation);
+    const SealedFile::FileId file_id = records_checkpoint_of(node_->identity().incarnation);
     close();
     std::filesystem::copy(options_.directory, copy.path() / "node",
                           std::filesystem::copy_options::recursive);
@@ -167,7 +167,7 @@ TEST_F(ScrubTest, ScrubFindsALostRowOfEveryTable) {
       wanted.directory = copy.path() / "node" / "records";
       wanted.map_bytes = options_.record_map_bytes;
       wanted.tables_max = RecordTables::count;
-      auto opened = CheckpointedEnv::open(wanted, place, false).value();
+      auto opened = CheckpointedEnv::open(wanted, file_id, false).value();
       auto txn = lmdb::Txn::begin(opened.env(), lmdb::Txn::Kind::write).value();
       const auto tables = RecordTables::open(txn, 0).value();
       {

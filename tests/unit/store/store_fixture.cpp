@@ -147,11 +147,11 @@ std::vector<std::string> rows_of(const record::StateReader& state) {
 }
 
 std::vector<std::size_t> find_all(const std::string& content, const std::string& pattern) {
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> offsets;
   for (std::size_t at = content.find(pattern); at != std::string::npos;
        at = content.find(pattern, at + 1))
-    places.push_back(at);
-  return places;
+    offsets.push_back(at);
+  return offsets;
 }
 
 std::string read_whole(const std::filesystem::path& path) {

@@ -202,7 +202,7 @@ TEST_F(OpenImageTest, ADamagedRowOfTheRecordsIsFound) {
   EXPECT_EQ(opened->applied, 1U);
   const fs::path file = options_.directory / "records/data.mdb";
   std::string content = store::read_whole(file);
-  for (const std::size_t place : store::find_all(content, value)) content[place + 2] = 'L';
+  for (const std::size_t offset : store::find_all(content, value)) content[offset + 2] = 'L';
   store::write_whole(file, content);
   const auto damaged = open_image(options_.directory, 1);
   ASSERT_FALSE(damaged);

@@ -211,10 +211,10 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
 // Attaches the message's existing dead letter to `incoming`, if that dead letter has only a
 // truncated body.
 void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
-  for (const auto& [place, letter] : letters_.of(subject_of(incoming.message))) {
+  for (const auto& [sort_key, letter] : letters_.of(subject_of(incoming.message))) {
     if (letter.row.body_hash != message.hash || !is_letter_of(letter.row, message)) continue;
     incoming.letter = letter.row;
-    incoming.letter_key = place.second;
+    incoming.letter_key = sort_key.second;
   }
 }
 

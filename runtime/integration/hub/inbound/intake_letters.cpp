@@ -102,8 +102,8 @@ void Intake::resolve_letters(const record::StateReader& view, const Incoming& in
   subjects.insert({plan.inbox.subject, plan.inbox.id, file_in(plan.inbox.id)});
   for (const auto& [name, mapped] : plan.named) letters_.add_subjects_about(name, subjects);
   for (const std::string& subject : subjects) {
-    for (const auto& [place, letter] : letters_.of(subject)) {
-      const bool own = incoming.letter && place.second == incoming.letter_key;
+    for (const auto& [sort_key, letter] : letters_.of(subject)) {
+      const bool own = incoming.letter && sort_key.second == incoming.letter_key;
       if (!own && !is_superseded(view, incoming, plan, letter)) continue;
       LetterRow resolved = letter.row;
       resolved.state = LetterState::resolved;
@@ -115,12 +115,12 @@ void Intake::resolve_letters(const record::StateReader& view, const Incoming& in
         // A patch avoids writing the body again beside its records, which may be just as large. The
         // body still counts towards the size limit, because the patch has to read it.
         plan.bytes += letter.body_bytes;
-        plan.add(patch_action(hub::letters, place.second, patch));
-      } else if (auto row = find_value(view, hub::letters, place.second)) {
+        plan.add(patch_action(hub::letters, sort_key.second, patch));
+      } else if (auto row = find_value(view, hub::letters, sort_key.second)) {
         json::merge(*row, patch);
-        plan.before.push_back({put_action(hub::letters, place.second, *row)});
+        plan.before.push_back({put_action(hub::letters, sort_key.second, *row)});
       }
-      plan.letters.emplace_back(place.second, std::move(resolved));
+      plan.letters.emplace_back(sort_key.second, std::move(resolved));
     }
   }
 }

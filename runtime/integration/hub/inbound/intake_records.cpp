@@ -75,9 +75,9 @@ void revive_lines(const std::set<std::string>& deleted, Value& merged) {
 // address.
 void keep_address(const Value& stored, Value& change) {
   const Value* address = json::find(change, "/extension/ship_to");
-  const std::string place = text_of(change, "ship_to");
-  if (address != nullptr && address->is(Type::null) && !place.empty() &&
-      place == text_of(stored, "ship_to"))
+  const std::string ship_to = text_of(change, "ship_to");
+  if (address != nullptr && address->is(Type::null) && !ship_to.empty() &&
+      ship_to == text_of(stored, "ship_to"))
     change.find("extension")->erase("ship_to");
 }
 

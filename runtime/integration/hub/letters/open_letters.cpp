@@ -11,7 +11,7 @@ void OpenLetters::follow(const record::StateReader& view) {
   feed_.keep_up(
       view,
       [this] {
-        subjects_.clear(), places_.clear(), due_.clear(), truncated_.clear(), by_record_.clear();
+        subjects_.clear(), sort_keys_.clear(), due_.clear(), truncated_.clear(), by_record_.clear();
       },
       [this](std::string_view key, const json::Value& value) {
         if (auto row = letter_row(value); row && row->direction == "in")
@@ -20,8 +20,8 @@ void OpenLetters::follow(const record::StateReader& view) {
 }
 
 void OpenLetters::drop(const std::string& key) {
-  const auto known = places_.find(key);
-  if (known == places_.end()) return;
+  const auto known = sort_keys_.find(key);
+  if (known == sort_keys_.end()) return;
   const auto& [subject, parked, name] = known->second;
   const auto of_subject = subjects_.find(subject);
   for (const MappedRecord& one : of_subject->second.at({parked, name}).records)
@@ -33,14 +33,14 @@ void OpenLetters::drop(const std::string& key) {
     subjects_.erase(of_subject);
   else
     mark_first(subject);
-  places_.erase(known);
+  sort_keys_.erase(known);
 }
 
 // Marks the oldest dead letter of an ordering key as due if it was only waiting for an earlier one.
 void OpenLetters::mark_first(const std::string& subject) {
-  const auto& [place, letter] = *subjects_.at(subject).begin();
+  const auto& [sort_key, letter] = *subjects_.at(subject).begin();
   if (letter.row.kind == to_string(LetterClass::behind) && letter.row.has_whole_body())
-    due_.emplace(subject, place.first, place.second);
+    due_.emplace(subject, sort_key.first, sort_key.second);
 }
 
 void OpenLetters::take(const std::string& key, LetterRow row) {
@@ -52,13 +52,13 @@ void OpenLetters::take(const std::string& key, LetterRow row) {
   for (const MappedRecord& one : letter.records)
     by_record_.insert({{one.collection, one.key}, key});
   row.body = {};
-  const Place place{row.subject, row.first, key};
-  if (row.state == LetterState::replay && row.has_whole_body()) due_.insert(place);
+  const SortKey sort_key{row.subject, row.first, key};
+  if (row.state == LetterState::replay && row.has_whole_body()) due_.insert(sort_key);
   if (!row.has_whole_body()) truncated_.insert(key);
   letter.row = std::move(row);
-  const std::string& subject = std::get<0>(place);
-  subjects_[subject].insert_or_assign({std::get<1>(place), key}, std::move(letter));
-  places_.emplace(key, place);
+  const std::string& subject = std::get<0>(sort_key);
+  subjects_[subject].insert_or_assign({std::get<1>(sort_key), key}, std::move(letter));
+  sort_keys_.emplace(key, sort_key);
   mark_first(subject);
 }
 
@@ -69,8 +69,8 @@ const OpenLetters::OfSubject& OpenLetters::of(const std::string& subject) const 
 }
 
 const LetterRow* OpenLetters::find(const std::string& key) const {
-  const auto found = places_.find(key);
-  if (found == places_.end()) return nullptr;
+  const auto found = sort_keys_.find(key);
+  if (found == sort_keys_.end()) return nullptr;
   const auto& [subject, parked, name] = found->second;
   return &subjects_.at(subject).at({parked, name}).row;
 }
@@ -96,7 +96,7 @@ void OpenLetters::add_subjects_about(const RecordName& name,
                                      std::set<std::string>& subjects) const {
   for (auto at = by_record_.lower_bound({name, ""}); at != by_record_.end() && at->first == name;
        ++at)
-    subjects.insert(std::get<0>(places_.at(at->second)));
+    subjects.insert(std::get<0>(sort_keys_.at(at->second)));
 }
 
 std::map<std::string, LetterRow> OpenLetters::truncated_replays() const {

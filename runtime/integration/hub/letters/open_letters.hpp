@@ -60,14 +60,14 @@ class OpenLetters {
 
  private:
   // The ordering key, the time of the first failure, and the row key.
-  using Place = std::tuple<std::string, std::string, std::string>;
+  using SortKey = std::tuple<std::string, std::string, std::string>;
   void drop(const std::string& key);
   void mark_first(const std::string& subject);
 
   RowFeed feed_;
   std::map<std::string, OfSubject> subjects_;
-  std::map<std::string, Place> places_;  // Keyed by row key.
-  std::set<Place> due_;
+  std::map<std::string, SortKey> sort_keys_;  // Keyed by row key.
+  std::set<SortKey> due_;
   std::set<std::string> truncated_;  // The keys of the truncated dead letters.
   Identify identify_;
   // Pairs of a record and the key of a dead letter about it.

@@ -166,11 +166,12 @@ class Previewer {
     for (const auto& actions : commits)
       for (const record::Action& action : actions)
         changes[{action.collection, action.key}] = {&action, *result++};
-    for (const auto& place : planned.inbox.records) {
-      const auto stored = view_.find_record(place.first, place.second);
+    for (const auto& record_name : planned.inbox.records) {
+      const auto stored = view_.find_record(record_name.first, record_name.second);
       const std::string before{stored ? stored->value.view() : ""};
-      preview_.writes.push_back({place.first, place.second, "unchanged", before, before});
-      if (const auto& [action, done] = changes[place]; action != nullptr && done.changed)
+      preview_.writes.push_back(
+          {record_name.first, record_name.second, "unchanged", before, before});
+      if (const auto& [action, done] = changes[record_name]; action != nullptr && done.changed)
         add_change(*action, done);
     }
   }

@@ -140,19 +140,19 @@ bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& 
 void Lane::take_in(const record::StateReader& view, const std::string& key, const Value& value) {
   auto row = effect_row(value);
   if (!row || row->adapter != epoch_.adapter || !is_ours(row->subject)) return;
-  const Place place{row->source_order(), row->position, key};
-  const auto known = places_.find(key);
+  const QueuePosition position{row->source_order(), row->position, key};
+  const auto known = positions_.find(key);
   if (!is_open(row->state)) {
-    if (known == places_.end()) return;
-    const Place old = known->second;
+    if (known == positions_.end()) return;
+    const QueuePosition old = known->second;
     subjects_[row->subject].erase(old);
     if (subjects_[row->subject].empty()) subjects_.erase(row->subject);
     effects_.erase(old);
-    places_.erase(known);
+    positions_.erase(known);
     return;
   }
   // For a known operation, the state in memory is the newer one.
-  if (known != places_.end()) return;
+  if (known != positions_.end()) return;
   Waiting waiting;
   waiting.row = *std::move(row);
   // An earlier worker started a call without recording its result. The lookup must wait until that
@@ -165,9 +165,9 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
     waiting.look = may_have_been_sent(view, waiting.row);
   }
   waiting.due = std::max(waiting.due, quiet_at_);
-  subjects_[waiting.row.subject].insert(place);
-  places_.emplace(key, place);
-  effects_.emplace(place, std::move(waiting));
+  subjects_[waiting.row.subject].insert(position);
+  positions_.emplace(key, position);
+  effects_.emplace(position, std::move(waiting));
 }
 
 // Tracks an outbound dead letter. It blocks its ordering key until it is released, which queues its
@@ -238,7 +238,7 @@ Result<void> Lane::follow() {
                           });
     if (followed) return {};
   }
-  effects_.clear(), subjects_.clear(), places_.clear();
+  effects_.clear(), subjects_.clear(), positions_.clear();
   blocked_.clear(), released_.clear(), asked_.clear();
   return load();
 }
@@ -258,12 +258,12 @@ void Lane::take_heartbeat(const record::StateReader& view) {
   heartbeat_ = Heartbeat{row->sent, source, {}, 0};
 }
 
-bool Lane::heartbeat_is_next(const std::vector<Place>& places) const {
+bool Lane::heartbeat_is_next(const std::vector<QueuePosition>& positions) const {
   if (!heartbeat_ || heartbeat_->due > port_.monotonic()) return false;
-  if (places.empty()) return true;
+  if (positions.empty()) return true;
   // While the circuit breaker is not closed, a real operation is the better trial call.
   return breaker_.state(port_.monotonic()) == Breaker::State::closed &&
-         (heartbeat_->source < places.front().source || MUTANT(heartbeat_overtakes_effects));
+         (heartbeat_->source < positions.front().source || MUTANT(heartbeat_overtakes_effects));
 }
 
 bool Lane::take_call(MonotonicTime now) {
@@ -319,33 +319,34 @@ Result<Step> Lane::tell_breaker(bool open) {
 }
 
 // Returns the first operation of each ordering key that is unblocked and due.
-std::vector<Lane::Place> Lane::ready() const {
-  std::vector<Place> places;
+std::vector<Lane::QueuePosition> Lane::ready() const {
+  std::vector<QueuePosition> positions;
   const MonotonicTime now = port_.monotonic();
   for (const auto& [subject, of_subject] : subjects_) {
     if (blocked_.contains(subject) && !MUTANT(parked_effect_overtaken)) continue;
-    const Place& first = *of_subject.begin();
-    if (effects_.at(first).due <= now) places.push_back(first);
+    const QueuePosition& first = *of_subject.begin();
+    if (effects_.at(first).due <= now) positions.push_back(first);
   }
-  std::sort(places.begin(), places.end());
-  return places;
+  std::sort(positions.begin(), positions.end());
+  return positions;
 }
 
-// Reduces `places` to the next batch. Operations normally go oldest first, but old ones that keep
-// failing would then use up all calls. After a repeated failure, untried operations therefore go
-// first, and failing ones rotate. An operation that needs a lookup keeps its position. If its
+// Reduces `positions` to the next batch. Operations normally go oldest first, but old ones that
+// keep failing would then use up all calls. After a repeated failure, untried operations therefore
+// go first, and failing ones rotate. An operation that needs a lookup keeps its position. If its
 // lookup fails too, the whole external system may be down, and more calls would only add unknown
 // outcomes.
-void Lane::keep_next(std::vector<Place>& places) const {
+void Lane::keep_next(std::vector<QueuePosition>& positions) const {
   const MonotonicTime now = port_.monotonic();
   const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
   if (is_trial || now < take_turns_until_)
     std::ranges::stable_sort(
-        places, {}, [this, looks = !adapter_.traits().idempotent](const Place& place) {
-          const Waiting& waiting = effects_.at(place);
+        positions, {},
+        [this, looks = !adapter_.traits().idempotent](const QueuePosition& position) {
+          const Waiting& waiting = effects_.at(position);
           return waiting.failures == 0 || (looks && waiting.look) ? MonotonicTime{} : waiting.due;
         });
-  places.resize(std::min(places.size(), is_trial ? 1 : batch_));
+  positions.resize(std::min(positions.size(), is_trial ? 1 : batch_));
 }
 
 // Maps a rejected operation and the later steps of its posting again. It adds the writes for the
@@ -360,8 +361,8 @@ void Lane::map_posting_again(const record::StateReader& view, EffectRow& refused
   for (auto step = steps.begin() + 1; step != steps.end(); ++step) {
     const std::string key = effect_key(epoch_.adapter, step->key);
     groups.push_back({put_action(hub::effects, key, to_value(*step))});
-    if (const auto place = places_.find(key); place != places_.end())
-      effects_.at(place->second).row = *step;
+    if (const auto position = positions_.find(key); position != positions_.end())
+      effects_.at(position->second).row = *step;
   }
 }
 
@@ -434,10 +435,10 @@ Result<Step> Lane::step() {
     pause_ = std::clamp(std::chrono::ceil<Millis>(breaker_.until() - now), Millis{1}, idle_pause);
     return Step::idle;
   }
-  auto places = ready();
-  if (heartbeat_is_next(places)) return pass_heartbeat();
-  keep_next(places);
-  if (!places.empty()) return work(places);
+  auto positions = ready();
+  if (heartbeat_is_next(positions)) return pass_heartbeat();
+  keep_next(positions);
+  if (!positions.empty()) return work(positions);
   pause_ = idle_pause;
   if (heartbeat_)
     pause_ = std::clamp(std::chrono::ceil<Millis>(heartbeat_->due - now), Millis{1}, pause_);
@@ -468,7 +469,7 @@ Result<MonotonicTime> Lane::calls_begin_until(MonotonicTime begun) {
   return std::min(port_.monotonic() + batch_time, begun + within);
 }
 
-Result<Step> Lane::work(const std::vector<Place>& places) {
+Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   // All operations are first marked as `sent` in a single commit, because the calls must start soon
   // afterwards.
   std::vector<Action> before;
@@ -476,15 +477,15 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   std::vector<Waiting*> chosen;
   const MonotonicTime begun = port_.monotonic();
   const std::string now = time_text(port_.wall());
-  for (const Place& place : places) {
-    Waiting& waiting = effects_.at(place);
+  for (const QueuePosition& position : positions) {
+    Waiting& waiting = effects_.at(position);
     // A lookup has no side effects, and needs no commit.
     if (!waiting.look || adapter_.traits().idempotent) {
       EffectRow row = waiting.row;
       row.state = EffectState::sent;
       row.attempt += 1;
       row.sent = now;
-      Action action = put_action(hub::effects, place.key, to_value(row));
+      Action action = put_action(hub::effects, position.key, to_value(row));
       bytes += bytes_of(action);
       if (!before.empty() && bytes > commit_bytes_max) break;
       waiting.row = std::move(row);

@@ -76,11 +76,11 @@ class Lane {
 
  private:
   // The sort key of operations, which follows the order of the changes that caused them.
-  struct Place {
+  struct QueuePosition {
     SourceOrder source;
     std::uint64_t position = 0;
     std::string key;  // The key of the operation's row.
-    auto operator<=>(const Place&) const = default;
+    auto operator<=>(const QueuePosition&) const = default;
   };
   struct Waiting {
     EffectRow row;
@@ -111,9 +111,9 @@ class Lane {
   void take_letter(const std::string& key, const LetterRow& letter);
   void take_heartbeat(const record::StateReader& view);
   bool is_ours(const std::string& subject) const;
-  std::vector<Place> ready() const;
-  void keep_next(std::vector<Place>& places) const;
-  bool heartbeat_is_next(const std::vector<Place>& places) const;
+  std::vector<QueuePosition> ready() const;
+  void keep_next(std::vector<QueuePosition>& positions) const;
+  bool heartbeat_is_next(const std::vector<QueuePosition>& positions) const;
   bool take_call(MonotonicTime now);
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
@@ -123,7 +123,7 @@ class Lane {
   Result<void> call_or_look(Waiting& waiting, ActionGroups& after);
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
   void note_result(Waiting& waiting) const;
-  Result<Step> work(const std::vector<Place>& places);
+  Result<Step> work(const std::vector<QueuePosition>& positions);
   void look_first(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
   void call_succeeded();
@@ -160,9 +160,10 @@ class Lane {
   MonotonicTime quiet_at_{};
   // Whether `quiet_at_` also covers the calls that the other region recorded in rows.
   bool has_short_wait_ = false;
-  std::map<Place, Waiting> effects_;                 // This lane's unfinished operations.
-  std::map<std::string, std::set<Place>> subjects_;  // An index of `effects_` by ordering key.
-  std::map<std::string, Place> places_;              // An index of `effects_` by row key.
+  std::map<QueuePosition, Waiting> effects_;  // This lane's unfinished operations.
+  std::map<std::string, std::set<QueuePosition>>
+      subjects_;                                    // An index of `effects_` by ordering key.
+  std::map<std::string, QueuePosition> positions_;  // An index of `effects_` by row key.
   // The dead letters that block each ordering key.
   std::map<std::string, std::set<std::string>> blocked_;
   std::set<std::string> released_;  // Replayed dead letters whose operations are queued again.

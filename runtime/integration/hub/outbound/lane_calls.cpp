@@ -430,8 +430,8 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
       std::ranges::none_of(definition_.exports, instructs))
     return false;
   const json::Array topic = topic_values(definition_, row.type, row.document);
-  return std::ranges::any_of(subjects_.at(row.subject), [&](const Place& place) {
-    const EffectRow& later = effects_.at(place).row;
+  return std::ranges::any_of(subjects_.at(row.subject), [&](const QueuePosition& position) {
+    const EffectRow& later = effects_.at(position).row;
     return (later.type == row.type || row.key.ends_with("/withdrawal")) &&
            later.source_key == row.source_key &&
            topic_values(definition_, later.type, later.document) != topic;

@@ -101,8 +101,8 @@ bool ActorMail::awaits_change(const std::string& key) {
   return !knows_feed_ || unrouted_.contains(key);
 }
 
-bool ActorMail::add(Removal& removal, const Place& place, const std::string& key) const {
-  auto row = mail::find(view_, place.kind, place.name);
+bool ActorMail::add(Removal& removal, const MailId& id, const std::string& key) const {
+  auto row = mail::find(view_, id.kind, id.name);
   if (!row) return true;
   removal.drops_work = removal.drops_work || !row->is(mail::Lane::timer);
   if (removal.command.actions.size() >= mail_actions_max || removal.bytes >= mail_bytes_max)
@@ -112,12 +112,12 @@ bool ActorMail::add(Removal& removal, const Place& place, const std::string& key
   if (key.empty() ? row->sender.starts_with(kind_ + "/") : row->sender == kind_ + "/" + key)
     row->reply_to.clear();
   record::Command command;
-  if (place.kind == kind_ && (key.empty() || mail::address_of(place.name).key == key)) {
+  if (id.kind == kind_ && (key.empty() || mail::address_of(id.name).key == key)) {
     if (key.empty()) row->hash.clear();
     row->error = Error{Errc::conflict, "an operator has deleted the actor"};
     command = mail::discard(view_, kind_, *row);
   } else {
-    command = record::guarded_put(view_, mail::collection_of(place.kind), place.name,
+    command = record::guarded_put(view_, mail::collection_of(id.kind), id.name,
                                   json::parse(to_text(*row)).value_or(json::Value{}));
   }
   for (const record::Action& action : command.actions) removal.bytes += action.value.size();
@@ -133,8 +133,8 @@ ActorMail::Removal ActorMail::remove(const std::string& key) {
                        return row.tombstone || add(removal, {kind_, std::string{name}}, key);
                      });
   read_queues();
-  for (const Place& place : queued_[key])
-    if (!add(removal, place, key)) break;
+  for (const MailId& id : queued_[key])
+    if (!add(removal, id, key)) break;
   return removal;
 }
 
@@ -145,9 +145,9 @@ ActorMail::Removal ActorMail::remove_all() {
   });
   if (!removal.is_complete) return removal;
   read_queues();
-  for (const auto& [key, places] : queued_)
-    for (const Place& place : places)
-      if (place.kind != kind_ && !add(removal, place, "")) return removal;
+  for (const auto& [key, ids] : queued_)
+    for (const MailId& id : ids)
+      if (id.kind != kind_ && !add(removal, id, "")) return removal;
   return removal;
 }
 

@@ -37,7 +37,7 @@ class ActorMail {
   bool awaits_change(const std::string& key);
 
  private:
-  struct Place {
+  struct MailId {
     std::string kind, name;
   };
   void read_queues();
@@ -45,7 +45,7 @@ class ActorMail {
   bool read_feed();
   // Adds the removal of one mail row. An empty key stands for all actors. Returns false if the
   // removal is full.
-  bool add(Removal& removal, const Place& place, const std::string& key) const;
+  bool add(Removal& removal, const MailId& id, const std::string& key) const;
 
   const record::StateReader& view_;
   const std::string kind_;
@@ -53,7 +53,7 @@ class ActorMail {
   bool has_read_queues_ = false, has_read_feed_ = false, knows_feed_ = false;
   std::set<std::string> unrouted_;  // The actors with changes that are not messages yet.
   // The mail rows, by the key of the actor concerned.
-  std::map<std::string, std::vector<Place>> queued_;
+  std::map<std::string, std::vector<MailId>> queued_;
 };
 
 }  // namespace mainstay::integration

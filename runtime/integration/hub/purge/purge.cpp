@@ -389,7 +389,7 @@ class PurgePlanner {
     const std::string lot = number_of(status);
     return std::ranges::any_of(ledger_.items_of(lot), [&](const std::string& item) {
       const std::string prefix = item + '\0' + lot + '\0';
-      std::map<std::string, Amounts> places;
+      std::map<std::string, Amounts> locations;
       view_.scan_balances("stock_moves", prefix, "",
                           [&](std::string_view position, const record::Balance& balance) {
                             position.remove_prefix(prefix.size());
@@ -397,10 +397,10 @@ class PurgePlanner {
                             position.remove_prefix(std::min(position.size(), location.size() + 1));
                             if (position.ends_with('\0')) position.remove_suffix(1);
                             if (selection_.holds_stock(location))
-                              places[location].emplace(position, balance.quantity);
+                              locations[location].emplace(position, balance.quantity);
                             return true;
                           });
-      return std::ranges::any_of(places,
+      return std::ranges::any_of(locations,
                                  [&](const auto& one) { return is_left(item, one.second); });
     });
   }

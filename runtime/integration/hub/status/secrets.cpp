@@ -190,10 +190,10 @@ void hide_recognized(Value& value) {
 
 void hide_in_setting(const std::string& kind, const std::string& name, Value& value) {
   const bool is_http = kind == "http";
-  const bool names_a_place =
+  const bool names_a_location =
       name.ends_with("_file") || name.ends_with("_files") ||
       (is_http && is_among(name, {"token", "token_header", "token_parameter"}));
-  if (names_a_place) return;
+  if (names_a_location) return;
   const bool is_url = is_among(name, {"url", "token_url", "proxy", "host"}) ||
                       (is_http && is_among(name, {"path", "lookup", "probe", "csrf_path"}));
   // Some APIs take their key as the user name.

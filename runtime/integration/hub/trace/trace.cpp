@@ -38,7 +38,7 @@ constexpr std::size_t array_search_record_cost = 512;
 
 // An identifier and the field that holds it, such as "SO-1" in /order of `orders`.
 struct Name {
-  NamePlace place;
+  NameField field;
   std::string text;
 
   auto operator<=>(const Name&) const = default;
@@ -49,8 +49,8 @@ Value text(std::string_view value) {
   return Value::string(std::string{value});
 }
 
-bool has_text(const Value& record, const NamePlace& place, const std::string& wanted) {
-  const auto texts = texts_at(record, place.pointer);
+bool has_text(const Value& record, const NameField& field, const std::string& wanted) {
+  const auto texts = texts_at(record, field.pointer);
   return std::find(texts.begin(), texts.end(), wanted) != texts.end();
 }
 
@@ -90,18 +90,18 @@ class Tracer {
     // For a lot that the order only used, just its production order is added. A lot serves many
     // orders, and its reports and moves would swamp the trace.
     for (const Name& lot : used_)
-      for (const std::string& key : keys_at(lot.place, lot.text)) {
-        const RecordName job{lot.place.collection, key};
+      for (const std::string& key : keys_at(lot.field, lot.text)) {
+        const RecordName job{lot.field.collection, key};
         if (!is_full() && records_.insert(job).second)
           take_rows(text_of(value_of(job.first, key).value_or(Value{}), "order"), &job);
       }
   }
 
   void begin() {
-    std::set<NamePlace> places;
-    for (const Relation& relation : canonical_relations()) places.insert(relation.to);
-    for (const NamePlace& place : places)
-      if (!keys_at(place, key_).empty()) climb({place, key_});
+    std::set<NameField> fields;
+    for (const Relation& relation : canonical_relations()) fields.insert(relation.to);
+    for (const NameField& field : fields)
+      if (!keys_at(field, key_).empty()) climb({field, key_});
     for (const RecordName& record : namesakes()) {
       climb_from(record);
       take(record);
@@ -111,35 +111,35 @@ class Tracer {
     // The key identifies no record, but may be the trace value or ordering key of messages.
     if (!is_name)
       for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
-    if (!is_name || named_.contains({lot_place(), key_})) follow_lot();
+    if (!is_name || named_.contains({lot_field(), key_})) follow_lot();
   }
 
-  static const NamePlace& lot_place() {
-    static const NamePlace place{"production_orders", "/lot", "lot"};
-    return place;
+  static const NameField& lot_field() {
+    static const NameField field{"production_orders", "/lot", "lot"};
+    return field;
   }
 
   // Follows a lot for a recall: every use of it, and every use of the lots made from it. Other lots
   // in the same shipments are not followed.
   void follow_lot() {
-    std::vector<NamePlace> places{{"receipts", "/lines/*/lot", ""}};
+    std::vector<NameField> fields{{"receipts", "/lines/*/lot", ""}};
     for (const Relation& relation : canonical_relations())
-      if (relation.uses && relation.to == lot_place()) places.push_back(relation.from);
+      if (relation.uses && relation.to == lot_field()) fields.push_back(relation.from);
     std::vector<std::string> lots{key_};
     std::set<std::string> users;  // The collections that refer to one of the lots.
     for (std::size_t i = 0; i < lots.size() && !is_full(); ++i)
-      for (const NamePlace& place : places) {
-        if (!may_see_(place.collection) && named_.contains({lot_place(), key_})) complete_ = false;
-        for (const std::string& key : keys_at(place, lots[i])) {
-          users.insert(place.collection);
-          take({place.collection, key}, false);
-          for (const std::string& lot : lots_made_by({place.collection, key})) {
-            add_name({lot_place(), lot});
+      for (const NameField& field : fields) {
+        if (!may_see_(field.collection) && named_.contains({lot_field(), key_})) complete_ = false;
+        for (const std::string& key : keys_at(field, lots[i])) {
+          users.insert(field.collection);
+          take({field.collection, key}, false);
+          for (const std::string& lot : lots_made_by({field.collection, key})) {
+            add_name({lot_field(), lot});
             if (std::find(lots.begin(), lots.end(), lot) == lots.end()) lots.push_back(lot);
           }
         }
       }
-    if (!named_.contains({lot_place(), key_}))
+    if (!named_.contains({lot_field(), key_}))
       follow_makers(!users.empty() && !users.contains("receipts"));
   }
 
@@ -151,7 +151,7 @@ class Tracer {
       take(record, false);
       for (std::string& job :
            texts_at(value_of(record.first, record.second).value_or(Value{}), pointer))
-        add_name({{lot_place().collection, "/order", "order"}, std::move(job)});
+        add_name({{lot_field().collection, "/order", "order"}, std::move(job)});
       has_origin = true;
     };
     for (const std::string& key : keys_at({"production_reports", "/lot", ""}, key_))
@@ -161,7 +161,7 @@ class Tracer {
         if (has_text(value_of("stock_moves", key).value_or(Value{}), {"", "/data/reason", ""},
                      "production"))
           take_job({"stock_moves", key}, "/data/production_order");
-    if (has_origin) add_name({lot_place(), key_});
+    if (has_origin) add_name({lot_field(), key_});
   }
 
   std::vector<std::string> lots_made_by(const RecordName& record) {
@@ -169,7 +169,7 @@ class Tracer {
     const Value report = value_of(record.first, record.second).value_or(Value{});
     std::vector<std::string> lots = texts_at(report, "/lot");
     if (!lots.empty()) return lots;
-    const std::string& orders = lot_place().collection;
+    const std::string& orders = lot_field().collection;
     for (const std::string& key : keys_at({orders, "/order", "order"}, text_of(report, "order")))
       for (std::string& lot : texts_at(value_of(orders, key).value_or(Value{}), "/lot"))
         lots.push_back(std::move(lot));
@@ -187,8 +187,8 @@ class Tracer {
 
   void climb(const Name& name) {
     if (!add_name(name)) return;
-    for (const std::string& key : keys_at(name.place, name.text))
-      climb_from({name.place.collection, key});
+    for (const std::string& key : keys_at(name.field, name.text))
+      climb_from({name.field.collection, key});
   }
   void climb_from(const RecordName& record) {
     const auto value = value_of(record.first, record.second);
@@ -200,10 +200,10 @@ class Tracer {
 
   // Adds the records that have this identifier, and the records that are declared as their parts.
   void follow(const Name& name) {
-    for (const std::string& key : keys_at(name.place, name.text))
-      take({name.place.collection, key});
+    for (const std::string& key : keys_at(name.field, name.text))
+      take({name.field.collection, key});
     for (const Relation& relation : canonical_relations())
-      if (relation.to == name.place && !relation.uses)
+      if (relation.to == name.field && !relation.uses)
         for (const std::string& key : parts_of(relation, name.text))
           take({relation.from.collection, key});
     take_rows(name.text);
@@ -277,27 +277,28 @@ class Tracer {
 
   static std::vector<RecordName> records_of(const Value& row) {
     std::vector<RecordName> records;
-    const auto add_place = [&records](const Value& place) {
-      records.emplace_back(text_of(place, place.find("in") != nullptr ? "in" : "collection"),
-                           text_of(place, "key"));
+    const auto add_reference = [&records](const Value& reference) {
+      records.emplace_back(
+          text_of(reference, reference.find("in") != nullptr ? "in" : "collection"),
+          text_of(reference, "key"));
     };
     if (const Value* made = row.find("records"); made != nullptr && made->is(Type::array))
-      std::for_each(made->items().begin(), made->items().end(), add_place);
-    if (const Value* source = row.find("source"); source != nullptr) add_place(*source);
+      std::for_each(made->items().begin(), made->items().end(), add_reference);
+    if (const Value* source = row.find("source"); source != nullptr) add_reference(*source);
     return records;
   }
 
   // Returns whether the row is about another kind of object with the same number. Systems use
   // similar numbers, and shipment 17 is not order 17. The row's records show which object is meant.
   bool means_another(const Value& row, const std::string& name) {
-    const auto is_of_trace = [&](const NamePlace& place) { return named_.contains({place, name}); };
+    const auto is_of_trace = [&](const NameField& field) { return named_.contains({field, name}); };
     bool means_something = false;
     for (const auto& [collection, key] : records_of(row)) {
       const auto value = value_of(collection, key);
       if (!value) continue;
       for (const Relation& relation : canonical_relations())
-        for (const NamePlace* place : {&relation.from, &relation.to}) {
-          if (place->collection != collection || !has_text(*value, *place, name)) continue;
+        for (const NameField* field : {&relation.from, &relation.to}) {
+          if (field->collection != collection || !has_text(*value, *field, name)) continue;
           if (is_of_trace(relation.to)) return false;
           means_something = true;
         }
@@ -307,19 +308,19 @@ class Tracer {
 
   // Returns the keys of the records that have this value in the field. It uses the index if there
   // is one, and otherwise scans the collection.
-  std::vector<std::string> keys_at(const NamePlace& place, const std::string& wanted) {
+  std::vector<std::string> keys_at(const NameField& field, const std::string& wanted) {
     std::vector<std::string> found;
-    const auto row = view_.find_collection(place.collection);
-    const bool own = place.collection.starts_with(hub_prefix);
-    if (!row || (!own && !may_see_(place.collection))) return found;
+    const auto row = view_.find_collection(field.collection);
+    const bool own = field.collection.starts_with(hub_prefix);
+    if (!row || (!own && !may_see_(field.collection))) return found;
     const auto look_at = [&](std::string_view key) {
-      const auto value = value_of(place.collection, key);
-      if (value && has_text(*value, place, wanted)) found.emplace_back(key);
+      const auto value = value_of(field.collection, key);
+      if (value && has_text(*value, field, wanted)) found.emplace_back(key);
       if (found.size() >= rows_max) complete_ = false;
       return found.size() < rows_max;
     };
     if (const auto* index =
-            usable_index(view_, place.collection, *row, place.index, place.pointer)) {
+            usable_index(view_, field.collection, *row, field.index, field.pointer)) {
       const auto value = record::index_key(text(wanted));
       view_.scan_index(
           row->id, index->id, *value, "",
@@ -327,7 +328,7 @@ class Tracer {
       return found;
     }
     const std::string quoted = '"' + wanted + '"';
-    view_.scan_records(place.collection, "", "",
+    view_.scan_records(field.collection, "", "",
                        [&](std::string_view key, const record::Record& record) {
                          const std::string_view stored = record.value.view();
                          search_cost_ += array_search_record_cost + stored.size();

@@ -57,14 +57,14 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
   const std::string file = text_of(effect.receipt, "file");
   if (file.empty()) return std::nullopt;
   const LeftFiles files = files_left_on(view, effect.adapter, lane_path(0));
-  const auto place = static_cast<std::size_t>(
+  const auto index = static_cast<std::size_t>(
       std::find(files.names.begin(), files.names.end(), file) - files.names.begin());
-  if (place < files.names.size() && place < files.overdue)
+  if (index < files.names.size() && index < files.overdue)
     return verdict_about_file(
         "blocked", "file_uncollected", effect.adapter, file,
         fmt::format("adapter {} has written '{}', but the external system has not collected it",
                     effect.adapter, file));
-  const bool is_unlisted = place == files.names.size() && files.count > files.names.size();
+  const bool is_unlisted = index == files.names.size() && files.count > files.names.size();
   if (files.overdue == 0 || !is_unlisted || effect.finished < files.since) return std::nullopt;
   return verdict_about_file(
       "unknown", "file_maybe_uncollected", effect.adapter, file,

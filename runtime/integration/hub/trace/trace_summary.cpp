@@ -60,8 +60,8 @@ InboxRow traced_message_of(const json::Value& value) {
   row.subject = in.text("subject");
   row.at = in.text("at");
   row.remark = in.text("remark");
-  for (const json::Value& place : json::items_at(value, "records"))
-    row.records.emplace_back(text_of(place, "collection"), text_of(place, "key"));
+  for (const json::Value& reference : json::items_at(value, "records"))
+    row.records.emplace_back(text_of(reference, "collection"), text_of(reference, "key"));
   return row;
 }
 
@@ -173,7 +173,8 @@ class TraceReader {
 
   TraceStep& add(Kind kind, const std::string& adapter, const std::string& type,
                  TraceStep::Item item) {
-    std::erase_if(item.records, [this](const auto& place) { return !may_see_(place.first); });
+    std::erase_if(item.records,
+                  [this](const auto& reference) { return !may_see_(reference.first); });
     return steps_.emplace_back(TraceStep{kind, State::done, adapter, type, {std::move(item)}});
   }
 

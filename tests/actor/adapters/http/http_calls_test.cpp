@@ -150,9 +150,9 @@ TEST_F(SessionTest, AnEffectIsNotRepeatedBehindAPage) {
 }
 
 TEST(HttpLinks, StayAtTheCounterpart) {
-  HttpPlace place;
-  place.url = "https://ERP.example/api";
-  HttpCalls calls{place, sys::system_clock()};
+  HttpEndpoint endpoint;
+  endpoint.url = "https://ERP.example/api";
+  HttpCalls calls{endpoint, sys::system_clock()};
   const auto path = [&](const std::string& link) {
     return calls.path_of_link(link, "/orders?a=1").value_or("elsewhere");
   };

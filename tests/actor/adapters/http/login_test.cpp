@@ -122,11 +122,11 @@ TEST_F(OAuthTest, ATokenIsRenewedBeforeItExpires) {
   const json::Value table = json_of(
       R"({"client_id":"hub","client_secret_file":"secret","token_url":")" + issuer_.url() + "\"}");
   Settings settings{table};
-  HttpPlace place;
-  place.url = erp_.url();
-  place.login = take_oauth(settings, root_.string());
+  HttpEndpoint endpoint;
+  endpoint.url = erp_.url();
+  endpoint.login = take_oauth(settings, root_.string());
   SteppedClock clock;
-  HttpCalls calls{place, clock};
+  HttpCalls calls{endpoint, clock};
   for (const auto& [seconds, token] :
        {std::pair{1, "Bearer t1"}, {3'000, "Bearer t1"}, {3'590, "Bearer t2"}}) {
     clock.passed = std::chrono::seconds{seconds};

@@ -199,10 +199,10 @@ class RacingClock final : public sys::Clock {
 
 TEST_F(OperationTest, NothingIsSentAfterTheCallTimeout) {
   Counterpart erp{[](const http::Request&) { return http::Response{}; }};
-  HttpPlace place;
-  place.url = erp.url();
+  HttpEndpoint endpoint;
+  endpoint.url = erp.url();
   const RacingClock clock;
-  HttpCalls calls{place, clock};
+  HttpCalls calls{endpoint, clock};
   HttpOut out;
   out.path = "/x";
   EXPECT_EQ(send_operation(calls, out, issue_).verdict, Verdict::transient);

@@ -190,7 +190,7 @@ TEST_F(PagesTest, TheNextQuestionGoesBackByTheTimeThePagesTook) {
   shop_.says = Shop::Says::link;
   shop_.put(1, 15);
   HttpAdapterOptions options;
-  options.place.emplace().url = erp_.url();
+  options.endpoint.emplace().url = erp_.url();
   HttpPoll poll;
   poll.type = "order";
   poll.path = "/orders";

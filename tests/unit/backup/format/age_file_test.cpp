@@ -45,11 +45,11 @@ TEST_F(AgeFileTest, IsRefusedWhereverAByteChanged) {
   ASSERT_EQ(opened(file), content);
   // The offset of the first chunk. Each of the two chunks has a 16-byte authentication tag.
   const std::size_t begin = file.size() - content.size() - 2 * 16;
-  std::vector<std::size_t> places;
-  for (std::size_t at = 0; at < begin + 16; ++at) places.push_back(at);
-  for (std::size_t at = begin + chunk - 16; at < file.size(); ++at) places.push_back(at);
-  for (int i = 0; i < 200; ++i) places.push_back(random.between(0, file.size() - 1));
-  for (const std::size_t at : places) {
+  std::vector<std::size_t> offsets;
+  for (std::size_t at = 0; at < begin + 16; ++at) offsets.push_back(at);
+  for (std::size_t at = begin + chunk - 16; at < file.size(); ++at) offsets.push_back(at);
+  for (int i = 0; i < 200; ++i) offsets.push_back(random.between(0, file.size() - 1));
+  for (const std::size_t at : offsets) {
     std::string changed = file;
     changed[at] = static_cast<char>(changed[at] ^ (1 << random.between(0, 7)));
     ASSERT_EQ(opened(changed), std::nullopt) << "byte " << at;

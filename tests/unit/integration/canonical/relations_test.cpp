@@ -19,8 +19,8 @@ TEST(Relations, LeadFromRecordsToWhatTheyArePartOf) {
     ++shipments;
     const bool lot = relation.from.pointer == "/lines/*/lot";
     EXPECT_EQ(relation.uses, lot);
-    EXPECT_EQ(relation.to, (lot ? NamePlace{"production_orders", "/lot", "lot"}
-                                : NamePlace{"orders", "/order", "order"}));
+    EXPECT_EQ(relation.to, (lot ? NameField{"production_orders", "/lot", "lot"}
+                                : NameField{"orders", "/order", "order"}));
   }
   EXPECT_EQ(shipments, 3U);
 }

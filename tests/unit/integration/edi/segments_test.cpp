@@ -42,7 +42,7 @@ TEST(EdiSegments, EdifactReleasesCharacters) {
   const Segment& text = (*read)[0].all[4];
   EXPECT_EQ(text.tag, "FTX");
   EXPECT_EQ(text.text(4), "Gate 3: ring twice's fine");
-  EXPECT_EQ(place_of(text).substr(0, 15), "segment 5 (FTX)");
+  EXPECT_EQ(location_of(text).substr(0, 15), "segment 5 (FTX)");
 }
 
 TEST(EdiSegments, UnaChangesThem) {

@@ -200,9 +200,9 @@ TEST_F(ImportTest, ARefusalIsNotRememberedForTheLine) {
 TEST_F(ImportTest, APlaceInAnotherClusterIsNone) {
   const std::string file = write_file("a.csv", "key,n\nA,1\n");
   ok({"import", "orders", file});
-  std::string place = read_file(file + ".import-position");
-  place.replace(place.find("\"cluster\":\"") + 11, 4, "dead");
-  write_file("a.csv.import-position", place);
+  std::string position = read_file(file + ".import-position");
+  position.replace(position.find("\"cluster\":\"") + 11, 4, "dead");
+  write_file("a.csv.import-position", position);
   ok({"delete", "orders", "A"});
   const Ran other = tool({"import", "orders", file});
   EXPECT_THAT(other.out, HasSubstr("imported 1"));

@@ -1,4 +1,4 @@
-#include "actors/adapters/folder/folder_place.hpp"
+#include "actors/adapters/folder/folder_settings.hpp"
 
 #include "actors/adapters/folder/local_folder.hpp"
 #include "actors/adapters/folder/sftp_folder.hpp"
