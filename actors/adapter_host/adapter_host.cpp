@@ -9,9 +9,9 @@
 #include "runtime/integration/canonical/item_factors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::adapter_host {
@@ -67,7 +67,7 @@ class AdapterService final : public service_host::Service {
   std::vector<record::Action> tend(const record::StateReader& view, bool rarely) const override {
     auto actions = integration::refused_commands(view, *definition_);
     if (rarely && actions.empty())
-      actions = integration::tend_doubt(view, *definition_, parts_.clock->wall());
+      actions = integration::update_verification(view, *definition_, parts_.clock->wall());
     if (rarely && actions.empty())
       actions = integration::old_commands(view, name, parts_.clock->wall());
     return actions;

@@ -12,7 +12,7 @@
 namespace mainstay::actor {
 
 // This reads the rows that the hub keeps for verification after a restore
-// (runtime/integration/hub/doubt.hpp).
+// (runtime/integration/hub/verification.hpp).
 Recovery read_recovery(const record::StateReader& view) {
   constexpr const char* commands = "hub-commands";
   Recovery recovery{record::last_restore(view.counters().revision)};

@@ -6,9 +6,9 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/text/table.hpp"
 
 namespace mainstay::answers {
@@ -92,7 +92,7 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
     if (is_removed && (!source || source->find("target") == nullptr)) continue;
     const bool lacks_lost_messages =
         integration::is_recovering(view, name) ||
-        (integration::incomplete_recovery(view, name) && integration::doubt_of(view, name));
+        (integration::incomplete_recovery(view, name) && integration::verification_of(view, name));
     if (receives_nothing(health, lacks_lost_messages)) names.push_back(name);
   }
   return names;

@@ -10,12 +10,12 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/reconcile/repair_plan.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/status/traffic.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -105,10 +105,10 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   value.set("cause", text(health.cause));
   if (health.report_age) value.set("report_age_ms", Value::number(health.report_age->count()));
   add_placement(value, health.hosting);
-  if (const auto doubt = integration::doubt_of(view, adapter)) {
+  if (const auto verification = integration::verification_of(view, adapter)) {
     Value told = Value::object();
-    record::set_if_any(told, "since", doubt->at);
-    record::set_if_any(told, "waits_for", doubt->detail);
+    record::set_if_any(told, "since", verification->at);
+    record::set_if_any(told, "waits_for", verification->detail);
     if (integration::incomplete_recovery(view, adapter))
       told.set("needs_operator", Value::boolean(true));
     value.set("doubt", std::move(told));
@@ -323,7 +323,7 @@ void trust_adapter(const CallPtr& call) {
                                                  const std::string&) -> Result<Write> {
         TRY(check_placed(view, placement::adapters, name));
         Write write;
-        TRY_ASSIGN(write.command, integration::end_doubt(view, name, who));
+        TRY_ASSIGN(write.command, integration::end_verification(view, name, who));
         return write;
       },
       {},

@@ -11,9 +11,9 @@
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/manual_status.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
@@ -301,7 +301,7 @@ void warn_about_open_reports(const Context& context, const record::StateReader& 
            fmt::format("release {} does not show the open notices of the adapter '{}', which can "
                        "name lost or undone documents. Save or resolve them first: {}",
                        release, adapter, tool_command({"flow", "notices", adapter})));
-    if (integration::doubt_of(view, adapter))
+    if (integration::verification_of(view, adapter))
       warn("stops_verifying",
            fmt::format("the adapter '{}' is still verifying after a restore or take-over, and "
                        "release {} does not report lost or undone documents. Finish the "

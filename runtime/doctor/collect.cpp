@@ -229,10 +229,10 @@ AdapterSeen adapter_of(const json::Value& adapter) {
   }
   // The remaining fields change without any operator action, so their stale values are not used.
   if (text_of(adapter, "state") == "unknown") return seen;
-  if (const json::Value* doubt = adapter.find("doubt")) {
-    seen.doubt_since = time_at(*doubt, "since");
-    seen.doubt_waits_for = text_of(*doubt, "waits_for");
-    seen.doubt_needs_operator = flag_at(*doubt, "needs_operator");
+  if (const json::Value* verification = adapter.find("doubt")) {
+    seen.verifying_since = time_at(*verification, "since");
+    seen.verification_waits_for = text_of(*verification, "waits_for");
+    seen.verification_needs_operator = flag_at(*verification, "needs_operator");
   }
   // A node of release 0.7 reports only `hash`, which covers the complete files.
   const json::Array& candidates = items_at(adapter, "candidates");

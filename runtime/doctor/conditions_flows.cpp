@@ -17,7 +17,7 @@ namespace {
 constexpr std::int64_t effect_seconds_max = 600;
 // The verification after a restore, with its full resyncs and reconciliations, should finish within
 // this time.
-constexpr std::int64_t doubt_seconds_max = 24 * 3600;
+constexpr std::int64_t verification_seconds_max = 24 * 3600;
 // A reconciliation that has missed this many scheduled runs is reported as overdue.
 constexpr std::uint64_t runs_missed_max = 3;
 // A path with an error is reported when its last heartbeat is this old. Waiting for three missed
@@ -244,21 +244,22 @@ void doubtful_documents(const Evidence& evidence, Found& found) {
 }
 
 template <bool NeedsOperator>
-void adapter_in_doubt(const Evidence& evidence, Found& found) {
+void adapter_verifying(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
-    if (adapter.paused || adapter.doubt_since == 0) continue;
-    if (adapter.doubt_needs_operator != NeedsOperator) continue;
-    if (!NeedsOperator && seconds_since(evidence, adapter.doubt_since) <= doubt_seconds_max)
+    if (adapter.paused || adapter.verifying_since == 0) continue;
+    if (adapter.verification_needs_operator != NeedsOperator) continue;
+    if (!NeedsOperator &&
+        seconds_since(evidence, adapter.verifying_since) <= verification_seconds_max)
       continue;
     found.add(
         subject_of(adapter),
         "the adapter has not finished its verification after a restore or a take-over. It is "
         "waiting for " +
-            adapter.doubt_waits_for,
+            adapter.verification_waits_for,
         "when you are sure that the adapter has recovered everything that was lost before the "
         "restore or the take-over, run: mainstay flow end-verification " +
             adapter.name,
-        {{"adapter", adapter.name}, {"detail", adapter.doubt_waits_for}});
+        {{"adapter", adapter.name}, {"detail", adapter.verification_waits_for}});
   }
 }
 
@@ -350,7 +351,7 @@ constexpr std::array flows_table{
               adapter_renamed},
     Condition{"verification-waits", Severity::warning,
               "after a restore or a take-over, an adapter cannot recover the lost period by itself",
-              "documents of that period may be missing", adapter_in_doubt<true>},
+              "documents of that period may be missing", adapter_verifying<true>},
     Condition{"doubtful-documents", Severity::note,
               "an adapter has found documents, files or tables that a person should check",
               "data may be wrong or missing, although there is no dead letter", doubtful_documents},
@@ -359,7 +360,7 @@ constexpr std::array flows_table{
               "Verification starts after a restore or a take-over",
               "delivery is slower because the adapter queries the external system before each "
               "outbound operation",
-              adapter_in_doubt<false>},
+              adapter_verifying<false>},
     Condition{"adapter-paused", Severity::note, "an adapter is paused",
               "messages and outbound operations wait until you resume the adapter", adapter_paused},
 };

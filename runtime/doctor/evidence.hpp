@@ -87,8 +87,8 @@ struct AdapterSeen {
   bool paused = false;
   bool rests_since_restore = false;  // A restore paused the adapter, not an operator.
   // When the verification after a restore began, in Unix seconds. 0 if none is in progress.
-  std::int64_t doubt_since = 0;
-  std::string doubt_waits_for;  // What the verification is waiting for.
+  std::int64_t verifying_since = 0;
+  std::string verification_waits_for;  // What the verification is waiting for.
   // The hash of the adapter's definition on each node that could run it.
   std::map<std::uint64_t, std::string> hash_of;
   // The configuration error in the adapter's files on each node that has one.
@@ -107,7 +107,7 @@ struct AdapterSeen {
   bool has_more_notices = false;
   // Pairs of document and detail.
   std::vector<std::pair<std::string, std::string>> first_notices = {};
-  bool doubt_needs_operator = false;
+  bool verification_needs_operator = false;
 };
 
 // The state of a service. `quarantine`, `stuck` and `last_rejection` each give a reason, and are

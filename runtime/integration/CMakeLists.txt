@@ -17,16 +17,16 @@ mainstay_library(integration
     mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp canonical/collections.cpp
     canonical/lots.cpp
     canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
-    hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/doubt.cpp hub/outbound/exporter.cpp
-    hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp hub/outbound/lane.cpp
-    hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp hub/outbound/numbers.cpp
-    hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp hub/letters/letter_replay.cpp
-    hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/trace.cpp hub/inbound/position.cpp hub/inbound/late_messages.cpp
-    hub/epoch.cpp hub/status/traffic.cpp hub/status/adapter_health.cpp hub/status/flow_picture.cpp hub/letters/letter_groups.cpp
-    hub/reconcile/repair_plan.cpp hub/letters/replay_preview.cpp hub/trace/trace_summary.cpp hub/trace/trace_verdict.cpp hub/authors.cpp
-    hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp hub/lost_time.cpp hub/inbound/past_messages.cpp
-    hub/inbound/rereading.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp
-    hub/name_clashes.cpp hub/outbound/expired_deletions.cpp mapping/clock_changes.cpp
+    hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/verification.cpp
+    hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
+    hub/outbound/lane.cpp hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp
+    hub/outbound/numbers.cpp hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp
+    hub/letters/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/trace.cpp hub/inbound/position.cpp
+    hub/inbound/late_messages.cpp hub/epoch.cpp hub/status/traffic.cpp hub/status/adapter_health.cpp hub/status/flow_picture.cpp
+    hub/letters/letter_groups.cpp hub/reconcile/repair_plan.cpp hub/letters/replay_preview.cpp hub/trace/trace_summary.cpp
+    hub/trace/trace_verdict.cpp hub/authors.cpp hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp
+    hub/lost_time.cpp hub/inbound/past_messages.cpp hub/inbound/rereading.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp
+    hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp hub/name_clashes.cpp hub/outbound/expired_deletions.cpp mapping/clock_changes.cpp
     hub/status/secrets.cpp hub/outbound/postings.cpp canonical/warehouses.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
     hub/inbound/rejections.cpp

@@ -6,7 +6,7 @@
 
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/upgrade/plan.hpp"
@@ -40,7 +40,7 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
     for (const auto& one : integration::hub_collections()) provide(one.name, one.declaration);
   if (!defined.services.empty()) provide(placement::services.placed, "{}");
   add(placement::pause_all(view, placement::adapters, defined.adapters));
-  add(integration::begin_doubt(view, defined.adapters));
+  add(integration::begin_verification(view, defined.adapters));
   add(placement::pause_all(view, placement::services, defined.services));
   add(forget_upgrade(view));
   return all;

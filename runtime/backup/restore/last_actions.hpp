@@ -21,7 +21,7 @@ struct DefinedNames {
 
 // Returns the actions that pause all adapters and services, both those in the records and those in
 // `defined`. The actions also start the verification after a restore for every adapter
-// (runtime/integration/hub/doubt.hpp).
+// (runtime/integration/hub/verification.hpp).
 std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
 // Like rest_everything(), but for a restore plan of format 1, which must behave as in release
 // 0.6.0. It skips the adapters if no adapter ever ran, and likewise the services.

@@ -4,7 +4,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -40,7 +40,7 @@ std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
   row.paused_by = placement::by_restore;
   record::Command command =
       record::guarded_put(view, tables.placed, adapter, to_value(tables, row));
-  for (record::Action& action : integration::begin_doubt(view, {adapter}))
+  for (record::Action& action : integration::begin_verification(view, {adapter}))
     if (action.key.starts_with(adapter + "/")) command.actions.push_back(std::move(action));
   return command;
 }

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 
@@ -73,7 +73,7 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
     // that take-over again (doubt.hpp). A recovery command is kept during verification, which needs
     // its result.
     const bool is_needed = row && (!text_of(row->arguments, "take_over").empty() ||
-                                   (is_recovery(*row) && doubt_of(view, adapter)));
+                                   (is_recovery(*row) && verification_of(view, adapter)));
     if (row && !is_needed && (row->state == "done" || row->state == "failed"))
       finished.emplace_back(row->at, std::string{key});
     return true;

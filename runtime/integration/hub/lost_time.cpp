@@ -3,8 +3,8 @@
 #include <cstdlib>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/restored.hpp"
 
 namespace mainstay::integration {

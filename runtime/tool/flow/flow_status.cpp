@@ -135,8 +135,8 @@ Result<int> show_one_adapter(Run& run, const std::string& wanted_name) {
     words += std::string{name} + ": " + cell_of(adapter.find(name)) + "\n";
   if (const std::string reason = text_of(adapter, "quarantine"); !reason.empty())
     words += "quarantined: " + reason + "\n";
-  if (const json::Value* doubt = adapter.find("doubt")) {
-    const std::string wanted = text_of(*doubt, "waits_for");
+  if (const json::Value* verification = adapter.find("doubt")) {
+    const std::string wanted = text_of(*verification, "waits_for");
     words += "in doubt since the restore or take-over" +
              (wanted.empty() ? "" : ", waits for " + wanted) + "\n";
   }

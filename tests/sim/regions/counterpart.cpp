@@ -26,7 +26,7 @@ Result<std::vector<json::Value>> Counterpart::decode(const integration::RawMessa
 // relies on the external system to report the reuse.
 bool Counterpart::is_known_otherwise(const Effect& effect) const {
   const auto known = keys_.find(effect.key);
-  return (stage_.has_lost_region || stage_.has_ended_doubt) && known != keys_.end() &&
+  return (stage_.has_lost_region || stage_.has_ended_verification) && known != keys_.end() &&
          known->second != json::text_of(effect.document, "state");
 }
 

@@ -1,9 +1,9 @@
 #include "tests/sim/regions/hub_host.hpp"
 
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "tests/harness/violation.hpp"
 #include "tests/sim/regions/clients.hpp"
@@ -115,7 +115,7 @@ bool HubHost::step() {
       (!may_act || placement::region_role(site_.state()).term != term_))
     stop();
   if (!lane_ && !(may_act && start())) return true;
-  if (has_take_over_ && may_act && stage_.chance(30)) tend_doubt();
+  if (has_take_over_ && may_act && stage_.chance(30)) update_verification();
   try {
     const std::optional<bool> has_exported = drive(*exporter_);
     const std::optional<bool> has_called = has_exported ? drive(*lane_) : std::nullopt;
@@ -131,32 +131,32 @@ bool HubHost::step() {
   }
 }
 
-bool HubHost::is_in_doubt() const {
-  return integration::doubt_of(site_.state(), adapter_name).has_value();
+bool HubHost::is_verifying() const {
+  return integration::verification_of(site_.state(), adapter_name).has_value();
 }
 
 // Advances the verification that follows a take-over. Reconciliation always passes here. That is
 // the worst case, because reconciliation cannot detect changes that the other region has not sent
 // yet.
-void HubHost::tend_doubt() {
-  if (!is_in_doubt()) return;
+void HubHost::update_verification() {
+  if (!is_verifying()) return;
   const bool awaits_return = record::read_pairing(site_.state()).awaits_return();
   const json::Value now = json::Value::string(time_text(site_.wall()));
   const json::Value passed = json::Value::object({{"verified_through", now}, {"cut", now}});
-  auto actions = integration::tend_doubt(site_.state(), definition_, site_.wall());
+  auto actions = integration::update_verification(site_.state(), definition_, site_.wall());
   if (actions.empty())
     actions.push_back(record::put_action(
         hub::reconciliations, integration::reconciliation_key(adapter_name, reconciliation_name),
         passed));
   commit(std::move(actions));
-  if (is_in_doubt()) return;
+  if (is_verifying()) return;
   require(!awaits_return, "doubt lasts until the peer has returned", "in {}", site_.name());
   stage_.count("doubts ended");
 }
 
-void HubHost::end_doubt() {
-  if (record::read_pairing(site_.state()).awaits_return()) stage_.has_ended_doubt = true;
-  if (auto command = integration::end_doubt(site_.state(), adapter_name, "operator"))
+void HubHost::end_verification() {
+  if (record::read_pairing(site_.state()).awaits_return()) stage_.has_ended_verification = true;
+  if (auto command = integration::end_verification(site_.state(), adapter_name, "operator"))
     site_.run(*std::move(command));
 }
 

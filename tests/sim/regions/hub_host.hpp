@@ -24,9 +24,9 @@ class HubHost {
   // Returns whether the workers are running and had nothing to do in their last step.
   bool is_idle() const { return is_idle_; }
   // Returns whether the adapter is still verifying its state after a take-over.
-  bool is_in_doubt() const;
+  bool is_verifying() const;
   // Ends that verification, as an operator does to avoid waiting for the other region.
-  void end_doubt();
+  void end_verification();
   // Two primaries can use one operation key for different contents. The resulting dead letter
   // blocks later operations for its order until an operator acts. This function discards such dead
   // letters.
@@ -34,7 +34,7 @@ class HubHost {
 
  private:
   bool start();
-  void tend_doubt();
+  void update_verification();
   bool commit(std::vector<record::Action> actions);
   // Steps the worker. Returns whether it is idle, or nullopt if it has ended.
   template <class Worker>

@@ -301,9 +301,9 @@ class World {
     } else if (choice < 15) {
       // An operator ends the verification after a take-over only when the hub has looked up every
       // outbound operation.
-      if (stage_.has_take_over && region.hub->is_idle() && region.hub->is_in_doubt() &&
+      if (stage_.has_take_over && region.hub->is_idle() && region.hub->is_verifying() &&
           region.hub->step() && region.hub->is_idle())
-        region.hub->end_doubt();
+        region.hub->end_verification();
     } else if (choice < 30) {
       if (may_resume(site, peer.site) &&
           carry_out(site, region::plan_resume(site.state(), site.now_millis())))
@@ -489,7 +489,7 @@ class World {
         return "a lease has not been renewed";
       if (!record::is_primary(region->site.state())) continue;
       if (!region->hub->is_idle() || counterpart_.has_late_calls()) return "the hub is busy";
-      if (region->hub->is_in_doubt()) return "the adapter is in doubt";
+      if (region->hub->is_verifying()) return "the adapter is in doubt";
     }
     return nullptr;
   }
@@ -497,12 +497,12 @@ class World {
   // The verification after a take-over ends automatically only when the clock has passed its start
   // time. That can take long after a backward clock step, or a hand-over to a region whose clock is
   // slow. The operator then ends the verification instead of waiting.
-  void end_stalled_doubt() {
+  void end_stalled_verification() {
     if (!stage_.has_take_over || !(setup_.has_clock_errors || setup_.has_clock_steps)) return;
     for (const auto& region : regions_)
-      if (region->hub->is_idle() && region->hub->is_in_doubt() &&
+      if (region->hub->is_idle() && region->hub->is_verifying() &&
           !record::read_pairing(region->site.state()).awaits_return())
-        region->hub->end_doubt();
+        region->hub->end_verification();
   }
 
   void calm_down() {
@@ -517,7 +517,7 @@ class World {
     const Millis deadline = stage_.now + catch_up_time_max;
     for (int quiet_ticks = 0; quiet_ticks < 2;) {
       tick(false);
-      end_stalled_doubt();
+      end_stalled_verification();
       if (stage_.has_two_primaries)
         for (const auto& region : regions_) region->hub->discard_key_conflicts();
       const char* const pending = pending_work();

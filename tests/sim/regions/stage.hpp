@@ -40,7 +40,7 @@ struct Stage {
   bool has_take_over = false;    // The old primary may have unreplicated commits.
   bool has_lost_region = false;  // Commits were destroyed with a region.
   // The operator ended the verification after a take-over before the peer had returned.
-  bool has_ended_doubt = false;
+  bool has_ended_verification = false;
   bool has_two_primaries = false;  // A careless operator may create two primaries.
   bool has_freezes = false;        // A response can be delayed for longer than the lease.
   bool has_clock_steps = false;

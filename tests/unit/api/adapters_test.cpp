@@ -150,18 +150,18 @@ TEST_F(AdaptersTest, WhatRestsSinceARestoreSaysSoUntilItGoesOn) {
   EXPECT_FALSE(body_of(ask(Method::get, "/v1/adapters/wms")).contains("paused_by"));
 }
 
-TEST_F(AdaptersTest, DoubtIsShownAndEnded) {
+TEST_F(AdaptersTest, VerificationIsShownAndEnded) {
   const char* trust = "/v1/adapters/wms/trust";
   EXPECT_FALSE(body_of(ask(Method::get, "/v1/adapters/wms")).contains("doubt"));
   EXPECT_EQ(problem_of(ask(Method::post, trust)), "conflict");
-  doubt_hub(backend);
+  begin_hub_verification(backend);
   put_row(backend, hub::commands, "wms/restore/doubt",
           json::parse(R"({"adapter":"wms","id":"restore/doubt","command":"doubt","state":"running",
               "at":"2026-01-01T00:00:00.000Z","detail":"nothing","open":"wms"})")
               .value());
-  const auto doubt = body_of(ask(Method::get, "/v1/adapters/wms")).at("doubt");
-  EXPECT_EQ(doubt.at("since"), "2026-01-01T00:00:00.000Z");
-  EXPECT_EQ(doubt.at("waits_for"), "nothing");
+  const auto verification = body_of(ask(Method::get, "/v1/adapters/wms")).at("doubt");
+  EXPECT_EQ(verification.at("since"), "2026-01-01T00:00:00.000Z");
+  EXPECT_EQ(verification.at("waits_for"), "nothing");
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(ask(Method::post, trust, "", {{"Idempotency-Key", "t"}}).status, 200) << "repeated";
   EXPECT_FALSE(body_of(ask(Method::get, "/v1/adapters/wms")).contains("doubt"));

@@ -200,7 +200,7 @@ class ContractTest : public testing::Test {
           R"({"id":"E-0","quantity":"5","item":"A","lot":"L0","unit":"EA",)"
           R"("from":{"location":"SUPPLIER"},"to":{"location":"R1"}})");
       fill_hub(backend);
-      doubt_hub(backend);
+      begin_hub_verification(backend);
       fill_services(backend);
       TokenRecord token{"test", "sha256:00", Role::reader, {}, "2023-01-01T00:00:00.000Z", {}};
       record::Action action;

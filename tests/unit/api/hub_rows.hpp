@@ -6,11 +6,11 @@
 
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
 namespace mainstay::api {
@@ -160,8 +160,8 @@ inline void fill_hub(FakeBackend& backend) {
 }
 
 // Starts the verification that adapters go through after a restore.
-inline void doubt_hub(FakeBackend& backend) {
-  for (const record::Action& row : integration::begin_doubt(*backend.state, {"wms"}))
+inline void begin_hub_verification(FakeBackend& backend) {
+  for (const record::Action& row : integration::begin_verification(*backend.state, {"wms"}))
     put_row(backend, row.collection.c_str(), row.key, json::parse(row.value.view()).value());
   backend.tick();
 }

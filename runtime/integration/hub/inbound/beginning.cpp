@@ -3,10 +3,10 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {

@@ -9,7 +9,6 @@
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derived.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
@@ -17,6 +16,7 @@
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/list_merge.hpp"
 
 namespace mainstay::integration {

@@ -7,7 +7,6 @@
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/letter_search.hpp"
 #include "runtime/integration/hub/inbound/look_back.hpp"
@@ -17,6 +16,7 @@
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -141,8 +141,8 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
     common.recovers = is_recovery(*command) && !only_polls(definition_);
   } else {
     common.follows_reset = memory_.is_reset;
-    common.is_new = files_ != nullptr &&
-                    (doubt_of(*view, epoch_.adapter) || is_recovering(*view, epoch_.adapter));
+    common.is_new = files_ != nullptr && (verification_of(*view, epoch_.adapter) ||
+                                          is_recovering(*view, epoch_.adapter));
   }
   std::vector<Incoming> incoming(messages.size(), common);
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -356,7 +356,7 @@ Result<Step> Source::look_for_requests() {
     // The adapter host records the peer's return only once a minute. The home role may move back to
     // that region sooner, so the return is recorded here too.
     if (has_returned && incomplete_recovery(*view, epoch_.adapter))
-      if (auto actions = tend_doubt(*view, definition_, port_.wall()); !actions.empty())
+      if (auto actions = update_verification(*view, definition_, port_.wall()); !actions.empty())
         after_take_over.push_back(std::move(actions));
     asked = backfill_ ? find_command(*view, epoch_, {"replay"})
                       : find_command(*view, epoch_, {"replay", "backfill", "sweep"});

@@ -7,12 +7,12 @@
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/source.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 

@@ -9,7 +9,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
@@ -23,6 +22,7 @@
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/filtered_changes.hpp"
@@ -66,7 +66,7 @@ bool gives_context(std::string_view collection) {
 // the verification that follows a restore, because a client can repeat a lost write at any time.
 // For an operation with revisions, number_revision() handles that case.
 bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
-  if (doubt_of(plan.view, plan.adapter)) return true;
+  if (verification_of(plan.view, plan.adapter)) return true;
   return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
          (undone_operation(plan, effect.key) ||
           author_of(plan.view, plan.version) == Author::client);

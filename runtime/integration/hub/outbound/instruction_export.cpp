@@ -9,7 +9,6 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
@@ -17,6 +16,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
@@ -86,7 +86,7 @@ class InstructionExport {
   // Returns whether a restore may have lost the operation that first sent the record.
   bool may_be_lost(const MappedEffect& effect) const {
     if (!effect.revisions || !has_lost_operations(plan_.view, plan_.adapter)) return false;
-    const bool is_verifying = doubt_of(plan_.view, plan_.adapter).has_value();
+    const bool is_verifying = verification_of(plan_.view, plan_.adapter).has_value();
     const bool is_off = is_called_off(now_.mapping.document());
     return is_delivery_ ? is_off && is_verifying : is_off || is_verifying;
   }
@@ -263,7 +263,7 @@ class InstructionExport {
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
     // A resync can read a shipment before its order, whose operation must still be recovered.
-    return has_begun() && (was_reported || !doubt_of(plan_.view, plan_.adapter));
+    return has_begun() && (was_reported || !verification_of(plan_.view, plan_.adapter));
   }
 
   ExportReport hold_back() const {

@@ -7,7 +7,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
@@ -15,6 +14,7 @@
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::integration {
@@ -134,7 +134,7 @@ bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& 
   if (row.source_revision < restored_) return !MUTANT(effects_not_looked_up_in_doubt);
   if (!role_.take_over || MUTANT(region_old_intent_not_looked_up)) return false;
   return precedes(row.source_order(), *role_.take_over) ||
-         doubt_of(view, epoch_.adapter).has_value();
+         verification_of(view, epoch_.adapter).has_value();
 }
 
 void Lane::take_in(const record::StateReader& view, const std::string& key, const Value& value) {

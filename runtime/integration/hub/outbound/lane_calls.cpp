@@ -6,7 +6,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
@@ -20,6 +19,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 
@@ -255,7 +255,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
       return park(waiting, LetterClass::refused, found.error().message, after);
     // If the adapter has no lookup, the operation waits until an operator ends the verification.
     const auto view = port_.view();
-    if (why == Errc::unsupported && view && !doubt_of(**view, epoch_.adapter))
+    if (why == Errc::unsupported && view && !verification_of(**view, epoch_.adapter))
       found = std::optional<Value>{};
   }
   if (!found) {
@@ -484,7 +484,8 @@ bool Lane::is_repetition(const Waiting& waiting) const {
   if (!view) return false;
   // An old record can get its first operation long after the restore, for example from an added
   // export.
-  if (waiting.row.source_revision < restored_ && !doubt_of(**view, epoch_.adapter)) return false;
+  if (waiting.row.source_revision < restored_ && !verification_of(**view, epoch_.adapter))
+    return false;
   return novelty_of(**view, waiting.row) == Novelty::repeated;
 }
 

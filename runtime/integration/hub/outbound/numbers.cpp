@@ -1,8 +1,8 @@
 #include "runtime/integration/hub/outbound/numbers.hpp"
 
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {

@@ -4,13 +4,13 @@
 #include <map>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 
@@ -120,7 +120,8 @@ bool may_map_again(const record::StateReader& view, const AdapterDefinition& def
   return (definition.kind == "http" || compares_content(definition)) &&
          (letter.kind == to_string(LetterClass::refused) ||
           letter.kind == to_string(LetterClass::unparsable)) &&
-         !letter.edited && step.receipt.is(json::Type::null) && !doubt_of(view, definition.name);
+         !letter.edited && step.receipt.is(json::Type::null) &&
+         !verification_of(view, definition.name);
 }
 
 void map_again(const record::StateReader& view, const AdapterDefinition& definition,

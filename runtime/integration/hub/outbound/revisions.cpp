@@ -8,12 +8,12 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/author.hpp"
 
@@ -145,7 +145,7 @@ bool is_written_since_loss(const ExportPlan& plan, const char* collection, const
 // Returns whether the object may have revisions that were lost. After the verification, all objects
 // that lost messages had created are known again, so only a client's object can still be unknown.
 bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
-  return newest != 0 || doubt_of(plan.view, plan.adapter) ||
+  return newest != 0 || verification_of(plan.view, plan.adapter) ||
          author_of(plan.view, plan.version) == Author::client;
 }
 
@@ -165,7 +165,7 @@ bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
 // numbers jumped during the lost period because of another restore.
 void note_lost_jump(const ExportPlan& plan, const std::string& key) {
   if (restored_at(plan.view, placement::region_role(plan.view)) != 0 &&
-      doubt_of(plan.view, plan.adapter))
+      verification_of(plan.view, plan.adapter))
     plan.note({"maybe_renumbered", key,
                "a revision from the lost time was sent again. If the cluster had an earlier "
                "restore or take-over, the external system may have it under two numbers, so "
@@ -299,7 +299,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     note_lost_jump(plan, effect.key);
   }
   if (number != 0 &&
-      (has_lost_operations(plan.view, plan.adapter) || doubt_of(plan.view, plan.adapter)))
+      (has_lost_operations(plan.view, plan.adapter) || verification_of(plan.view, plan.adapter)))
     plan.note({unsent_change_notice, effect.key, ""});
   effect = numbered(plan, next, std::move(effect));
   return true;

@@ -8,9 +8,9 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::integration {
@@ -102,7 +102,7 @@ record::Command shrink_some(const record::StateReader& view, const std::string& 
                             WallTime now, std::string& cursor) {
   record::Command command;
   const auto age = shrink_age(view, adapter);
-  if (age.count() == 0 || doubt_of(view, adapter)) return command;
+  if (age.count() == 0 || verification_of(view, adapter)) return command;
   const std::string before = time_text(record::expiry_time(view, now) - age);
   std::map<std::string, bool> ledgers;
   const auto shrink = [&](std::string_view key, const record::Record& stored) {

@@ -7,7 +7,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
@@ -15,6 +14,7 @@
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
@@ -390,7 +390,7 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
     const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
                                std::to_string(revision_number(effect) - 1);
     const auto earlier = find_value(**view, hub::effects, effect_key(epoch_.adapter, before));
-    return doubt_of(**view, epoch_.adapter) &&
+    return verification_of(**view, epoch_.adapter) &&
            (!earlier || text_of(*earlier, "content") != other_content);
   }();
   // A further revision is needed, because the external system would drop the known key and keep a

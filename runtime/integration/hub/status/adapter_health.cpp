@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
 
@@ -120,8 +120,8 @@ std::map<std::string, AdapterHealth> adapter_health(const record::StateReader& v
       worsen(health, AdapterState::standby, standby_detail(role));
       continue;
     }
-    if (const auto doubt = doubt_of(view, name))
-      worsen(health, AdapterState::verifying, doubt->detail);
+    if (const auto verification = verification_of(view, name))
+      worsen(health, AdapterState::verifying, verification->detail);
     judge_paths(view, name, now, health);
     judge_setup(view, name, health);
   }

@@ -107,8 +107,8 @@ TEST_F(TakeOverTest, MessagesThatCannotBeReadAgainAreMissingOnlyUntilThePeerRetu
   return_north();
   drain(source);
   hand_over(south);
-  write(north, tend_doubt(north.state, definition, north.wall()));
-  EXPECT_FALSE(doubt_of(north.state, "erp"));
+  write(north, update_verification(north.state, definition, north.wall()));
+  EXPECT_FALSE(verification_of(north.state, "erp"));
   EXPECT_THAT(notices_of(north.state, "erp"), testing::IsEmpty());
 }
 
@@ -120,14 +120,14 @@ TEST_F(TakeOverTest, ALaterRestoreDoesNotCountOnThePeerForItsLostMessages) {
   read_in(south);
   return_north();
   read_in(south);
-  write(south, tend_doubt(south.state, definition, south.wall()));
+  write(south, update_verification(south.state, definition, south.wall()));
   ASSERT_THAT(notices_of(south.state, "erp"), testing::IsEmpty());
 
-  write(south, begin_doubt(south.state, {"erp"}));
+  write(south, begin_verification(south.state, {"erp"}));
   read_in(south);
   EXPECT_THAT(notices_of(south.state, "erp"),
               testing::ElementsAre(testing::Field(&Notice::kind, "lost_period")));
-  EXPECT_TRUE(doubt_of(south.state, "erp"));
+  EXPECT_TRUE(verification_of(south.state, "erp"));
 }
 
 TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
@@ -210,10 +210,10 @@ struct LostPeriodTest : RereadTest {
     write(prepare_adapter(cluster.state, definition, cluster.wall()));
     run();
     for (int i = 0; i < 3; ++i) {
-      write(tend_doubt(cluster.state, definition, cluster.wall()));
+      write(update_verification(cluster.state, definition, cluster.wall()));
       write(old_commands(cluster.state, "erp", cluster.wall()));
     }
-    EXPECT_THAT(doubt_of(cluster.state, "erp").value().detail, testing::HasSubstr(since));
+    EXPECT_THAT(verification_of(cluster.state, "erp").value().detail, testing::HasSubstr(since));
     const Notice notice = notices_of(cluster.state, "erp").at(0);
     EXPECT_EQ(notice.kind + " " + notice.document, "lost_period order");
   }

@@ -2,8 +2,8 @@
 // hub's workers against the same simulated external system (`counterpart`).
 #pragma once
 
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"

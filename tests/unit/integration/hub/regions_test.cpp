@@ -29,7 +29,8 @@ struct HubRegionsTest : PairTest {
   void tend(LabHub& region) {
     AdapterDefinition plain;
     plain.name = "erp";
-    for (int i = 0; i < 2; ++i) write(region, tend_doubt(region.state, plain, region.wall()));
+    for (int i = 0; i < 2; ++i)
+      write(region, update_verification(region.state, plain, region.wall()));
   }
 };
 
@@ -168,7 +169,7 @@ TEST_F(HubRegionsTest, AfterATakeOverTheLanesWaitAndThenAskBeforeTheySend) {
   work(north);
   lose_north();
   order(south, "C", "new");
-  must(south, end_doubt(south.state, "erp", "test").value());
+  must(south, end_verification(south.state, "erp", "test").value());
   work(south, 10);
   EXPECT_EQ(sent(), "ship/A/1 ship/B/1");
   work(south, 5);
@@ -217,24 +218,25 @@ TEST_F(HubRegionsTest, TheCurrentVersionIsSentAgainIfTheLostRegionSentOneThatLos
   EXPECT_EQ(state_in(south, "ship/A/3"), "kept");
 }
 
-TEST_F(HubRegionsTest, DoubtBeginsWithTheTakeOverAndLastsUntilThePeerHasReturned) {
+TEST_F(HubRegionsTest, VerificationLastsFromTheTakeOverUntilThePeerHasReturned) {
   pair();
   hand_over(north);
-  EXPECT_FALSE(doubt_of(south.state, "erp"));
+  EXPECT_FALSE(verification_of(south.state, "erp"));
   hand_over(south);
   lose_north();
-  EXPECT_TRUE(doubt_of(south.state, "erp"));
+  EXPECT_TRUE(verification_of(south.state, "erp"));
   tend(south);
-  EXPECT_THAT(doubt_of(south.state, "erp").value().detail, testing::HasSubstr("other region"));
+  EXPECT_THAT(verification_of(south.state, "erp").value().detail,
+              testing::HasSubstr("other region"));
   return_north();
   tend(south);
-  EXPECT_FALSE(doubt_of(south.state, "erp"));
+  EXPECT_FALSE(verification_of(south.state, "erp"));
   write(south, old_commands(south.state, "erp", south.wall() + 2 * commands_kept));
   EXPECT_TRUE(south.value(hub::commands, "erp/restore/doubt"));
-  EXPECT_FALSE(doubt_of(south.state, "added-later"));
+  EXPECT_FALSE(verification_of(south.state, "added-later"));
 }
 
-TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoDoubt) {
+TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoVerification) {
   definition.source.reset();
   definition.reconciles.emplace_back().name = "all";
   const auto pass_in = [](LabHub& region) {
@@ -243,9 +245,10 @@ TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoDoubt) {
     write(region,
           {put_action(hub::reconciliations, reconciliation_key("erp", "all"), to_value(row))});
   };
-  const auto is_in_doubt = [this] {
-    for (int i = 0; i < 3; ++i) write(south, tend_doubt(south.state, definition, south.wall()));
-    return doubt_of(south.state, "erp").has_value();
+  const auto is_verifying = [this] {
+    for (int i = 0; i < 3; ++i)
+      write(south, update_verification(south.state, definition, south.wall()));
+    return verification_of(south.state, "erp").has_value();
   };
   north.advance(Millis{600'000});
   pair();
@@ -253,45 +256,45 @@ TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoDoubt) {
   lose_north();
   start(south);
   return_north();
-  EXPECT_TRUE(is_in_doubt());
+  EXPECT_TRUE(is_verifying());
   pass(Millis{1'000});
   pass_in(south);
-  EXPECT_FALSE(is_in_doubt());
+  EXPECT_FALSE(is_verifying());
 }
 
-TEST_F(HubRegionsTest, DoubtThatAnOperatorEndedOpensAgainOnceWhenThePeerReturns) {
+TEST_F(HubRegionsTest, AnEndedVerificationOpensAgainOnceWhenThePeerReturns) {
   pair();
   lose_north();
   start(south);
   EXPECT_EQ(south.text(hub::commands, "erp/restore/sweep", "/state"), "asked");
-  must(south, end_doubt(south.state, "erp", "test").value());
-  EXPECT_FALSE(doubt_of(south.state, "erp"));
+  must(south, end_verification(south.state, "erp", "test").value());
+  EXPECT_FALSE(verification_of(south.state, "erp"));
   return_north();
-  EXPECT_TRUE(doubt_of(south.state, "erp"));
-  must(south, end_doubt(south.state, "erp", "test").value());
+  EXPECT_TRUE(verification_of(south.state, "erp"));
+  must(south, end_verification(south.state, "erp", "test").value());
   hand_over(south);
-  EXPECT_FALSE(doubt_of(south.state, "erp"));
-  EXPECT_FALSE(doubt_of(north.state, "erp"));
+  EXPECT_FALSE(verification_of(south.state, "erp"));
+  EXPECT_FALSE(verification_of(north.state, "erp"));
 }
 
-TEST_F(HubRegionsTest, AnEarlierTakeOverDoesNotEndTheDoubtOfARestore) {
+TEST_F(HubRegionsTest, AnEarlierTakeOverDoesNotEndTheVerificationOfARestore) {
   pair();
   lose_north();
   return_north();
   must(south, record::unpair_copy());
-  ASSERT_FALSE(doubt_of(south.state, "added-later"));
-  write(south, begin_doubt(south.state, {"added-later"}));
-  EXPECT_TRUE(doubt_of(south.state, "added-later"));
+  ASSERT_FALSE(verification_of(south.state, "added-later"));
+  write(south, begin_verification(south.state, {"added-later"}));
+  EXPECT_TRUE(verification_of(south.state, "added-later"));
 }
 
-TEST_F(HubRegionsTest, RemovingThePrimaryPutsTheAdaptersInDoubt) {
+TEST_F(HubRegionsTest, RemovingThePrimaryMakesTheAdaptersVerify) {
   pair();
   order(north, "A", "new");
   export_in(north);
   exchange();
   work(north);
   must(south, record::remove_region());
-  EXPECT_TRUE(doubt_of(south.state, "erp"));
+  EXPECT_TRUE(verification_of(south.state, "erp"));
   order(south, "B", "new");
   work(south, 15);
   EXPECT_EQ(sent(), "ship/A/1 ship/B/1");

@@ -2,8 +2,8 @@
 // of its position. Its mapping has no sequence number that would reveal a message as old.
 #pragma once
 
-#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
@@ -65,7 +65,7 @@ struct RereadTest : SourceTest {
     record::Counters counters = cluster.state.counters();
     counters.revision = record::restored_revisions;
     cluster.state.set_counters(counters);
-    write(begin_doubt(cluster.state, {"erp"}));
+    write(begin_verification(cluster.state, {"erp"}));
   }
   // Imports three orders. A client then corrects A and deletes B. C receives two messages.
   void live() {

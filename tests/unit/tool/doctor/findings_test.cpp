@@ -108,8 +108,8 @@ std::vector<Case> cases() {
        "connection refused"},
       {"an adapter whose doubt does not end",
        [](Evidence& e) {
-         e.adapters[0].doubt_since = now_seconds - day - 1;
-         e.adapters[0].doubt_waits_for = "the sweep of adapter 'erp'";
+         e.adapters[0].verifying_since = now_seconds - day - 1;
+         e.adapters[0].verification_waits_for = "the sweep of adapter 'erp'";
        },
        {"adapter-in-doubt"},
        "a restore or a take-over. It is waiting for the sweep of adapter 'erp'"},

@@ -126,8 +126,8 @@ TEST_F(FlowTest, ADryRunFailsIfRejectedButNeedsNoRole) {
   EXPECT_EQ(tool({"flow", "sweep", "wms", "--plan"}).err, "") << "a sweep has no plan";
 }
 
-TEST_F(FlowTest, DoubtIsShownAndEnded) {
-  api::doubt_hub(node_.backend);
+TEST_F(FlowTest, VerificationIsShownAndEnded) {
+  api::begin_hub_verification(node_.backend);
   EXPECT_THAT(ok({"flow", "status"}), testing::ContainsRegex("wms .* in doubt "));
   EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("in doubt since the restore or take-over"));
   for (const char* name : {"end-verification", "trust"})

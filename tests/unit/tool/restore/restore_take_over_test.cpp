@@ -1,6 +1,6 @@
 #include "runtime/tool/restore/restore_take_over.hpp"
 
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/pause.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/tool/fake_node.hpp"
@@ -45,11 +45,11 @@ class TakeOverTest : public ToolTest {
   config::Config config_;
 };
 
-TEST_F(TakeOverTest, EverythingRestsInDoubtAndGoesOn) {
+TEST_F(TakeOverTest, EverythingIsPausedAndResumesWithAVerification) {
   restore();
   EXPECT_EQ(paused(), "erp mes new wms backup drill low-stock ");
   for (const char* adapter : {"erp", "mes", "new", "wms"})
-    EXPECT_TRUE(integration::doubt_of(*node_.backend.state, adapter)) << adapter;
+    EXPECT_TRUE(integration::verification_of(*node_.backend.state, adapter)) << adapter;
   EXPECT_EQ(ok({"restore", "take-over", "--plan"}),
             "would resume adapters: erp, new, wms; services: backup, drill, low-stock\n");
   EXPECT_EQ(tool({"restore", "resume", "--dry-run"}).err,

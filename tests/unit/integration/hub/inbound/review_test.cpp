@@ -266,7 +266,7 @@ TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupNamesDoneRowsAndImportsOnlyPen
   poll(R"(,"done":"Y")");
   set("done", "confirmed", "1");
   announce("a pending", "confirmed", "1");
-  write(begin_doubt(cluster.state, {"erp"}));
+  write(begin_verification(cluster.state, {"erp"}));
   write(prepare_adapter(cluster.state, definition, cluster.wall()));
   work();
   EXPECT_EQ(state_of("done") + "|" + state_of("a pending"), "|confirmed");

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
@@ -104,7 +104,7 @@ TEST_F(NumbersTest, RestoresToAnyEarlierStateUseNoNumberTwice) {
     record::Counters counters = cluster.state.counters();
     counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
     cluster.state.set_counters(counters);
-    cluster.run(record::single(begin_doubt(cluster.state, {"erp"}).front()));
+    cluster.run(record::single(begin_verification(cluster.state, {"erp"}).front()));
   }
 }
 

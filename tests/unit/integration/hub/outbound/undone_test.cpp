@@ -9,7 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/canonical/collections.hpp"
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/restored.hpp"
@@ -39,7 +39,7 @@ struct UndoneTest : DeliveryLab {
     record::Counters counters = backup.counters();
     counters.revision = record::restored_revisions;
     cluster.state.set_counters(counters);
-    for (record::Action& action : begin_doubt(cluster.state, {"erp"}))
+    for (record::Action& action : begin_verification(cluster.state, {"erp"}))
       cluster.run(record::single(std::move(action)));
     for (const auto& [key, action] : undone) cluster.run(record::single(action));
     epoch = cluster.begin("erp");

@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -26,7 +26,7 @@ using record::Action;
 
 // These IDs cannot collide with an operator's command, whose ID never contains a slash.
 constexpr const char* sweep_id = "restore/sweep";
-constexpr const char* doubt_id = "restore/doubt";
+constexpr const char* verification_id = "restore/doubt";
 
 // The notice kinds after a restore and after a take-over. They differ because a lost region
 // delivers its messages when it returns.
@@ -61,8 +61,8 @@ void set_over(Value& patch) {
 }
 
 // Returns the time at which all resyncs had finished, or "".
-std::string swept(const CommandRow& doubt) {
-  return text_of(doubt.progress, "swept");
+std::string swept(const CommandRow& verification) {
+  return text_of(verification.progress, "swept");
 }
 
 bool has_position(const record::StateReader& view, std::string_view adapter, const char* side) {
@@ -86,18 +86,19 @@ std::string last_source_heartbeat(const record::StateReader& view, std::string_v
 // Returns the write that requests the recovery resync. The argument "unstarted" means that the
 // stored state shows no earlier reading, so the source either starts now or started during the lost
 // period.
-Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
+Action put_recovery(const record::StateReader& view, const CommandRow& verification,
                     std::string lost_since) {
-  CommandRow sweep = row_of_restore(doubt.adapter, sweep_id, "sweep");
-  sweep.asked_by = doubt.asked_by;
+  CommandRow sweep = row_of_restore(verification.adapter, sweep_id, "sweep");
+  sweep.asked_by = verification.asked_by;
   // If the recovery after an earlier restore is still incomplete, its lost period remains in force.
-  if (const auto earlier = incomplete_recovery(view, doubt.adapter);
-      earlier && earlier->asked_by == "restore" && open_row(view, doubt.adapter, doubt_id)) {
+  if (const auto earlier = incomplete_recovery(view, verification.adapter);
+      earlier && earlier->asked_by == "restore" &&
+      open_row(view, verification.adapter, verification_id)) {
     sweep.asked_by = earlier->asked_by;
     lost_since = text_of(earlier->arguments, "lost_since");
   }
-  bool is_unstarted = !has_position(view, doubt.adapter, "source");
-  scan_rows(view, hub::fingerprints, doubt.adapter + "/",
+  bool is_unstarted = !has_position(view, verification.adapter, "source");
+  scan_rows(view, hub::fingerprints, verification.adapter + "/",
             [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
   sweep.arguments = Value::object(
       {{"lost_since", Value::string(lost_since)}, {"unstarted", Value::boolean(is_unstarted)}});
@@ -105,18 +106,19 @@ Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
 }
 
 // The verification that a take-over requires, and that the stored row does not reflect yet.
-struct DueDoubt {
+struct DueVerification {
   CommandRow row;
   bool needs_sweep = false;
   std::string lost_since = {};
 
   bool is_open() const { return row.state == "running"; }
 };
-std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_view adapter) {
+std::optional<DueVerification> due_verification(const record::StateReader& view,
+                                                std::string_view adapter) {
   const auto take_over = placement::region_role(view).take_over;
   if (!take_over) return std::nullopt;
   const std::string id = fmt::format("{}.{}", take_over->stamp.millis, take_over->stamp.counter);
-  DueDoubt due{row_of_restore(std::string{adapter}, doubt_id, "doubt")};
+  DueVerification due{row_of_restore(std::string{adapter}, verification_id, "doubt")};
   const Value value = find_value(view, hub::commands, command_key(due.row)).value_or(Value{});
   const auto stored = command_row(value);
   if (stored && text_of(stored->arguments, "take_over") == id) {
@@ -149,7 +151,7 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
   return due;
 }
 
-std::vector<Action> actions_of(const record::StateReader& view, const DueDoubt& due,
+std::vector<Action> actions_of(const record::StateReader& view, const DueVerification& due,
                                bool has_source) {
   std::vector<Action> actions{put_command(due.row)};
   if (!due.needs_sweep || !has_source) return actions;
@@ -159,7 +161,7 @@ std::vector<Action> actions_of(const record::StateReader& view, const DueDoubt& 
 
 std::vector<Action> note_take_over(const record::StateReader& view,
                                    const AdapterDefinition& definition, WallTime now) {
-  auto due = due_doubt(view, definition.name);
+  auto due = due_verification(view, definition.name);
   if (!due) return {};
   // Reconciliations must pass again after the peer has returned.
   due->row.at = time_text(now);
@@ -186,7 +188,7 @@ std::string still_to_sweep(const record::StateReader& view) {
   });
   if (!found.empty() || !placement::region_role(view).take_over) return found;
   for (const std::string& adapter : placement::defined_in(view, placement::adapters))
-    if (const auto due = due_doubt(view, adapter))
+    if (const auto due = due_verification(view, adapter))
       if (due->needs_sweep && has_position(view, adapter, "source")) return adapter;
   return found;
 }
@@ -231,8 +233,8 @@ std::string waits_for(const record::StateReader& view, const AdapterDefinition& 
 
 }  // namespace
 
-std::vector<Action> begin_doubt(const record::StateReader& view,
-                                const std::set<std::string>& defined) {
+std::vector<Action> begin_verification(const record::StateReader& view,
+                                       const std::set<std::string>& defined) {
   std::set<std::string> all = defined;
   scan_rows(view, hub::adapters, "", [&all](std::string_view adapter, const Value&) {
     all.emplace(adapter);
@@ -240,19 +242,20 @@ std::vector<Action> begin_doubt(const record::StateReader& view,
   });
   std::vector<Action> actions;
   for (const std::string& adapter : all) {
-    CommandRow doubt = row_of_restore(adapter, doubt_id, "doubt");
-    doubt.state = "running";
-    actions.push_back(put_command(doubt));
+    CommandRow verification = row_of_restore(adapter, verification_id, "doubt");
+    verification.state = "running";
+    actions.push_back(put_command(verification));
     if (defined.contains(adapter) && is_source(view, adapter))
       actions.push_back(put_command(row_of_restore(adapter, sweep_id, "sweep")));
   }
   return actions;
 }
 
-std::optional<CommandRow> doubt_of(const record::StateReader& view, std::string_view adapter) {
-  if (const auto due = due_doubt(view, adapter))
+std::optional<CommandRow> verification_of(const record::StateReader& view,
+                                          std::string_view adapter) {
+  if (const auto due = due_verification(view, adapter))
     return due->is_open() ? std::optional{due->row} : std::nullopt;
-  return open_row(view, adapter, doubt_id);
+  return open_row(view, adapter, verification_id);
 }
 
 std::vector<Action> prepare_adapter(const record::StateReader& view,
@@ -265,57 +268,58 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
   // Completes the recovery rows that the restore wrote. The restore cannot know about a source that
   // is newer than the backup. It also omits the arguments, because the tools of all releases must
   // restore identical rows.
-  const auto doubt = doubt_of(view, definition.name);
+  const auto verification = verification_of(view, definition.name);
   const auto sweep = open_row(view, definition.name, sweep_id);
-  const bool is_new = doubt && doubt->asked_by == "restore" && doubt->at.empty() &&
-                      definition.source && !is_source(view, definition.name);
+  const bool is_new = verification && verification->asked_by == "restore" &&
+                      verification->at.empty() && definition.source &&
+                      !is_source(view, definition.name);
   if (is_new || (sweep && sweep->state == "asked" && sweep->arguments.is(json::Type::null)))
-    actions.push_back(
-        put_recovery(view, is_new ? *doubt : *sweep, last_source_heartbeat(view, definition.name)));
+    actions.push_back(put_recovery(view, is_new ? *verification : *sweep,
+                                   last_source_heartbeat(view, definition.name)));
   return actions;
 }
 
-std::vector<Action> tend_doubt(const record::StateReader& view, const AdapterDefinition& definition,
-                               WallTime now) {
+std::vector<Action> update_verification(const record::StateReader& view,
+                                        const AdapterDefinition& definition, WallTime now) {
   if (auto actions = note_take_over(view, definition, now); !actions.empty()) return actions;
-  const auto doubt = doubt_of(view, definition.name);
-  if (!doubt) return {};
+  const auto verification = verification_of(view, definition.name);
+  if (!verification) return {};
   const Value time = Value::string(time_text(now));
   // Only changed fields are patched, because an operator may end the verification concurrently.
   Value patch = Value::object();
-  if (doubt->at.empty()) patch.set("at", time);
+  if (verification->at.empty()) patch.set("at", time);
   std::string detail = still_to_sweep(view);
   if (!detail.empty()) {
     detail = "the full resync of adapter '" + detail + "'";
   } else {
-    const std::string since = swept(*doubt);
+    const std::string since = swept(*verification);
     if (since.empty()) patch.set("progress", Value::object({{"swept", time}}));
     if (waits_for_peer(view))
       detail = "the other region to return or to be removed, because it may have unsent changes";
     else
-      detail =
-          waits_for(view, definition, since.empty() ? time.text() : std::max(since, doubt->at));
+      detail = waits_for(view, definition,
+                         since.empty() ? time.text() : std::max(since, verification->at));
   }
-  if (detail != doubt->detail) patch.set("detail", Value::string(detail));
+  if (detail != verification->detail) patch.set("detail", Value::string(detail));
   if (detail.empty()) set_over(patch);
   std::vector<Action> actions;
   if (has_peers_messages(view, definition.name))
     actions = notice_changes(view, definition.name, {}, unsent_period);
   if (!patch.members().empty())
-    actions.push_back(patch_action(hub::commands, command_key(*doubt), patch));
+    actions.push_back(patch_action(hub::commands, command_key(*verification), patch));
   return actions;
 }
 
-Result<record::Command> end_doubt(const record::StateReader& view, const std::string& adapter,
-                                  const std::string& who) {
-  if (auto due = due_doubt(view, adapter); due && due->is_open()) {
+Result<record::Command> end_verification(const record::StateReader& view,
+                                         const std::string& adapter, const std::string& who) {
+  if (auto due = due_verification(view, adapter); due && due->is_open()) {
     due->row.state = "done";
     due->row.detail = "ended by " + who;
     record::Command command;
     command.actions = actions_of(view, *due, is_source(view, adapter));
     return command;
   }
-  const std::string key = adapter + "/" + doubt_id;
+  const std::string key = adapter + "/" + verification_id;
   if (!find_value(view, hub::commands, key))
     return fail(Errc::conflict, "adapter '" + adapter +
                                     "' is not verifying after a restore or a take-over, so there "
@@ -328,7 +332,7 @@ Result<record::Command> end_doubt(const record::StateReader& view, const std::st
 }
 
 bool has_seen_peer_return(const record::StateReader& view, std::string_view adapter) {
-  const auto row = find_value(view, hub::commands, std::string{adapter} + "/" + doubt_id);
+  const auto row = find_value(view, hub::commands, std::string{adapter} + "/" + verification_id);
   const Value* arguments = row ? row->find("arguments") : nullptr;
   return arguments != nullptr && json::flag_at(*arguments, "peer_is_back");
 }
@@ -338,7 +342,7 @@ bool is_recovery(const CommandRow& command) {
 }
 
 bool is_recovering(const record::StateReader& view, std::string_view adapter) {
-  const auto due = due_doubt(view, adapter);
+  const auto due = due_verification(view, adapter);
   return (due && due->needs_sweep) || open_row(view, adapter, sweep_id);
 }
 
@@ -374,17 +378,17 @@ std::optional<CommandRow> incomplete_recovery(const record::StateReader& view,
 }
 
 bool is_verifying_loss(const record::StateReader& view, const std::string& adapter) {
-  return has_lost_operations(view, adapter) && doubt_of(view, adapter);
+  return has_lost_operations(view, adapter) && verification_of(view, adapter);
 }
 
 bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect) {
-  const auto doubt = doubt_of(view, effect.adapter);
-  if (!doubt || !has_lost_operations(view, effect.adapter)) return false;
+  const auto verification = verification_of(view, effect.adapter);
+  if (!verification || !has_lost_operations(view, effect.adapter)) return false;
   const auto take_over = placement::region_role(view).take_over;
   if (take_over && precedes(effect.source_order(), *take_over)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::repeated;
-  return swept(*doubt).empty() || effect.created <= swept(*doubt);
+  return swept(*verification).empty() || effect.created <= swept(*verification);
 }
 
 bool is_news(const record::StateReader& view, const EffectRow& effect) {
@@ -397,9 +401,9 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
       take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
       precedes(effect.source_order(), *take_over))
     return false;
-  const auto doubt = doubt_of(view, effect.adapter);
-  if (!doubt) return still_to_sweep(view).empty();
-  return !swept(*doubt).empty() && effect.created > swept(*doubt);
+  const auto verification = verification_of(view, effect.adapter);
+  if (!verification) return still_to_sweep(view).empty();
+  return !swept(*verification).empty() && effect.created > swept(*verification);
 }
 
 }  // namespace mainstay::integration

@@ -30,13 +30,14 @@ namespace mainstay::integration {
 
 // Returns the writes that start verification for every adapter that has been placed on a node or is
 // in `defined`. `defined` lists the adapters whose definitions the nodes have.
-std::vector<record::Action> begin_doubt(const record::StateReader& view,
-                                        const std::set<std::string>& defined);
+std::vector<record::Action> begin_verification(const record::StateReader& view,
+                                               const std::set<std::string>& defined);
 
 // Returns the adapter's verification row, or nothing if it is not under verification. In the row,
 // `at` is the time at which the adapter resumed, and `detail` is the condition that is still
 // awaited.
-std::optional<CommandRow> doubt_of(const record::StateReader& view, std::string_view adapter);
+std::optional<CommandRow> verification_of(const record::StateReader& view,
+                                          std::string_view adapter);
 
 // Returns the writes that must be committed before an adapter's workers start: its heartbeat rows,
 // and its verification rows after a restore or a take-over.
@@ -45,14 +46,14 @@ std::vector<record::Action> prepare_adapter(const record::StateReader& view,
 
 // Returns the writes that update the awaited condition or end the verification. It is called
 // periodically while the adapter runs.
-std::vector<record::Action> tend_doubt(const record::StateReader& view,
-                                       const AdapterDefinition& definition, WallTime now);
+std::vector<record::Action> update_verification(const record::StateReader& view,
+                                                const AdapterDefinition& definition, WallTime now);
 
 // Returns the command with which the operator `who` ends the verification. The operator thereby
 // confirms that no pending operation was already sent during the lost period. Errors: conflict, if
 // there was no restore or take-over.
-Result<record::Command> end_doubt(const record::StateReader& view, const std::string& adapter,
-                                  const std::string& who);
+Result<record::Command> end_verification(const record::StateReader& view,
+                                         const std::string& adapter, const std::string& who);
 
 // Returns whether the adapter has recorded the last return of the lost region. The result is the
 // same in both regions.

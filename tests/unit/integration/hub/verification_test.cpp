@@ -1,7 +1,7 @@
 // Tests the verification after a restore, when the external system (counterpart) has received
 // operations that the restored records lack. Operations that were sent in the lost period must not
 // be sent again, but later ones must be sent.
-#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 #include <gmock/gmock.h>
 
@@ -15,19 +15,19 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-struct DoubtTest : LaneTest {
+struct VerificationTest : LaneTest {
   // Puts the records into the state that `mainstay restore cluster` leaves.
   void restore() {
     record::Counters counters = cluster.state.counters();
     counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
     cluster.state.set_counters(counters);
-    write(begin_doubt(cluster.state, {"erp"}));
+    write(begin_verification(cluster.state, {"erp"}));
     epoch = cluster.begin("erp");
   }
   // Advances the verification, as the node that runs the adapter does once a minute.
   void tend() {
     cluster.advance(Millis{60'000});
-    write(tend_doubt(cluster.state, definition, cluster.wall()));
+    write(update_verification(cluster.state, definition, cluster.wall()));
   }
   void write(std::vector<record::Action> actions) {
     if (actions.empty()) return;
@@ -47,12 +47,12 @@ struct DoubtTest : LaneTest {
     cluster.put(hub::commands, key, json::to_text(to_value(row)));
   }
   std::string waits_for() const {
-    const auto doubt = doubt_of(cluster.state, "erp");
-    return doubt ? doubt->detail : "nothing";
+    const auto verification = verification_of(cluster.state, "erp");
+    return verification ? verification->detail : "nothing";
   }
 };
 
-TEST_F(DoubtTest, WhatWasSentInTheLostTimeIsNotSentAgain) {
+TEST_F(VerificationTest, WhatWasSentInTheLostTimeIsNotSentAgain) {
   order("open");
   export_all();
   order("not exported yet");
@@ -71,7 +71,7 @@ TEST_F(DoubtTest, WhatWasSentInTheLostTimeIsNotSentAgain) {
   EXPECT_EQ(effect("ship/new/1", "/receipt"), "receipt of ship/new/1");
 }
 
-TEST_F(DoubtTest, ASourceWithoutAPositionIsSwept) {
+TEST_F(VerificationTest, ASourceWithoutAPositionIsSwept) {
   definition.source.emplace();
   restore();
   write(prepare_adapter(cluster.state, definition, cluster.wall()));
@@ -83,7 +83,7 @@ TEST_F(DoubtTest, ASourceWithoutAPositionIsSwept) {
   EXPECT_TRUE(is_recovering(cluster.state, "erp")) << "it had received nothing before the backup";
 }
 
-TEST_F(DoubtTest, WhatWaitedBeforeTheRestoreIsAskedAboutHoweverLate) {
+TEST_F(VerificationTest, WhatWaitedBeforeTheRestoreIsAskedAboutHoweverLate) {
   counterpart.answer = [](const Effect&) {
     return EffectResult::failed(Verdict::transient, "connection refused");
   };
@@ -91,14 +91,14 @@ TEST_F(DoubtTest, WhatWaitedBeforeTheRestoreIsAskedAboutHoweverLate) {
   run(Millis{10'000});
   EXPECT_EQ(effect("ship/A/1", "/state"), "intent");
   restore();
-  cluster.run(end_doubt(cluster.state, "erp", "kim").value());
+  cluster.run(end_verification(cluster.state, "erp", "kim").value());
   counterpart.answer = nullptr;
   counterpart.effects = {"ship/A/1"};
   run(Millis{60'000});
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1"));
 }
 
-TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
+TEST_F(VerificationTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   restore();
   receive("A");
   export_all();
@@ -112,11 +112,11 @@ TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   tend();
   EXPECT_EQ(waits_for(),
             "an operator to end the verification, because the adapter has no [[reconcile]] table");
-  record::Command ended = end_doubt(cluster.state, "erp", "kim").value();
+  record::Command ended = end_verification(cluster.state, "erp", "kim").value();
   EXPECT_FALSE(cluster.run(ended).refused);
   EXPECT_EQ(waits_for(), "nothing");
   EXPECT_EQ(cluster.run(ended).refused, Errc::precondition_failed);
-  EXPECT_EQ(end_doubt(cluster.state, "other", "kim").error().code, Errc::conflict);
+  EXPECT_EQ(end_verification(cluster.state, "other", "kim").error().code, Errc::conflict);
   // Once the verification has ended, the hub no longer looks operations up before it sends them.
   receive("C");
   counterpart.effects = {"ship/C/1"};
@@ -124,7 +124,7 @@ TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   EXPECT_EQ(counterpart.times("ship/C/1"), 2U);
 }
 
-TEST_F(DoubtTest, ItEndsWhenAllSweepsAreDoneAndEverythingAgreesSince) {
+TEST_F(VerificationTest, ItEndsWhenAllSweepsAreDoneAndEverythingAgreesSince) {
   cluster.put(hub::positions, "erp/source", R"({"adapter":"erp","position":"1"})");
   definition.reconciles.emplace_back().name = "stock";
   const auto pass = [this] {
@@ -146,12 +146,12 @@ TEST_F(DoubtTest, ItEndsWhenAllSweepsAreDoneAndEverythingAgreesSince) {
   EXPECT_EQ(waits_for(), "nothing");
 }
 
-TEST_F(DoubtTest, NobodyWaitsForTheResyncOfAForgottenAdapter) {
+TEST_F(VerificationTest, NobodyWaitsForTheResyncOfAForgottenAdapter) {
   definition.exports.clear();
   cluster.begin("old");
   cluster.put(hub::positions, "old/source", R"({"adapter":"old","position":"1"})");
   restore();
-  write(begin_doubt(cluster.state, {"erp", "old"}));
+  write(begin_verification(cluster.state, {"erp", "old"}));
   tend();
   EXPECT_EQ(waits_for(), "the full resync of adapter 'old'");
   write({patch_action(hub::adapters, "old", json::parse(R"({"node":0})").value())});
@@ -159,7 +159,7 @@ TEST_F(DoubtTest, NobodyWaitsForTheResyncOfAForgottenAdapter) {
   EXPECT_EQ(waits_for(), "nothing");
 }
 
-TEST_F(DoubtTest, WhoSendsNothingIsNotInDoubtForLong) {
+TEST_F(VerificationTest, AnAdapterThatSendsNothingDoesNotVerifyForLong) {
   definition.exports.clear();
   restore();
   tend();
@@ -168,7 +168,7 @@ TEST_F(DoubtTest, WhoSendsNothingIsNotInDoubtForLong) {
 
 // The order went through two states in the lost period, but reading it again yields only one
 // message. A later change must not reuse a revision number that the external system already has.
-TEST_F(DoubtTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
+TEST_F(VerificationTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
   restore();
   receive("A", "closed");
   counterpart.effects = {"ship/A/1", "ship/A/2"};
@@ -188,7 +188,7 @@ TEST_F(DoubtTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
             "resolved");
 }
 
-TEST_F(DoubtTest, AClientsChangeIsNewsEvenBeforeTheSweepHasEnded) {
+TEST_F(VerificationTest, AClientsChangeIsNewsEvenBeforeTheSweepHasEnded) {
   restore();
   order("A");
   counterpart.effects = {"ship/A/1"};
@@ -197,7 +197,7 @@ TEST_F(DoubtTest, AClientsChangeIsNewsEvenBeforeTheSweepHasEnded) {
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2"));
 }
 
-TEST_F(DoubtTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber) {
+TEST_F(VerificationTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber) {
   std::map<std::string, std::string> there{{"ship/A/1", "confirmed"}, {"ship/A/2", "held"}};
   counterpart.answer = [&there](const Effect& effect) {
     const std::string state = json::text_of(effect.document, "state");
@@ -205,7 +205,7 @@ TEST_F(DoubtTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber) {
     return at->second == state ? EffectResult::done() : known_otherwise(EffectResult::done());
   };
   restore();
-  cluster.run(end_doubt(cluster.state, "erp", "kim").value());
+  cluster.run(end_verification(cluster.state, "erp", "kim").value());
   order("A", "closed");
   for (int i = 0; i < 3; ++i) run();
   EXPECT_EQ(there.size(), 3U);
@@ -214,7 +214,7 @@ TEST_F(DoubtTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber) {
   EXPECT_EQ(there.size(), 3U);
 }
 
-TEST_F(DoubtTest, WhereNobodyCanAskPeopleDecide) {
+TEST_F(VerificationTest, WhereNobodyCanAskPeopleDecide) {
   struct Mute final : Adapter {
     explicit Mute(Errc why) : why{why} {}
     AdapterTraits traits() const override { return {.has_effects = true}; }
@@ -239,7 +239,7 @@ TEST_F(DoubtTest, WhereNobodyCanAskPeopleDecide) {
   Mute mute{Errc::unsupported};
   EXPECT_THAT(work(mute), HasSubstr("no"));
   EXPECT_EQ(mute.calls, 0);
-  cluster.run(end_doubt(cluster.state, "erp", "kim").value());
+  cluster.run(end_verification(cluster.state, "erp", "kim").value());
   EXPECT_EQ(work(mute), "");
   EXPECT_EQ(mute.calls, 1);
   restore();
@@ -250,13 +250,13 @@ TEST_F(DoubtTest, WhereNobodyCanAskPeopleDecide) {
   EXPECT_EQ(effect("ship/B/1", "/state"), "parked") << "and others go on";
 }
 
-TEST_F(DoubtTest, OtherContentUnderAnOldRecordsKeyIsAConflictAfterTheVerification) {
+TEST_F(VerificationTest, OtherContentUnderAnOldRecordsKeyIsAConflictAfterTheVerification) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":"/id","document":{}}]})");
   counterpart.answer = [](const Effect&) { return known_otherwise(EffectResult::done()); };
   order("A");
   restore();
-  cluster.run(end_doubt(cluster.state, "erp", "kim").value());
+  cluster.run(end_verification(cluster.state, "erp", "kim").value());
   run();
   EXPECT_EQ(cluster.text(hub::letters, letter_key("erp", "out", "A"), "/class"), "conflict");
 }
