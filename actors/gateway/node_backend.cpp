@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "runtime/cluster/mail.hpp"
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/needs_space.hpp"

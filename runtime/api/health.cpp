@@ -5,7 +5,7 @@
 #include "runtime/api/regions.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/doctor/alert_status.hpp"
 #include "runtime/http/problem.hpp"
 
@@ -80,16 +80,16 @@ bool has_unusable_certificate(const cluster::NodeReports& reports, NodeId node) 
 }
 
 // Serves /sparez, which reports whether this node is safe to stop.
-void serve_sparing(const CallPtr& call) {
+void serve_safe_stop(const CallPtr& call) {
   using json::Value;
   const ClusterView view = call->backend().cluster();
-  cluster::Sparing answer = cluster::unless_certificate_expired(cluster::can_spare(view, view.self),
-                                                                view, call->context->clock.wall());
-  const bool cannot_return = answer.reason == cluster::SpareReason::quorum_remains &&
+  cluster::StopSafety answer = cluster::unless_certificate_expired(
+      cluster::can_stop_safely(view, view.self), view, call->context->clock.wall());
+  const bool cannot_return = answer.reason == cluster::StopSafetyReason::quorum_remains &&
                              has_unusable_certificate(*call->backend().node_reports(), view.self);
   if (cannot_return)
     answer = {
-        cluster::SpareReason::quorum_at_risk,
+        cluster::StopSafetyReason::quorum_at_risk,
         fmt::format("node {} could not rejoin after a stop, because its certificate files are "
                     "unusable. Run `mainstay doctor`",
                     view.self.value)};
@@ -121,7 +121,7 @@ void add_health_routes(Routes& routes) {
   routes.add(Method::get, "/livez", plain<serve_liveness>);
   routes.add(Method::get, "/readyz", plain<serve_readiness>);
   routes.add(Method::get, "/primaryz", plain<serve_primacy>);
-  routes.add(Method::get, "/sparez", plain<serve_sparing>);
+  routes.add(Method::get, "/sparez", plain<serve_safe_stop>);
   routes.add(Method::get, "/startupz", plain<serve_startup>);
   if (routes.context().options.metrics) routes.add(Method::get, "/metrics", plain<serve_metrics>);
   routes.add(Method::get, "/v1/openapi.json", plain<serve_openapi>);

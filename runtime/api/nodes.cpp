@@ -135,9 +135,9 @@ Value node_json(const doctor::Survey& survey, const doctor::SurveyedNode& node,
                 const ClusterView& own, const Params& runs, bool with_branches) {
   const MemberView& member = node.member;
   const auto lag = survey.lag_of(node);
-  const cluster::Sparing sparing = survey.can_stop(node);
+  const cluster::StopSafety safety = survey.can_stop(node);
   const Params can_stop{
-      {"ok", sparing.ok()}, {"reason", to_string(sparing.reason)}, {"detail", sparing.detail}};
+      {"ok", safety.ok()}, {"reason", to_string(safety.reason)}, {"detail", safety.detail}};
   return to_json(
       Params{{"id", member.id},
              {"self", member.id == survey.observer},

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 
 namespace mainstay::cluster {
 

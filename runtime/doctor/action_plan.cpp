@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/assert.hpp"
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/doctor/wording.hpp"
 #include "runtime/doctor/zones.hpp"
 #include "runtime/replica/membership_change.hpp"
@@ -110,10 +110,11 @@ class Planner {
            "no other node is known to be ready, so load balancers may have no node to send "
            "requests to");
     const ClusterView* judge = view_of(view_.leader) != nullptr ? view_of(view_.leader) : own;
-    const cluster::Sparing sparing = cluster::can_spare(judge != nullptr ? *judge : view_, node_);
-    if (!sparing.ok())
-      warn("unsafe-to-stop", {{"node", node_}, {"reason", to_string(sparing.reason)}},
-           sparing.detail);
+    const cluster::StopSafety safety =
+        cluster::can_stop_safely(judge != nullptr ? *judge : view_, node_);
+    if (!safety.ok())
+      warn("unsafe-to-stop", {{"node", node_}, {"reason", to_string(safety.reason)}},
+           safety.detail);
     return {};
   }
 

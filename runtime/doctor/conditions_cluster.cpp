@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/doctor/findings.hpp"
 #include "runtime/doctor/wording.hpp"
 

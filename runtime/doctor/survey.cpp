@@ -92,12 +92,12 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
   return view->commit - std::min(view->commit, member->applied);
 }
 
-cluster::Sparing Survey::can_stop(const SurveyedNode& node) const {
+cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();
   // A follower's view cannot decide for another node, but it explains why no leader has reported.
   if (view == nullptr && own().leader != observer) view = &own();
-  return cluster::can_spare(view == nullptr ? ClusterView{} : *view, node.member.id);
+  return cluster::can_stop_safely(view == nullptr ? ClusterView{} : *view, node.member.id);
 }
 
 std::string Survey::why_unknown(const SurveyedNode& node) const {

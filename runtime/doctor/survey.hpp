@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "runtime/cluster/node_report.hpp"
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/doctor/evidence.hpp"
 
 namespace mainstay::doctor {
@@ -46,7 +46,7 @@ struct Survey {
   const ClusterView* leader() const;
   // Returns how many committed entries the node has not applied, or nullopt if that is unknown.
   std::optional<std::uint64_t> lag_of(const SurveyedNode& node) const;
-  cluster::Sparing can_stop(const SurveyedNode& node) const;
+  cluster::StopSafety can_stop(const SurveyedNode& node) const;
   // Returns a sentence that explains why the state of the node is unknown.
   // REQUIRES: node.unknown is set.
   std::string why_unknown(const SurveyedNode& node) const;

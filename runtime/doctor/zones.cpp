@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 
 namespace mainstay::doctor {
 

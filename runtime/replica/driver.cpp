@@ -514,9 +514,9 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
     return std::find(nodes.begin(), nodes.end(), options_.core.id) != nodes.end();
   };
   const bool differs = names_this(verdict->differing);
-  const bool is_spare = suspect() && !no_majority_ && !names_this(verdict->agreeing);
-  if (quarantined_ || (!differs && !is_spare)) return;
-  if (!is_spare && !damaged_ && is_of_releases(*verdict)) {
+  const bool is_dispensable = suspect() && !no_majority_ && !names_this(verdict->agreeing);
+  if (quarantined_ || (!differs && !is_dispensable)) return;
+  if (!is_dispensable && !damaged_ && is_of_releases(*verdict)) {
     log_error(
         "replica",
         "this node's records have diverged from those of the nodes that run a different release");

@@ -27,7 +27,7 @@ mainstay_library(tool
               backup/kit_page.cpp cli/command_text.cpp cli/command_tree.cpp cli/completion.cpp cli/examples.cpp cli/help.cpp
               cli/help_commands.cpp cli/spelling.cpp cli/usage_error.cpp cluster/alerts.cpp cluster/cluster.cpp cluster/cluster_time.cpp
               cluster/events.cpp cluster/look.cpp cluster/member_plan.cpp cluster/metrics.cpp cluster/restart.cpp cluster/retention.cpp
-              cluster/service.cpp cluster/sla.cpp cluster/sparing.cpp cluster/status.cpp cluster/status_tree.cpp cluster/tokens.cpp
+              cluster/service.cpp cluster/sla.cpp cluster/safe_stop.cpp cluster/status.cpp cluster/status_tree.cpp cluster/tokens.cpp
               cluster/upgrade.cpp configuration.cpp context.cpp debug/debug_command.cpp deploy/certs.cpp deploy/deploy.cpp
               deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp doctor/collect_host.cpp doctor/collect_nodes.cpp
               doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp doctor/processes.cpp

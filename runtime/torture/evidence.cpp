@@ -36,9 +36,9 @@ void Evidence::note(std::string_view name, std::string note) {
   find(name).note = std::move(note);
 }
 
-void Evidence::spare(std::string_view name) {
+void Evidence::waive(std::string_view name) {
   const std::lock_guard guard{mutex_};
-  find(name).spared = true;
+  find(name).waived = true;
 }
 
 std::vector<Check> Evidence::checks() const {

@@ -22,10 +22,10 @@ struct Check {
   std::uint64_t wrong = 0;
   std::string note;  // One line of additional information.
   std::vector<std::string> findings;
-  bool spared = false;  // True if the check had nothing to examine in this run.
+  bool waived = false;  // True if the check had nothing to examine in this run.
 
   // A check that should have examined something but did not proves nothing, so it does not pass.
-  bool passed() const { return wrong == 0 && (looked > 0 || spared); }
+  bool passed() const { return wrong == 0 && (looked > 0 || waived); }
   std::string_view verdict() const { return wrong > 0 ? "FAIL" : (looked > 0 ? "PASS" : "NONE"); }
 };
 
@@ -41,7 +41,7 @@ class Evidence {
   void note(std::string_view name, std::string note);
   // Lets a check pass although it examined nothing, because its situation did not occur in this
   // run.
-  void spare(std::string_view name);
+  void waive(std::string_view name);
 
   std::vector<Check> checks() const;
 

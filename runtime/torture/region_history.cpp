@@ -138,7 +138,7 @@ void RegionHistory::judge_returns(const RegionContents& contents) const {
 
 void RegionHistory::judge_conflicts(const RegionContents& contents) const {
   evidence_.looked(check::concurrent, contents.losers.size());
-  if (contents.losers.empty()) evidence_.spare(check::concurrent);
+  if (contents.losers.empty()) evidence_.waive(check::concurrent);
   std::set<std::string> once;
   for (const std::string& id : contents.losers) {
     const auto wrong = [&](std::string_view why) {

@@ -122,18 +122,18 @@ void expect_time_checks(Evidence& evidence) {
   evidence.expect(check::deduplicated, "retries");
 }
 
-void spare_time_checks(const std::vector<Struck>& struck, Evidence& evidence) {
+void waive_time_checks(const std::vector<Struck>& struck, Evidence& evidence) {
   if (std::any_of(struck.begin(), struck.end(), [](const Struck& one) {
         return one.happened() && is_time_fault(one.fault.kind);
       }))
     return;
-  evidence.spare(check::true_time);
-  evidence.spare(check::deduplicated);
+  evidence.waive(check::true_time);
+  evidence.waive(check::deduplicated);
 }
 
 // Excuses the checks whose faults were skipped or never planned, because they had nothing to
 // examine.
-void spare_checks(const std::vector<Struck>& struck, Layout layout, Evidence& evidence) {
+void waive_checks(const std::vector<Struck>& struck, Layout layout, Evidence& evidence) {
   const auto never = [&struck](FaultKind kind) {
     return std::none_of(struck.begin(), struck.end(), [kind](const Struck& one) {
       return one.happened() && one.fault.kind == kind;
@@ -141,13 +141,13 @@ void spare_checks(const std::vector<Struck>& struck, Layout layout, Evidence& ev
   };
   const bool no_fault =
       std::none_of(struck.begin(), struck.end(), [](const Struck& one) { return one.happened(); });
-  if (no_fault) evidence.spare(check::recovers);
-  if (layout == Layout::one_site && never(FaultKind::crash_images)) evidence.spare(check::images);
-  if (layout == Layout::one_site && never(FaultKind::overload)) evidence.spare(check::overload);
-  if (layout == Layout::zones && never(FaultKind::zone_link)) evidence.spare(check::zones_serve);
+  if (no_fault) evidence.waive(check::recovers);
+  if (layout == Layout::one_site && never(FaultKind::crash_images)) evidence.waive(check::images);
+  if (layout == Layout::one_site && never(FaultKind::overload)) evidence.waive(check::overload);
+  if (layout == Layout::zones && never(FaultKind::zone_link)) evidence.waive(check::zones_serve);
   if (layout != Layout::regions) return;
-  if (no_fault) evidence.spare(check::converges);
-  if (never(FaultKind::hand_over) && never(FaultKind::take_over)) evidence.spare(check::moves);
+  if (no_fault) evidence.waive(check::converges);
+  if (never(FaultKind::hand_over) && never(FaultKind::take_over)) evidence.waive(check::moves);
 }
 
 // Returns true if [from, to] overlaps a fault that left no quorum, including the recovery from it.
@@ -195,7 +195,7 @@ void judge_steps(const Outcome& outcome, Evidence& evidence) {
                      fmt::format("{} requests failed during this step: {}",
                                  outcome.effects[i].errors, to_string(outcome.struck[i].fault)));
   }
-  if (!any) evidence.spare(check::errors);
+  if (!any) evidence.waive(check::errors);
 }
 
 void judge_service(const Outcome& outcome, const TortureOptions& options, Evidence& evidence) {
@@ -268,8 +268,8 @@ class Torture {
     if (two_programs())
       judge_steps(outcome_, evidence_);
     else if (one_site())
-      spare_time_checks(outcome_.struck, evidence_);
-    spare_checks(outcome_.struck, options_.layout, evidence_);
+      waive_time_checks(outcome_.struck, evidence_);
+    waive_checks(outcome_.struck, options_.layout, evidence_);
     if (!interrupted_) check_end(nemesis, *load);
     outcome_.interrupted = interrupted_;
     if (lab_->network() != nullptr) outcome_.packets = lab_->network()->counts();

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::upgrade {
@@ -77,7 +77,7 @@ bool has_recovered(const Facts& facts) {
 
 // Returns true if the node is safe to stop. That holds if a quorum keeps serving without it, or if
 // it is not serving anyway.
-bool can_spare(const Plan& plan, const Facts& facts, std::uint64_t node) {
+bool can_stop_safely(const Plan& plan, const Facts& facts, std::uint64_t node) {
   if (plan.accept_gap || !serves(facts, node)) return true;
   if (has(facts.needed, node)) return false;
   const auto others =
@@ -132,7 +132,7 @@ std::optional<Plan> end_snapshot_wait(const Plan& plan) {
 
 std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (const Host* host = find_unprepared(plan, facts)) return await_node(plan, *host, now);
-  if (plan.paused || !can_spare(plan, facts, plan.order[plan.moved]))
+  if (plan.paused || !can_stop_safely(plan, facts, plan.order[plan.moved]))
     return end_snapshot_wait(plan);
   Plan further = with(plan, State::moving, now, "");
   further.moved += 1;
@@ -271,7 +271,7 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
   }
   // This wait is limited, because the release that is being rolled back may be the reason why other
   // nodes do not serve.
-  if (!can_spare(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
+  if (!can_stop_safely(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
     return std::nullopt;
   Plan further = with(plan, State::returning, now, plan.why, plan.cause);
   further.moved -= 1;
@@ -306,7 +306,8 @@ Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts) {
   for (const cluster::MemberView& member : view.members) {
     if (member.voter) facts.voters.push_back(member.id.value);
     if (!member.connected) facts.silent.push_back(member.id.value);
-    if (cluster::can_spare(view, member.id).reason == cluster::SpareReason::quorum_at_risk)
+    if (cluster::can_stop_safely(view, member.id).reason ==
+        cluster::StopSafetyReason::quorum_at_risk)
       facts.needed.push_back(member.id.value);
   }
   facts.version = view.cluster_version;

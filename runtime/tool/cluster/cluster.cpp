@@ -4,7 +4,7 @@
 
 #include "runtime/tool/cluster/member_plan.hpp"
 #include "runtime/tool/cluster/restart.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/planned_action.hpp"
 

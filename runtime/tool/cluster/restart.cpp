@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "runtime/sys/file.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/doctor/collect_nodes.hpp"
 
 namespace mainstay::tool {
@@ -165,7 +165,7 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
   // Here, --accept-gap applies only to small clusters. It must not let the restart continue without
   // a leader.
   const bool small = seen.newest()->members.size() < 3;
-  TRY(wait_until_spare(run, step.node, wait, options.accept_gap && small));
+  TRY(wait_until_safe_to_stop(run, step.node, wait, options.accept_gap && small));
   tell_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
   TRY(restart_and_verify(run, step, boot_of(*before), wait));
   TRY(wait_until_taking_part(run, step.node, wait));

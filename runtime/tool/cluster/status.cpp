@@ -8,7 +8,7 @@
 #include "runtime/cluster/zones.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/cluster/look.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/cluster/status_tree.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
@@ -196,7 +196,7 @@ json::Value document(const Look& seen) {
                                               {"ready", json::Value::boolean(node.ready)}});
     if (node.id) object.set("id", number(node.id.value));
     if (node.id && !node.of_another_cluster)
-      object.set("can_stop", json::Value::boolean(can_spare(seen, node.id).ok()));
+      object.set("can_stop", json::Value::boolean(can_stop_safely(seen, node.id).ok()));
     if (node.view) object.set("view", node.answered);
     if (!node.problem.empty()) object.set("problem", text(node.problem));
     nodes.push_back(std::move(object));

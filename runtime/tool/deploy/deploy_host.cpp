@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 constexpr Millis plan_max{120'000}, apply_max{3'600'000}, data_transfer_max{86'400'000};
 constexpr Millis signal_check_interval{200};
 constexpr std::size_t output_bytes_max = 64 << 20;
-constexpr int exit_unreachable = 255, exit_refused = 3, exit_other_ca = 4, exit_not_spared = 5;
+constexpr int exit_unreachable = 255, exit_refused = 3, exit_other_ca = 4, exit_unsafe_to_stop = 5;
 constexpr int exit_no_room = 6;
 constexpr std::size_t detail_lines_max = 30;
 
@@ -81,7 +81,7 @@ Result<std::vector<std::string>> run_over_ssh(const DeployHost& host, const std:
     return fail(Errc::unavailable, host.login + " cannot store temporary files: " +
                                        (told.empty() ? why : told.front()));
   if (code == exit_other_ca) return fail(Errc::wrong_cluster, host.login + ": " + why);
-  if (code == exit_not_spared) return fail(Errc::not_ready, host.login + ": " + why);
+  if (code == exit_unsafe_to_stop) return fail(Errc::not_ready, host.login + ": " + why);
   return fail(code == exit_refused ? Errc::conflict : Errc::internal, host.login + ": " + why);
 }
 

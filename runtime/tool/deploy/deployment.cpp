@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_definitions.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
@@ -290,7 +290,7 @@ Result<void> Deployment::carry_out() {
   }
   for (HostSteps* each : order) {
     tell_notice(*run_, "setting up " + each->host.login);
-    if (restarts_ready_node(each->steps)) TRY(wait_until_spared_by_old_leader(each->host.node));
+    if (restarts_ready_node(each->steps)) TRY(wait_until_old_leader_allows_stop(each->host.node));
     auto done = run_on(*each, DeployMode::apply, start_);
     if (!done && each != order.front())
       done.error().message +=
@@ -396,12 +396,12 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
 // Waits until the node is safe to stop, if the leader runs release 0.5. Normally host.sh queries
 // its own node for that. Such a leader cannot provide the information, so the script sees only
 // /readyz, which ignores lag in that release. The tool has the token and can therefore see the lag.
-Result<void> Deployment::wait_until_spared_by_old_leader(NodeId node) const {
+Result<void> Deployment::wait_until_old_leader_allows_stop(NodeId node) const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
   const auto seen = look_at_cluster(site.run());
   const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
   if (view == nullptr || !view->leader || view->voters != 0) return {};
-  return wait_until_spare(site.run(), node, std::chrono::seconds{ready_seconds}, false);
+  return wait_until_safe_to_stop(site.run(), node, std::chrono::seconds{ready_seconds}, false);
 }
 
 Result<std::vector<std::string>> Deployment::run_on(const HostSteps& each, DeployMode mode,

@@ -78,7 +78,7 @@ class Deployment {
   Result<void> note_written(const Result<std::vector<std::string>>& files);
   Result<void> make_parcel(const HostSteps& each, bool named_only,
                            const std::filesystem::path& parcel);
-  Result<void> wait_until_spared_by_old_leader(NodeId node) const;
+  Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
   std::string cluster_of_majority(const std::vector<HostSteps>& trusted) const;
 

@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "runtime/tls/certificates.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/deploy/deployed_site.hpp"
 
 namespace mainstay::tool {

@@ -12,7 +12,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/held_signals.hpp"
 

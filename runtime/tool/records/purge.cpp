@@ -10,7 +10,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/tls/digest.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/purge_archive.hpp"

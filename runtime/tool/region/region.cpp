@@ -7,7 +7,7 @@
 
 #include "runtime/config/values.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/region/region_compare.hpp"

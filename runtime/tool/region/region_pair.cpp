@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/held_signals.hpp"
 
 namespace mainstay::tool {

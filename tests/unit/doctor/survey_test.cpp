@@ -47,7 +47,7 @@ TEST_F(SurveyTest, UnderAnOldLeaderNoOtherNodeIsSaidToBeSafeToStop) {
   run_old_release(3);
   change_report(reports, 2,
                 [](cluster::NodeReport& own) { own.view.members[0].release = "0.5.1"; });
-  EXPECT_EQ(survey().can_stop(survey().nodes[2]).reason, cluster::SpareReason::old_leader);
+  EXPECT_EQ(survey().can_stop(survey().nodes[2]).reason, cluster::StopSafetyReason::old_leader);
 }
 
 TEST_F(SurveyTest, ALeaderOfAnEarlierTermDoesNotCount) {

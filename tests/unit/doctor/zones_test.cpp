@@ -17,7 +17,7 @@ class ZoneIsolationTest : public SurveyFixture {
   }
 };
 
-TEST_F(ZoneIsolationTest, AHealthyClusterCanSpareEachZone) {
+TEST_F(ZoneIsolationTest, AHealthyClusterCanLoseEachZone) {
   for (const char* zone : {"east", "west", "third"}) EXPECT_EQ(refusal_for(zone), "");
   EXPECT_THAT(refusal_for("East"), HasSubstr("The zones are: east, third, west"));
 }

@@ -17,7 +17,7 @@ mainstay_test(backup_command_test
               SOURCES backup/backup_test.cpp drill/drill_test.cpp restore/restore_open_test.cpp restore/restore_plan_test.cpp
                       restore/restore_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_store mainstay_wire)
-mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_test.cpp cluster/sparing_test.cpp cluster/upgrade_test.cpp
+mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_test.cpp cluster/safe_stop_test.cpp cluster/upgrade_test.cpp
              DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(region_command_test SOURCES region/region_test.cpp DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(data_commands_test SOURCES records/data_commands_test.cpp records/import_review_test.cpp

@@ -32,7 +32,7 @@ TEST(EvidenceTest, ACheckThatLookedAtNothingPassesOnlyWhenThereWasNothing) {
   evidence.expect("one", "images");
   EXPECT_EQ(evidence.checks()[0].verdict(), "NONE");
   EXPECT_FALSE(evidence.checks()[0].passed());
-  evidence.spare("one");
+  evidence.waive("one");
   EXPECT_EQ(evidence.checks()[0].verdict(), "NONE");
   EXPECT_TRUE(evidence.checks()[0].passed());
   evidence.wrong("one", "it was 5");

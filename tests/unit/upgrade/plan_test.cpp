@@ -434,7 +434,7 @@ TEST_F(PlanTest, TellsWhatWaitsForPeople) {
   EXPECT_EQ(asked(State::ended, "taken back by ops", false, 0), "") << "as 0.5.1 words it";
 }
 
-TEST_F(PlanTest, RestartsNoNodeThatTheLeaderCannotSpare) {
+TEST_F(PlanTest, RestartsNoNodeThatCannotStopSafely) {
   cluster::ClusterView view;
   view.self = view.leader = NodeId{1};
   view.takes_part = true;

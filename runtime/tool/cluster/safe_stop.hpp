@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/commands.hpp"
 
@@ -19,7 +19,7 @@ const NodeStatus* responding_node(const Look& seen, NodeId node);
 bool takes_part(const Look& seen, NodeId node);
 
 // Decides whether the node is safe to stop, and gives the reason.
-cluster::Sparing can_spare(const Look& seen, NodeId node);
+cluster::StopSafety can_stop_safely(const Look& seen, NodeId node);
 
 // Collects the status of all nodes once. Fails with `unauthorized`, or with an error of
 // find_context().
@@ -35,14 +35,14 @@ Result<bool> poll_until(const Run& run, Millis longest,
 // case if the cluster has fewer than three members, or has had no leader for 30 seconds.
 struct StopDecision {
   bool allowed = false;
-  cluster::Sparing answer;
+  cluster::StopSafety answer;
 };
 Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
-                                 const std::function<Result<cluster::Sparing>()>& ask);
+                                 const std::function<Result<cluster::StopSafety>()>& ask);
 
 // Waits until the node is safe to stop. Fails with `not_ready` and the reason, or with
 // `unauthorized`.
-Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept_gap);
+Result<void> wait_until_safe_to_stop(Run& run, NodeId node, Millis longest, bool accept_gap);
 Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest);
 
 void add_can_stop_command(CLI::App& app, Run& run);

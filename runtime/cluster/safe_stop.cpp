@@ -1,4 +1,4 @@
-#include "runtime/cluster/sparing.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,15 +14,15 @@ const MemberView* member_in(const ClusterView& view, NodeId node) {
   return at == view.members.end() ? nullptr : &*at;
 }
 
-Sparing unknown_quorum(const ClusterView& view, NodeId node) {
+StopSafety unknown_quorum(const ClusterView& view, NodeId node) {
   const MemberView* leader = member_in(view, view.leader);
   if (leader != nullptr && leader->release.starts_with("0.5."))
-    return {SpareReason::old_leader,
+    return {StopSafetyReason::old_leader,
             fmt::format("cannot tell whether node {0} can be stopped, because the leader runs "
                         "release {1}. With that release, the check needs an API token. Run "
                         "`mainstay can-stop {0}` with a token (--token-file)",
                         node.value, leader->release)};
-  return {SpareReason::no_leader,
+  return {StopSafetyReason::no_leader,
           fmt::format("cannot tell whether node {} can be stopped, because no leader has reported "
                       "the state of the voters. Run `mainstay doctor`",
                       node.value)};
@@ -30,22 +30,23 @@ Sparing unknown_quorum(const ClusterView& view, NodeId node) {
 
 }  // namespace
 
-std::string_view to_string(SpareReason reason) {
+std::string_view to_string(StopSafetyReason reason) {
   constexpr std::array<std::string_view, 6> names{"quorum_remains", "not_a_voter", "quorum_at_risk",
                                                   "too_few_voters", "no_leader",   "old_leader"};
   return names.at(static_cast<std::size_t>(reason));
 }
 
-Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_taking_part,
-                        bool space_needed, std::size_t members) {
+StopSafety can_stop_voter_safely(NodeId node, std::uint64_t voters,
+                                 std::uint64_t others_taking_part, bool space_needed,
+                                 std::size_t members) {
   const std::uint64_t quorum = quorum_of(voters);
   if (voters <= quorum && members > quorum_of(members))
-    return {SpareReason::quorum_at_risk,
+    return {StopSafetyReason::quorum_at_risk,
             fmt::format("stopping node {} would interrupt the cluster, because a new or replaced "
                         "node has not become a voter yet",
                         node.value)};
   if (voters <= quorum)
-    return {SpareReason::too_few_voters,
+    return {StopSafetyReason::too_few_voters,
             fmt::format("stopping node {} would interrupt the cluster, because the cluster has "
                         "fewer than three voters",
                         node.value)};
@@ -53,24 +54,24 @@ Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_
       fmt::format("a quorum needs {} voters, and {} of the other {} voters {} ready", quorum,
                   others_taking_part, voters - 1, others_taking_part == 1 ? "is" : "are");
   if (others_taking_part >= quorum && space_needed)
-    return {SpareReason::quorum_at_risk,
+    return {StopSafetyReason::quorum_at_risk,
             fmt::format("stopping node {} would interrupt writes, because fewer than {} of the "
                         "other voters have enough free disk space. Free some space on the nodes "
                         "that `mainstay status` marks as LOW",
                         node.value, quorum)};
   if (others_taking_part >= quorum)
-    return {SpareReason::quorum_remains,
+    return {StopSafetyReason::quorum_remains,
             fmt::format("node {} can be stopped: {}", node.value, count)};
-  return {SpareReason::quorum_at_risk,
+  return {StopSafetyReason::quorum_at_risk,
           fmt::format("stopping node {} would interrupt the cluster: {}", node.value, count)};
 }
 
-Sparing can_spare_non_voter(NodeId node) {
-  return {SpareReason::not_a_voter,
+StopSafety can_stop_non_voter_safely(NodeId node) {
+  return {StopSafetyReason::not_a_voter,
           fmt::format("node {} can be stopped, because it is not a voter", node.value)};
 }
 
-Sparing can_spare(const ClusterView& view, NodeId node) {
+StopSafety can_stop_safely(const ClusterView& view, NodeId node) {
   const bool leads = view.leader == view.self;
   if (view.voters == 0 || (!leads && node != view.self)) return unknown_quorum(view, node);
   const MemberView* member = member_in(view, node);
@@ -81,19 +82,19 @@ Sparing can_spare(const ClusterView& view, NodeId node) {
   // A lagging follower may have been promoted without having applied that change, so its own member
   // list is not reliable. It counts as a non-voter only if all voters take part without it.
   const bool voter = leads ? member != nullptr && member->voter : others < view.voters;
-  if (!voter) return can_spare_non_voter(node);
-  return can_spare_voter(node, view.voters, others,
-                         node == view.self ? view.space_needed : member->space_needed,
-                         view.members.size());
+  if (!voter) return can_stop_non_voter_safely(node);
+  return can_stop_voter_safely(node, view.voters, others,
+                               node == view.self ? view.space_needed : member->space_needed,
+                               view.members.size());
 }
 
-Sparing unless_certificate_expired(Sparing answer, const ClusterView& view, WallTime now) {
-  if (answer.reason != SpareReason::quorum_remains || !view.takes_part ||
+StopSafety unless_certificate_expired(StopSafety answer, const ClusterView& view, WallTime now) {
+  if (answer.reason != StopSafetyReason::quorum_remains || !view.takes_part ||
       view.peer_certificate_expires == 0 ||
       view.peer_certificate_expires > std::chrono::system_clock::to_time_t(now))
     return answer;
   return {
-      SpareReason::quorum_at_risk,
+      StopSafetyReason::quorum_at_risk,
       fmt::format("the certificate of node {0} has expired, so a stopped node could not rejoin. "
                   "First run `mainstay certs rotate {0}`, and copy the new files to that node",
                   view.self.value)};

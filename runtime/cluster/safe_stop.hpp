@@ -11,7 +11,7 @@
 
 namespace mainstay::cluster {
 
-enum class SpareReason : std::uint8_t {
+enum class StopSafetyReason : std::uint8_t {
   quorum_remains,
   not_a_voter,
   quorum_at_risk,
@@ -19,14 +19,14 @@ enum class SpareReason : std::uint8_t {
   no_leader,
   old_leader,  // A leader older than release 0.6.0 does not report which voters take part.
 };
-std::string_view to_string(SpareReason reason);
+std::string_view to_string(StopSafetyReason reason);
 
-struct Sparing {
-  SpareReason reason = SpareReason::no_leader;
+struct StopSafety {
+  StopSafetyReason reason = StopSafetyReason::no_leader;
   std::string detail;  // A sentence for the operator that names the node.
 
   bool ok() const {
-    return reason == SpareReason::quorum_remains || reason == SpareReason::not_a_voter;
+    return reason == StopSafetyReason::quorum_remains || reason == StopSafetyReason::not_a_voter;
   }
 };
 
@@ -37,17 +37,18 @@ constexpr std::uint64_t quorum_of(std::uint64_t voters) {
 // Decides whether a voter is safe to stop. `others_taking_part` counts the other voters that
 // respond, have caught up and are not draining. `space_needed` is as in MemberView. `members`
 // includes the learners, which are about to become voters.
-Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_taking_part,
-                        bool space_needed, std::size_t members);
-Sparing can_spare_non_voter(NodeId node);
+StopSafety can_stop_voter_safely(NodeId node, std::uint64_t voters,
+                                 std::uint64_t others_taking_part, bool space_needed,
+                                 std::size_t members);
+StopSafety can_stop_non_voter_safely(NodeId node);
 
 // Decides whether `node` is safe to stop. The leader's view can decide this for any node. Another
 // node's view can decide it only for that node itself.
-Sparing can_spare(const ClusterView& view, NodeId node);
+StopSafety can_stop_safely(const ClusterView& view, NodeId node);
 
 // Changes a positive `answer` to a negative one if the peer certificate of the node that produced
 // `view` has expired. Open links keep working after the expiry, but a restarted node could not
 // connect again.
-Sparing unless_certificate_expired(Sparing answer, const ClusterView& view, WallTime now);
+StopSafety unless_certificate_expired(StopSafety answer, const ClusterView& view, WallTime now);
 
 }  // namespace mainstay::cluster

@@ -1,4 +1,4 @@
-#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/safe_stop.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr Millis spare_poll_interval{250};
+constexpr Millis safe_stop_poll_interval{250};
 // This is much longer than any election takes.
 constexpr Millis leaderless_max{30'000};
 // The tolerated lag in log entries. The nodes are queried at slightly different times, so their
@@ -49,8 +49,8 @@ bool is_space_needed(const Look& seen, const cluster::ClusterView& leader, NodeI
   return takes_part(seen, node) && others_with_space < cluster::quorum_of(voters);
 }
 
-Failure stop_refused(const cluster::Sparing& answer) {
-  const bool waiting_is_useless = answer.reason == cluster::SpareReason::too_few_voters;
+Failure stop_refused(const cluster::StopSafety& answer) {
+  const bool waiting_is_useless = answer.reason == cluster::StopSafetyReason::too_few_voters;
   return fail(
       Errc::not_ready,
       answer.detail + (waiting_is_useless ? ". To accept the interruption, add --accept-gap" : ""));
@@ -62,8 +62,8 @@ struct CanStopOptions {
   bool accept_gap = false;
 };
 
-cluster::Sparing can_spare_and_rejoin(const Run& run, const Look& seen, NodeId node) {
-  cluster::Sparing answer = can_spare(seen, node);
+cluster::StopSafety can_stop_and_rejoin(const Run& run, const Look& seen, NodeId node) {
+  cluster::StopSafety answer = can_stop_safely(seen, node);
   for (const NodeStatus& one : seen.nodes)
     if (one.view)
       answer = cluster::unless_certificate_expired(answer, *one.view, run.world.clock.wall());
@@ -72,8 +72,8 @@ cluster::Sparing can_spare_and_rejoin(const Run& run, const Look& seen, NodeId n
 
 // Also checks that the node could start again with its certificate files. Only the node itself can
 // check those files.
-Result<cluster::Sparing> can_spare_and_restart(Run& run, const Look& seen, NodeId node) {
-  const cluster::Sparing answer = can_spare_and_rejoin(run, seen, node);
+Result<cluster::StopSafety> can_stop_and_restart(Run& run, const Look& seen, NodeId node) {
+  const cluster::StopSafety answer = can_stop_and_rejoin(run, seen, node);
   const NodeStatus* own = responding_node(seen, node);
   if (!answer.ok() || own == nullptr) return answer;
   TRY_ASSIGN(client::Session * session, run.session());
@@ -82,10 +82,10 @@ Result<cluster::Sparing> can_spare_and_restart(Run& run, const Look& seen, NodeI
   if (!reply) return answer;
   const json::Value said = object_of(*reply).value_or(json::Value::object());
   if (!json::flag_at(said, "certificate_unusable")) return answer;
-  return cluster::Sparing{cluster::SpareReason::quorum_at_risk, text_of(said, "detail")};
+  return cluster::StopSafety{cluster::StopSafetyReason::quorum_at_risk, text_of(said, "detail")};
 }
 
-Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
+Result<cluster::StopSafety> ask_cluster(Run& run, NodeId node) {
   TRY_ASSIGN(const Look seen, look_at_cluster(run));
   const cluster::ClusterView* leader = view_of_leader(seen);
   const bool known = std::ranges::count(seen.nodes, node, &NodeStatus::id) != 0;
@@ -94,11 +94,11 @@ Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
                 fmt::format("node {} is not a member of the cluster. To see the members, run "
                             "`mainstay member list`",
                             node.value));
-  return can_spare_and_restart(run, seen, node);
+  return can_stop_and_restart(run, seen, node);
 }
 
-std::optional<cluster::SpareReason> reason_named(std::string_view name) {
-  using Reason = cluster::SpareReason;
+std::optional<cluster::StopSafetyReason> reason_named(std::string_view name) {
+  using Reason = cluster::StopSafetyReason;
   for (const Reason reason : {Reason::quorum_remains, Reason::not_a_voter, Reason::quorum_at_risk,
                               Reason::too_few_voters, Reason::no_leader, Reason::old_leader})
     if (to_string(reason) == name) return reason;
@@ -107,7 +107,7 @@ std::optional<cluster::SpareReason> reason_named(std::string_view name) {
 
 // Queries the single configured endpoint whether its own node can be stopped. This needs a token
 // only if release 0.5.x is involved.
-Result<cluster::Sparing> ask_endpoint(Run& run) {
+Result<cluster::StopSafety> ask_endpoint(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() != 1)
     return fail(Errc::invalid_argument,
@@ -117,13 +117,13 @@ Result<cluster::Sparing> ask_endpoint(Run& run) {
       session->ask_each({{session->endpoints().front(), "/sparez"}}, run.look_wait())[0];
   if (!reply && reply.error().code == Errc::unauthorized) return Failure{reply.error()};
   if (!reply)
-    return cluster::Sparing{
-        cluster::SpareReason::no_leader,
+    return cluster::StopSafety{
+        cluster::StopSafetyReason::no_leader,
         "cannot ask the node whether it can be stopped: " + reply.error().message};
   const json::Value answer = object_of(*reply).value_or(json::Value::object());
   const auto reason = reason_named(text_of(answer, "reason"));
-  if (reason && *reason != cluster::SpareReason::old_leader)
-    return cluster::Sparing{*reason, text_of(answer, "detail")};
+  if (reason && *reason != cluster::StopSafetyReason::old_leader)
+    return cluster::StopSafety{*reason, text_of(answer, "detail")};
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   return ask_cluster(run, view.self);
 }
@@ -134,7 +134,7 @@ Result<int> can_stop(Run& run, const CanStopOptions& options) {
       const StopDecision decision, decide_stop(run, wait, options.accept_gap, [&run, &options] {
         return options.node == 0 ? ask_endpoint(run) : ask_cluster(run, NodeId{options.node});
       }));
-  const cluster::Sparing& answer = decision.answer;
+  const cluster::StopSafety& answer = decision.answer;
   const std::string sentence = !decision.allowed ? stop_refused(answer).value().message
                                : answer.ok()     ? answer.detail
                                                  : "allowed by --accept-gap: " + answer.detail;
@@ -163,13 +163,13 @@ bool takes_part(const Look& seen, NodeId node) {
   });
 }
 
-cluster::Sparing can_spare(const Look& seen, NodeId node) {
+cluster::StopSafety can_stop_safely(const Look& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) {
     const NodeStatus* own = responding_node(seen, node);
     if (own != nullptr && own->view && own->view->voters != 0)
-      return cluster::can_spare(*own->view, node);
-    return {cluster::SpareReason::no_leader,
+      return cluster::can_stop_safely(*own->view, node);
+    return {cluster::StopSafetyReason::no_leader,
             fmt::format("cannot tell whether node {} can be stopped, because no leader responds. "
                         "Run `mainstay doctor`",
                         node.value)};
@@ -187,8 +187,8 @@ cluster::Sparing can_spare(const Look& seen, NodeId node) {
     else
       missing += (missing.empty() ? "node " : ", node ") + to_string(member.id);
   }
-  if (!is_voter) return cluster::can_spare_non_voter(node);
-  cluster::Sparing answer = cluster::can_spare_voter(
+  if (!is_voter) return cluster::can_stop_non_voter_safely(node);
+  cluster::StopSafety answer = cluster::can_stop_voter_safely(
       node, voters, others, is_space_needed(seen, *leader, node), leader->members.size());
   if (!missing.empty()) answer.detail += " (not ready: " + missing + ")";
   return answer;
@@ -206,25 +206,25 @@ Result<Look> look_at_cluster(Run& run, bool metrics) {
 Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt) {
   const MonotonicTime began = run.world.clock.monotonic();
-  for (Millis paused{};; paused += spare_poll_interval) {
+  for (Millis paused{};; paused += safe_stop_poll_interval) {
     const Millis passed =
         std::max(paused, std::chrono::duration_cast<Millis>(run.world.clock.monotonic() - began));
     TRY_ASSIGN(const bool done, attempt(passed));
     if (done || passed >= longest) return done;
-    run.world.pause(spare_poll_interval);
+    run.world.pause(safe_stop_poll_interval);
   }
 }
 
 Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
-                                 const std::function<Result<cluster::Sparing>()>& ask) {
+                                 const std::function<Result<cluster::StopSafety>()>& ask) {
   StopDecision decision;
   Millis leader_seen{};
   bool told = false;
   TRY(poll_until(run, longest, [&](Millis passed) -> Result<bool> {
     TRY_ASSIGN(decision.answer, ask());
-    const cluster::SpareReason reason = decision.answer.reason;
-    if (reason != cluster::SpareReason::no_leader) leader_seen = passed;
-    const bool too_few = reason == cluster::SpareReason::too_few_voters;
+    const cluster::StopSafetyReason reason = decision.answer.reason;
+    if (reason != cluster::StopSafetyReason::no_leader) leader_seen = passed;
+    const bool too_few = reason == cluster::StopSafetyReason::too_few_voters;
     decision.allowed =
         decision.answer.ok() || (accept_gap && (too_few || passed - leader_seen >= leaderless_max));
     if (decision.allowed || too_few) return true;
@@ -235,11 +235,11 @@ Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap
   return decision;
 }
 
-Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept_gap) {
+Result<void> wait_until_safe_to_stop(Run& run, NodeId node, Millis longest, bool accept_gap) {
   TRY_ASSIGN(const StopDecision decision,
-             decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::Sparing> {
+             decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::StopSafety> {
                TRY_ASSIGN(const Look seen, look_at_cluster(run));
-               return can_spare_and_restart(run, seen, node);
+               return can_stop_and_restart(run, seen, node);
              }));
   if (!decision.allowed) return stop_refused(decision.answer);
   return {};
