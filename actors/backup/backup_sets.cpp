@@ -213,13 +213,13 @@ void Backup::report_set(const backup::MadeSet& made, double seconds) {
   const SetName name = SetName::of(made.manifest);
   std::uint64_t bytes = 0;
   for (const backup::FileEntry& file : made.manifest.files) bytes += file.bytes;
-  Value told = value_of(name);
-  told.set("seconds", Value::number(fmt::format("{:.1f}", seconds)));
-  told.set("bytes", Value::number(bytes));
-  told.set("records", Value::number(made.manifest.counters.live_records));
-  told.set("revision", Value::number(made.manifest.counters.revision));
-  if (name.full_entry) told.set("scanned", Value::boolean(made.has_scanned));
-  report_.set(name.full_entry ? "increment" : "full", std::move(told));
+  Value summary = value_of(name);
+  summary.set("seconds", Value::number(fmt::format("{:.1f}", seconds)));
+  summary.set("bytes", Value::number(bytes));
+  summary.set("records", Value::number(made.manifest.counters.live_records));
+  summary.set("revision", Value::number(made.manifest.counters.revision));
+  if (name.full_entry) summary.set("scanned", Value::boolean(made.has_scanned));
+  report_.set(name.full_entry ? "increment" : "full", std::move(summary));
   self_.info("created backup {} in {:.1f} s", name.text(), seconds);
 }
 

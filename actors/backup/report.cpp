@@ -69,9 +69,9 @@ bool Report::is_due() const {
   const MonotonicTime now = kit::now_of(self_);
   if (changed_ || written_ == MonotonicTime{} || now - written_ >= write_at_least_every)
     return true;
-  if (revision_ == told_) return false;
+  if (revision_ == written_revision_) return false;
   const auto view = self_.view();
-  return view && !backups::is_idle_since(**view, told_);
+  return view && !backups::is_idle_since(**view, written_revision_);
 }
 
 void Report::write() {
@@ -83,7 +83,7 @@ void Report::write() {
   under_way_ = true;
   ++submitted_;
   written_ = kit::now_of(self_);
-  told_ = revision_;
+  written_revision_ = revision_;
   self_.submit(0, record::single(record::put_action(collection_, self_.service(), row_)),
                write_within);
 }

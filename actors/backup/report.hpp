@@ -49,8 +49,8 @@ class Report {
   // The sequence numbers of the last submitted and the last committed write.
   std::uint64_t submitted_ = 0, stored_ = 0;
   MonotonicTime written_{};
-  record::Revision revision_ = 0;  // The last revision that can be restored.
-  record::Revision told_ = 0;      // The value of `revision_` in the last write.
+  record::Revision revision_ = 0;          // The last revision that can be restored.
+  record::Revision written_revision_ = 0;  // The value of `revision_` in the last write.
 };
 
 }  // namespace mainstay::services

@@ -38,7 +38,7 @@ class Due {
   bool is_due(WallTime now) { return next(now) <= now; }
   // Records a run. Repeating the call with the same time has no effect.
   void done(WallTime at) {
-    if (at != told_) told_ = last_ = at;
+    if (at != reported_) reported_ = last_ = at;
   }
   // Returns the time of the next run. A last run that is dated far in the future counts as having
   // happened at `now`, so that a wrong clock does not delay the schedule.
@@ -46,7 +46,7 @@ class Due {
 
  private:
   Schedule schedule_;
-  WallTime last_, told_{};
+  WallTime last_, reported_{};
 };
 
 }  // namespace mainstay::services

@@ -179,7 +179,7 @@ void Gateway::take(ReadRequest request) {
 void Gateway::take(RevisionRequest request) {
   announce_reader(request.feed);
   if (request.feed)
-    return feeds_->add(request.after, request.deadline, requests::RevisionWaiters::Late::told,
+    return feeds_->add(request.after, request.deadline, requests::RevisionWaiters::Late::answered,
                        [this, done = std::move(request.done)](Result<record::Revision> revision) {
                          admission_->leave_feed();
                          done(std::move(revision));

@@ -72,7 +72,7 @@ admin::ReporterParts Node::Impl::reporter_parts() {
   for (const Row& row : rows)
     made.supervisors[row.name] = row.supervisor == Supervisor::node ? "node" : "replication";
   made.send = [to = links](NodeId node, wire::Body body) {
-    to.tell(peer_link::SendFrame{node, Incarnation{}, first_group, std::move(body)});
+    to.send(peer_link::SendFrame{node, Incarnation{}, first_group, std::move(body)});
   };
   made.branches = [of_services = service_branches, of_adapters = adapter_branches] {
     std::vector<cluster::Branch> all = *of_services->get();
@@ -239,21 +239,21 @@ Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& co
   row.slot.set(handle);
   // A wake-up message is lost while the gateway's slot is empty, so the inbox may already hold
   // requests.
-  if (handle == gateway.get()) gateway.tell(gateway::InboxFilled{});
+  if (handle == gateway.get()) gateway.send(gateway::InboxFilled{});
   // The links actor drops a subscriber that has stopped, and a later subscription replaces an
   // earlier one. Repeating all subscriptions is therefore correct after any restart. The service
   // host subscribes to no frames, because it only needs to know which links are open.
   for (const Row& each : rows)
     if (const caf::actor who = each.slot.get();
         who && (!each.frames.empty() || who == service_host.get()))
-      links.tell(peer_link::Subscribe{who, each.frames});
+      links.send(peer_link::Subscribe{who, each.frames});
   return handle;
 }
 
 // Starts the replication supervisor. The bootstrap actor calls this on its own thread, and calls it
 // again after each of its restarts.
 void Node::Impl::start_replication(ClusterId cluster) {
-  links.tell(peer_link::SetCluster{cluster});
+  links.send(peer_link::SetCluster{cluster});
   const std::lock_guard lock{supervisors_mutex};
   if (replication_supervisor || stopping) return;
   const store::LogStore& log = parts.store->log();

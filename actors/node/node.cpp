@@ -80,7 +80,7 @@ api::CallActor Node::actor_caller() const {
   return [to = impl_->router](wire::ActorCall call, MonotonicTime deadline, bool is_patient,
                               std::function<void(wire::ActorReply)> done) {
     if (!to.get()) return done({Errc::not_ready, "the node is still starting. Retry shortly"});
-    to.tell(router::RouteCall{std::move(call), deadline, is_patient, std::move(done)});
+    to.send(router::RouteCall{std::move(call), deadline, is_patient, std::move(done)});
   };
 }
 
@@ -96,7 +96,7 @@ void Node::report_alerts(std::function<std::string()> status) {
 std::string Node::dump_inputs() {
   const auto promise = std::make_shared<std::promise<std::string>>();
   auto dump = promise->get_future();
-  impl_->replica.tell(
+  impl_->replica.send(
       replica::DumpInputs{[promise](std::string bytes) { promise->set_value(std::move(bytes)); }});
   if (dump.wait_for(std::chrono::seconds{2}) != std::future_status::ready) return {};
   return dump.get();
@@ -104,14 +104,14 @@ std::string Node::dump_inputs() {
 
 void Node::begin_drain() {
   impl_->state->draining = true;
-  impl_->replica.tell(replica::SetDraining{true});
-  impl_->links.tell(peer_link::SendGoAway{});
-  impl_->gateway.tell(gateway::EndFeeds{});
+  impl_->replica.send(replica::SetDraining{true});
+  impl_->links.send(peer_link::SendGoAway{});
+  impl_->gateway.send(gateway::EndFeeds{});
 }
 
 void Node::end_drain() {
   impl_->state->draining = false;
-  impl_->replica.tell(replica::SetDraining{false});
+  impl_->replica.send(replica::SetDraining{false});
 }
 
 bool Node::leads() const {

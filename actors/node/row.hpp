@@ -31,12 +31,12 @@ class Slot {
   }
   caf::actor get() const { return *handle_->get(); }
   template <class Message>
-  void tell(Message message) const {
+  void send(Message message) const {
     if (const caf::actor handle = get()) caf::anon_send(handle, std::move(message));
   }
   template <class Message>
   void operator()(Message message) const {
-    tell(std::move(message));
+    send(std::move(message));
   }
 
  private:

@@ -37,12 +37,12 @@ Node::Impl::Impl(caf::actor_system& actor_system, NodeParts node_parts)
 // instead of a fixed handle, so it keeps working after the receiver restarts.
 void Node::Impl::wire_up() {
   const auto send_frame = [to = links](NodeId node, Incarnation incarnation, wire::Body body) {
-    to.tell(peer_link::SendFrame{node, incarnation, first_group, std::move(body)});
+    to.send(peer_link::SendFrame{node, incarnation, first_group, std::move(body)});
   };
   const auto send_body = [send_frame](NodeId node, wire::Body body) {
     send_frame(node, Incarnation{}, std::move(body));
   };
-  inbox = std::make_shared<gateway::Inbox>([to = gateway] { to.tell(gateway::InboxFilled{}); });
+  inbox = std::make_shared<gateway::Inbox>([to = gateway] { to.send(gateway::InboxFilled{}); });
 
   storage_listeners->persisted = replica;
   storage_listeners->applied = replica;
@@ -65,8 +65,8 @@ void Node::Impl::wire_up() {
   replica_ports->read_points = gateway;
   replica_ports->leader_changed = gateway;
   replica_ports->standing_changed = [adapters = adapter_host, others = service_host] {
-    others.tell(service_host::LookSoon{});
-    adapters.tell(service_host::LookSoon{});
+    others.send(service_host::LookSoon{});
+    adapters.send(service_host::LookSoon{});
   };
   replica_ports->administered = admin;
   replica_ports->quarantined = bootstrap;
@@ -115,7 +115,7 @@ void Node::Impl::make_backend() {
   };
   backend_parts.metrics_text = [this](MonotonicTime, auto done) {
     if (metrics.get())
-      metrics.tell(metrics::GetMetricsText{std::move(done)});
+      metrics.send(metrics::GetMetricsText{std::move(done)});
     else
       done(fail(Errc::not_ready,
                 "metrics are not available yet because the node is still starting to collect them. "
@@ -146,7 +146,7 @@ void Node::Impl::administer(api::AdminCommand command, MonotonicTime deadline,
     return done(fail(Errc::not_ready,
                      "this node cannot handle the request yet because the component for "
                      "administrative requests is still starting. Retry shortly"));
-  admin.tell(
+  admin.send(
       admin::RunAdminRequest{api::admin_request_of(std::move(command)), deadline, std::move(done)});
 }
 

@@ -131,7 +131,7 @@ void Links::open(Link& link, Connection& connection) {
   link.socket = duplicate(connection.socket.get());
   link.cutting = false;
   link.flow.restart();
-  link.congestion_told = false;
+  link.congestion_reported = false;
   link.clock.reset();
   link.round_trip = {};
   link.peer = Party{};
@@ -191,7 +191,7 @@ void Links::set_down(Link& link, const std::string& why) {
         link.addresses.begin());
     log_warn(component, "link to node {} is down: {}", link.report.node.value, why);
     link.report.last_error = why;
-    tell_subscribers(PeerDown{link.report.node, link.peer.incarnation, link.peer.boot, why});
+    notify_subscribers(PeerDown{link.report.node, link.peer.incarnation, link.peer.boot, why});
     link.report.state = LinkState::joining;
     link.report.protocol = 0;
     link.report.rtt_us = 0;

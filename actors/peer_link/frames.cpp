@@ -71,29 +71,29 @@ bool Links::send_body(Link& link, GroupId group, Incarnation to, wire::Body body
   }
   if (!link.flow.send(size)) {
     ++link.report.dropped_congested;
-    tell_congestion(link);
+    report_congestion(link);
     return false;
   }
-  link.flow.told = link.flow.received;
+  link.flow.reported = link.flow.received;
   send(link.gateway, kit::WireFrame{seal_parcel(std::move(bytes), link.token, link.flow.received)});
   ++link.report.frames_sent;
   link.report.bytes_sent += size;
-  tell_congestion(link);
+  report_congestion(link);
   return true;
 }
 
 // Acknowledges received bytes with an empty parcel if no outgoing frame has done so recently.
 void Links::return_credit(Link& link) {
-  if (!link.flow.must_tell() || !link.gateway) return;
-  link.flow.told = link.flow.received;
+  if (!link.flow.must_report() || !link.gateway) return;
+  link.flow.reported = link.flow.received;
   send(link.gateway, kit::WireFrame{seal_parcel("", link.token, link.flow.received)});
 }
 
-void Links::tell_congestion(Link& link) {
+void Links::report_congestion(Link& link) {
   const bool congested = link.flow.credit.congested();
-  if (congested == link.congestion_told || link.report.state != LinkState::up) return;
-  link.congestion_told = congested;
-  tell_subscribers(PeerCongested{link.report.node, congested});
+  if (congested == link.congestion_reported || link.report.state != LinkState::up) return;
+  link.congestion_reported = congested;
+  notify_subscribers(PeerCongested{link.report.node, congested});
 }
 
 PeerUp Links::up_event(const Link& link) const {
@@ -108,7 +108,7 @@ void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   // The parcel belongs to a closed connection, or its token is forged.
   if (link == nullptr) return;
   link->flow.taken(parcel->received);
-  tell_congestion(*link);
+  report_congestion(*link);
   if (parcel->frame.empty()) return;
   link->flow.received += parcel->frame.size();
   link->report.bytes_received += parcel->frame.size();
@@ -166,7 +166,7 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
     log_info(component, "link to node {} is up (release {}, protocol {})", link.report.node.value,
              hello.release, link.version);
   }
-  tell_subscribers(up_event(link));
+  notify_subscribers(up_event(link));
 }
 
 void Links::on_frame(Link& link, wire::Frame frame) {

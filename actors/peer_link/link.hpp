@@ -26,10 +26,10 @@ inline constexpr const char* isolation_reason = "a zone drill isolates this node
 //
 // The sender spends credit for each frame. The receiver returns credit by reporting the total that
 // it has received. It attaches this total to its own frames, or sends it separately after
-// `tell_every` bytes.
+// `report_every` bytes.
 struct Flow {
   explicit Flow(std::size_t limit_bytes)
-      : credit{limit_bytes, limit_bytes / 2}, tell_every{limit_bytes / 8} {}
+      : credit{limit_bytes, limit_bytes / 2}, report_every{limit_bytes / 8} {}
 
   // Spends credit for a frame. Returns false if the peer must first acknowledge earlier frames.
   bool send(std::size_t bytes) {
@@ -47,17 +47,17 @@ struct Flow {
   // Resets the counters for the next connection.
   void restart() {
     credit.reset();
-    sent = acknowledged = received = told = 0;
+    sent = acknowledged = received = reported = 0;
   }
-  bool must_tell() const { return received - told >= tell_every; }
+  bool must_report() const { return received - reported >= report_every; }
 
   kit::Credit credit;
-  std::size_t tell_every;
+  std::size_t report_every;
   std::uint64_t sent = 0;
   std::uint64_t acknowledged = 0;
   std::uint64_t received = 0;
   // The value of `received` that was last reported to the peer.
-  std::uint64_t told = 0;
+  std::uint64_t reported = 0;
 };
 
 struct Link {
@@ -76,8 +76,8 @@ struct Link {
   // Increases with each scheduled dial, so that an outdated dial timer is ignored.
   std::uint64_t dial_round = 0;
 
-  // The fields from `token` to `congestion_told` describe the current connection, from its handover
-  // to CAF until CAF has released it.
+  // The fields from `token` to `congestion_reported` describe the current connection, from its
+  // handover to CAF until CAF has released it.
   std::uint64_t token = 0;  // 0 if there is no connection.
   UniqueFd socket;          // A duplicate descriptor, used to shut the connection down.
   bool cutting = false;
@@ -89,7 +89,7 @@ struct Link {
   Flow flow;
   ClockOffset clock;
   RoundTrip round_trip;
-  bool congestion_told = false;
+  bool congestion_reported = false;
 
   // An authenticated connection that will be opened once the current connection has closed.
   std::shared_ptr<Connection> next;

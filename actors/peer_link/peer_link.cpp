@@ -32,21 +32,21 @@ Links::Links(caf::actor_config& config, LinksConfig options, std::shared_ptr<Ope
   // The Connector's callbacks hold only a weak reference, so that they do not keep this actor
   // alive. on_exit() stops the Connector.
   const auto weak = caf::actor_cast<caf::weak_actor_ptr>(ctrl());
-  const auto tell = [weak](auto message) {
+  const auto send_to_self = [weak](auto message) {
     if (auto strong = weak.lock())
       caf::anon_send(caf::actor_cast<caf::actor>(strong), std::move(message));
   };
   ConnectorEvents events;
-  events.established = [tell](std::shared_ptr<Connection> connection) {
-    tell(ConnectionReady{std::move(connection)});
+  events.established = [send_to_self](std::shared_ptr<Connection> connection) {
+    send_to_self(ConnectionReady{std::move(connection)});
   };
-  events.dial_failed = [tell](NodeId node, std::string why) {
-    tell(DialFailed{node, std::move(why)});
+  events.dial_failed = [send_to_self](NodeId node, std::string why) {
+    send_to_self(DialFailed{node, std::move(why)});
   };
-  events.refused = [tell](Refusal reason, std::string text) {
-    tell(ConnectionRefused{reason, std::move(text)});
+  events.refused = [send_to_self](Refusal reason, std::string text) {
+    send_to_self(ConnectionRefused{reason, std::move(text)});
   };
-  events.alarm = [tell] { tell(AlarmTick{}); };
+  events.alarm = [send_to_self] { send_to_self(AlarmTick{}); };
   connector_ = std::make_unique<Connector>(std::move(opened->listener), contexts_,
                                            options_.connector, std::move(events));
 }

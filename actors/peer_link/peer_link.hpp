@@ -146,10 +146,10 @@ class Links final : public kit::NetworkActor {
   std::uint64_t monotonic_micros();
   bool send_body(Link& link, GroupId group, Incarnation to, wire::Body body);
   void return_credit(Link& link);
-  void tell_congestion(Link& link);
+  void report_congestion(Link& link);
   PeerUp up_event(const Link& link) const;
   template <class Event>
-  void tell_subscribers(const Event& event) {
+  void notify_subscribers(const Event& event) {
     for (const caf::actor& who : subscribers_) caf::anon_send(who, event);
   }
   void on_wire_frame(kit::WireFrame& frame);

@@ -34,7 +34,7 @@ class TlsScribe final : public caf::io::scribe {
         descriptor_{connection.socket.get()},
         socket_{loop.context(), connection.socket.release()},
         stream_{std::move(connection.stream)} {}
-  ~TlsScribe() override { tell_closed(); }
+  ~TlsScribe() override { notify_closed(); }
 
   // BASP calls this with the number of bytes to read next.
   void configure_read(caf::io::receive_policy::config config) override {
@@ -58,7 +58,7 @@ class TlsScribe final : public caf::io::scribe {
     write();
     ::shutdown(descriptor_, SHUT_WR);
     detach(&loop_, false);
-    tell_closed();
+    notify_closed();
   }
   void add_to_loop() override {
     if (std::exchange(receiving_, true)) return;
@@ -76,7 +76,7 @@ class TlsScribe final : public caf::io::scribe {
  protected:
   // CAF calls this while it detaches the scribe, which happens after every socket failure.
   caf::message detach_message() override {
-    tell_closed();
+    notify_closed();
     return caf::io::scribe::detach_message();
   }
 
@@ -142,8 +142,8 @@ class TlsScribe final : public caf::io::scribe {
         });
   }
 
-  void tell_closed() {
-    if (auto told = std::exchange(closed_, nullptr)) told();
+  void notify_closed() {
+    if (auto on_closed = std::exchange(closed_, nullptr)) on_closed();
   }
 
   kit::NetworkLoop& loop_;

@@ -109,8 +109,8 @@ void RegionLink::log_changes(const record::StateReader& view) {
   const record::Pairing pairing = record::read_pairing(view);
   const std::string& peer = pairing.peer_name;
   region::Report report = region::read_report(view, pairing);
-  const auto tell = [this, &peer](const std::optional<region::Fault>& fault,
-                                  const std::string& otherwise) {
+  const auto log_fault = [this, &peer](const std::optional<region::Fault>& fault,
+                                       const std::string& otherwise) {
     if (!fault) return self_.log(LogLevel::info, otherwise);
     self_.log(needs_operator(fault->cause) ? LogLevel::error : LogLevel::warn,
               describe(*fault, peer).text + ". " + remedy_of(fault->cause, peer));
@@ -119,9 +119,9 @@ void RegionLink::log_changes(const record::StateReader& view) {
       !region::peer_exists(pairing))
     report.link->cause = region::Cause::not_joined;
   if (!has_same_cause(logged_.link, report.link))
-    tell(report.link, "the link to region " + peer + " is up");
+    log_fault(report.link, "the link to region " + peer + " is up");
   if (!has_same_cause(logged_.arbiter, report.arbiter))
-    tell(report.arbiter, "the problem with the arbiter has ended");
+    log_fault(report.arbiter, "the problem with the arbiter has ended");
   if (logged_take_over_ && pairing.taken_at > *logged_take_over_)
     self_.log(LogLevel::warn, "this region has taken over from region " + peer);
   logged_ = report;

@@ -74,8 +74,8 @@ class Runner final : actor::Records, sys::Clock {
                *this} {}
 
   caf::behavior make_behavior() {
-    watch_ =
-        host_.watches().add(shard_.inputs(), [to = self_.address()] { tell(to, InputChanged{}); });
+    watch_ = host_.watches().add(shard_.inputs(),
+                                 [to = self_.address()] { send_to(to, InputChanged{}); });
     tend();
     scan();
     return {
@@ -107,7 +107,7 @@ class Runner final : actor::Records, sys::Clock {
   }
 
   template <class Message>
-  static void tell(const caf::actor_addr& address, Message message) {
+  static void send_to(const caf::actor_addr& address, Message message) {
     if (const auto to = caf::actor_cast<caf::actor>(address))
       caf::anon_send(to, std::move(message));
   }
@@ -136,7 +136,7 @@ class Runner final : actor::Records, sys::Clock {
     cluster_.submit(
         std::move(submission.command), monotonic() + commit_within,
         [to = self_.address(), ticket = submission.ticket](Result<record::Outcome> outcome) {
-          tell(to, BatchFinished{ticket, std::move(outcome)});
+          send_to(to, BatchFinished{ticket, std::move(outcome)});
         });
   }
 
@@ -166,7 +166,7 @@ class Runner final : actor::Records, sys::Clock {
   // Sends pending replies and schedules further work. RunBatch goes to the end of the mailbox, so
   // that calls that are already waiting join the batch.
   void proceed() {
-    if (!answered_.replies.empty()) tell(router_, std::exchange(answered_, {}));
+    if (!answered_.replies.empty()) send_to(router_, std::exchange(answered_, {}));
     if (shard_.has_work() && !std::exchange(is_batch_requested_, true))
       self_.send(&self_, RunBatch{});
     if (const auto retry = shard_.next_retry(); retry && retry != retry_at_) {
@@ -222,7 +222,7 @@ class Runner final : actor::Records, sys::Clock {
     const auto current = self_.system().registry().get<caf::actor>(router::registry_name);
     if (!worker_.is_ready() || !current || current == router_) return;
     router_ = current.address();
-    tell(router_, router::RunnerStarted{self_.service(), caf::actor_cast<caf::actor>(&self_)});
+    send_to(router_, router::RunnerStarted{self_.service(), caf::actor_cast<caf::actor>(&self_)});
   }
 
   void report() {

@@ -91,13 +91,13 @@ void Applier::on_apply_queued() {
   if (!result) return fatal_(result.error());
   log_.applied(entries);
   term_ = entries.back().term;
-  tell(std::move(*result), false);
+  publish_result(std::move(*result), false);
   if (options_.note_commit) options_.note_commit(entries.back().index, term_);
   metrics_.apply.observe(seconds_since(start));
   metrics_.applied_entries.add(static_cast<double>(entries.size()));
 }
 
-void Applier::tell(store::ApplyResult result, bool jumped) {
+void Applier::publish_result(store::ApplyResult result, bool jumped) {
   // The version is stored first, because a reader that sees the index needs the matching version.
   shared_->version = records_.version();
   shared_->applied = result.applied;
@@ -140,7 +140,7 @@ void Applier::on_install_snapshot(const InstallSnapshot& request) {
     listeners_->check(CheckSnapshot{});
   store::ApplyResult result;
   result.applied = records_.applied();
-  tell(std::move(result), true);
+  publish_result(std::move(result), true);
 }
 
 // Installs the snapshot, and retries while open read views block the installation.

@@ -64,7 +64,7 @@ class Applier final : public caf::event_based_actor {
   void on_sync_tick();
 
   Result<void> install(const consensus::SnapshotMeta& snapshot);
-  void tell(store::ApplyResult result, bool jumped);
+  void publish_result(store::ApplyResult result, bool jumped);
   void show_revision();
   void await_sync_tick();
   void maintain_log();

@@ -65,11 +65,11 @@ Result<store::Staged> stage_when_possible(store::NodeStore& store, const std::st
   std::unique_lock lock{mutex};
   std::condition_variable_any never;
   const auto go_on = [&ended] { return !ended.stop_requested(); };
-  for (std::string told;;) {
+  for (std::string logged;;) {
     auto staged = store::stage_rehearsal(store, go_on);
     if (staged || staged.error().code != Errc::busy || !go_on()) return staged;
-    if (std::exchange(told, staged.error().message) != staged.error().message)
-      log_info("upgrader", "the upgrade rehearsal is waiting: {}", told);
+    if (std::exchange(logged, staged.error().message) != staged.error().message)
+      log_info("upgrader", "the upgrade rehearsal is waiting: {}", logged);
     never.wait_for(lock, ended, stage_again, [] { return false; });
   }
 }

@@ -118,9 +118,9 @@ Result<std::string> ShadowReader::ask(const upgrade::Plan& plan) {
 // the other nodes, so that data that changed in between is not reported as a difference.
 std::string ShadowReader::difference(const upgrade::Plan& plan) {
   for (const std::uint64_t node : plan.order) {
-    const auto told = row(answer_key(node));
-    if (!told || json::number_at(*told, "question") != question_) continue;
-    const json::Value* answers = told->find("answers");
+    const auto answer_row = row(answer_key(node));
+    if (!answer_row || json::number_at(*answer_row, "question") != question_) continue;
+    const json::Value* answers = answer_row->find("answers");
     if (answers == nullptr) continue;
     const std::string part = upgrade::first_difference(
         expected_, upgrade::answers_of(*answers), read(revision_).value_or(upgrade::Answers{}));

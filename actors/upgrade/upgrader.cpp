@@ -115,7 +115,7 @@ void Upgrader::look_at_readiness() {
   if (self_.ready_since != 0) return;
   if (serves_since_ == MonotonicTime{}) {
     serves_since_ = now;
-    is_kept(parts_.installation->tell_ready());
+    is_kept(parts_.installation->record_ready());
   }
   // The leader cannot see links between followers, but the next step of an upgrade needs them. The
   // node therefore reports itself ready only once it has all its links, or has waited long enough
@@ -156,7 +156,7 @@ Result<void> Upgrader::look() {
   if (plan) rehearse(*plan);
   if (plan && between(workloads_watched_, parts_.clock->monotonic()) >= watch_workloads_every)
     is_kept(watch_workloads(*plan));
-  TRY(tell(plan));
+  TRY(publish_status(plan));
   if (!plan || !plan->is_open()) return {};
   TRY(conduct(*plan));
   auto compared = compare_answers(*plan);
@@ -186,7 +186,7 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   if (!accepted) return;
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
-  if (as_trial && !is_kept(tell_leaving(plan))) return;
+  if (as_trial && !is_kept(announce_leaving(plan))) return;
   // From here on, no further snapshot is made for the upgrade.
   if (as_trial) parts_.storage->on_trial = true;
   const std::uint64_t applied = parts_.backend->cluster().applied;
@@ -198,7 +198,7 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
 // Marks this node as not ready before it restarts, on condition that the plan is unchanged. A
 // rollback therefore sees that this node is restarting, and does not restart another node at the
 // same time.
-Result<void> Upgrader::tell_leaving(const upgrade::Plan& plan) {
+Result<void> Upgrader::announce_leaving(const upgrade::Plan& plan) {
   const Error changed{Errc::conflict,
                       "the upgrade plan changed while this node was preparing to restart"};
   record::Command command;
@@ -246,8 +246,8 @@ void Upgrader::return_alone() {
 // next upgrade, so that operators can compare the releases.
 void Upgrader::take_windows_over(const upgrade::Plan& plan) {
   if (!plan.is_open() || plan.window() == Millis{} || !self_.windows.empty()) return;
-  if (const auto told = row(upgrade::node_key(parts_.node.value)))
-    if (const auto host = upgrade::host_of(*told); host && host->answered == plan.number) {
+  if (const auto stored = row(upgrade::node_key(parts_.node.value)))
+    if (const auto host = upgrade::host_of(*stored); host && host->answered == plan.number) {
       // Otherwise the measurements would be discarded as belonging to another upgrade.
       self_.answered = host->answered;
       self_.windows = host->windows;
@@ -311,7 +311,7 @@ Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
   return {};
 }
 
-Result<void> Upgrader::tell(const std::optional<upgrade::Plan>& plan) {
+Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) {
   if (plan && plan->state == upgrade::State::checking && self_.answered != plan->number) {
     // The stored failure belongs to an earlier upgrade.
     TRY(parts_.installation->forget_failure());
@@ -343,7 +343,7 @@ Result<void> Upgrader::tell(const std::optional<upgrade::Plan>& plan) {
 Result<void> Upgrader::write_self() {
   const json::Value value = to_value(self_);
   const std::string key = upgrade::node_key(parts_.node.value);
-  if (const auto told = row(key); told && *told == value) return {};
+  if (const auto stored = row(key); stored && *stored == value) return {};
   if (!declared_) {
     TRY(write(record::declare_rows(upgrade::rows, upgrade::declaration)));
     declared_ = true;
@@ -436,10 +436,10 @@ Result<void> Upgrader::set_version(const upgrade::Plan& plan, record::ClusterVer
   const std::string why = set ? "" : set.error().message;
   return change([&plan, &why](const upgrade::Plan& current) -> std::optional<upgrade::Plan> {
     if (current.state != plan.state || current.why == why) return std::nullopt;
-    upgrade::Plan told = current;
-    told.why = why;
-    told.cause = upgrade::Plan::Cause::other;
-    return told;
+    upgrade::Plan updated = current;
+    updated.why = why;
+    updated.cause = upgrade::Plan::Cause::other;
+    return updated;
   });
 }
 

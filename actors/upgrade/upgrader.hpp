@@ -66,11 +66,11 @@ class Upgrader final : public caf::event_based_actor {
   void rehearse(const upgrade::Plan& plan);
   Result<void> watch_workloads(const upgrade::Plan& plan);
   Result<void> compare_answers(const upgrade::Plan& plan);
-  Result<void> tell_leaving(const upgrade::Plan& plan);
+  Result<void> announce_leaving(const upgrade::Plan& plan);
   static bool is_kept(const Result<void>& change);
   void leave();
   void return_alone();
-  Result<void> tell(const std::optional<upgrade::Plan>& plan);
+  Result<void> publish_status(const std::optional<upgrade::Plan>& plan);
   Result<void> write_self();
   Result<void> conduct(const upgrade::Plan& plan);
   Result<void> change(const std::function<std::optional<upgrade::Plan>(const upgrade::Plan&)>& to);

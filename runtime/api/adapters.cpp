@@ -106,12 +106,12 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   if (health.report_age) value.set("report_age_ms", Value::number(health.report_age->count()));
   add_placement(value, health.hosting);
   if (const auto verification = integration::verification_of(view, adapter)) {
-    Value told = Value::object();
-    record::set_if_any(told, "since", verification->at);
-    record::set_if_any(told, "waits_for", verification->detail);
+    Value shown = Value::object();
+    record::set_if_any(shown, "since", verification->at);
+    record::set_if_any(shown, "waits_for", verification->detail);
     if (integration::incomplete_recovery(view, adapter))
-      told.set("needs_operator", Value::boolean(true));
-    value.set("doubt", std::move(told));
+      shown.set("needs_operator", Value::boolean(true));
+    value.set("doubt", std::move(shown));
   }
   Value positions = Value::object();
   scan_rows(view, hub::positions, adapter + "/", [&](std::string_view key, const Value& position) {

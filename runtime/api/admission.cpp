@@ -40,10 +40,10 @@ void answer_refused(const Request& request, const Responder& responder, const Er
 
 // Writes a denied administrative call to the audit log. The rate is limited, because clients
 // without a token could otherwise fill the audit log.
-void tell_denial(const ContextPtr& context, const Request& request, const Responder& responder,
-                 Principal principal, const Error& error) {
+void audit_denial(const ContextPtr& context, const Request& request, const Responder& responder,
+                  Principal principal, const Error& error) {
   const MonotonicTime now = context->clock.monotonic();
-  const auto left_out = context->strangers->tell_denial(now);
+  const auto left_out = context->strangers->admit_denial(now);
   if (!left_out) return;
   AuditEntry entry;
   entry.what = "denied";
@@ -61,7 +61,7 @@ void tell_denial(const ContextPtr& context, const Request& request, const Respon
 // not secret and is the only way to identify a revoked token.
 void log_rejection(const Context& context, const Request& request, const Responder& responder,
                    const Error& error) {
-  const auto left_out = context.rejections->tell_denial(context.clock.monotonic());
+  const auto left_out = context.rejections->admit_denial(context.clock.monotonic());
   if (!left_out) return;
   const std::string token = bearer_of(request).value_or("");
   const auto id = token_id_of(token);
@@ -89,7 +89,7 @@ void deny(const Admission& admission, const Request& request, const Responder& r
   answer_refused(request, responder, error);
   if (admission.role >= Role::operating &&
       (error.code == Errc::unauthorized || error.code == Errc::forbidden))
-    tell_denial(admission.context, request, responder, std::move(principal), error);
+    audit_denial(admission.context, request, responder, std::move(principal), error);
 }
 
 // Applications declare their collections at each start, so a writer may use this route. The handler
@@ -249,7 +249,7 @@ void deny(const CallPtr& call, const Error& error) {
   log_rejection(*call->context, call->request, call->responder, error);
   answer_refused(call->request, call->responder, error);
   if (error.code == Errc::unauthorized || error.code == Errc::forbidden)
-    tell_denial(call->context, call->request, call->responder, call->principal, error);
+    audit_denial(call->context, call->request, call->responder, call->principal, error);
 }
 
 void Call::refuse(const Error& error, const std::string& operation,

@@ -236,8 +236,8 @@ void fence_operation(const CallPtr& call) {
   // A rejection in the outcome is a normal result here. It is either the original operation's
   // rejection, or the fence itself.
   call->backend().submit(std::move(command), call->deadline,
-                         [call, id](const Result<record::Outcome>& told) {
-                           call->responder.post([call, id, outcome = told] {
+                         [call, id](const Result<record::Outcome>& result) {
+                           call->responder.post([call, id, outcome = result] {
                              if (!outcome) return call->refuse(outcome.error(), id);
                              answer_fence(call, id, *outcome);
                            });

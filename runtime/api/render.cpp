@@ -50,16 +50,16 @@ http::Response failure_response(const Error& error, const std::string& operation
   details.operation = operation;
   details.pointer = pointer;
   details.members = std::move(members);
-  Error told = error;
+  Error reported = error;
   if (error.code == Errc::outcome_unknown)
-    told.message +=
+    reported.message +=
         operation.empty()
             ? ". The change may still be applied. Check the current state before you retry"
             : fmt::format(
                   ". The write may still be applied. Retry it with Idempotency-Key: {0}, look it "
                   "up with GET /v1/operations/{0}, or cancel it with POST /v1/operations/{0}/fence",
                   operation);
-  http::Response response = http::problem(told, details);
+  http::Response response = http::problem(reported, details);
   if (!operation.empty()) response.headers.emplace_back(operation_header, operation);
   return response;
 }

@@ -17,7 +17,7 @@ void StrangerLimits::end_look() {
   --looks_;
 }
 
-std::optional<std::size_t> StrangerLimits::tell_denial(MonotonicTime now) {
+std::optional<std::size_t> StrangerLimits::admit_denial(MonotonicTime now) {
   constexpr Millis one{limits::denial_entry_ms};
   const std::lock_guard lock{mutex_};
   const auto earned = (now - counted_) / one;

@@ -21,7 +21,7 @@ class StrangerLimits {
   // Applies the rate limit for recording a denied call in the audit log. Returns nullopt if this
   // denial must be skipped. Otherwise, returns the number of denials that were skipped since the
   // last recorded one.
-  std::optional<std::size_t> tell_denial(MonotonicTime now);
+  std::optional<std::size_t> admit_denial(MonotonicTime now);
 
  private:
   std::mutex mutex_;

@@ -189,17 +189,17 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
       Submission{std::move(write), std::move(render), std::move(afterwards)});
   std::function<void(Result<record::Outcome>)> done = [call,
                                                        kept](Result<record::Outcome> outcome) {
-    const auto told = std::make_shared<Result<record::Outcome>>(std::move(outcome));
+    const auto result = std::make_shared<Result<record::Outcome>>(std::move(outcome));
     // The response is built on the request's thread, to keep that work off the thread that reports
     // the outcome.
     look_for_repetitions(
-        call, refused_for_space(*told) || is_for_other_region(*told),
-        [call, kept, told](const record::StateReader* view) {
-          *told = as_the_first_time(view, kept->write.command, std::move(*told));
+        call, refused_for_space(*result) || is_for_other_region(*result),
+        [call, kept, result](const record::StateReader* view) {
+          *result = as_the_first_time(view, kept->write.command, std::move(*result));
           kept->afterwards(
-              *told, kept->write.command.operation,
-              [call, kept, told, holder = holder_for(view, kept->write.command, *told)] {
-                call->answer(response_of(*call, kept->write, *told, kept->render, holder));
+              *result, kept->write.command.operation,
+              [call, kept, result, holder = holder_for(view, kept->write.command, *result)] {
+                call->answer(response_of(*call, kept->write, *result, kept->render, holder));
               });
         });
   };

@@ -137,7 +137,7 @@ Result<void> recompute_records(const store::StoreOptions& options,
              "cannot recompute the records from the log after the release rollback. The node keeps "
              "the records that the rolled-back release wrote: {}",
              done ? "the log no longer contains the required entries" : to_string(done.error()));
-  return installation.tell_recomputed();
+  return installation.record_recomputed();
 }
 
 // Raises the limit of open files as far as allowed, and returns the limit for client connections.
@@ -283,7 +283,8 @@ int wait_for_end(const config::Config& config, node::Node& node, http::Server& s
   }
 }
 
-void tell_where(const config::Config& config, const node::Node& node, const http::Server& server) {
+void log_addresses(const config::Config& config, const node::Node& node,
+                   const http::Server& server) {
   const bool tls = !config.api_tls_certificate.empty();
   log_info("mainstayd", "{} serves clients at {}://{}", config.display_name(),
            tls ? "https" : "http", to_string(server.endpoint()));
@@ -297,9 +298,9 @@ void tell_where(const config::Config& config, const node::Node& node, const http
              port);
 }
 
-void tell_clean_end(upgrade::Installation& installation) {
-  if (const auto told = installation.tell_clean_end(); !told)
-    log_warn("mainstayd", "{}", to_string(told.error()));
+void record_clean_end(upgrade::Installation& installation) {
+  if (const auto outcome = installation.record_clean_end(); !outcome)
+    log_warn("mainstayd", "{}", to_string(outcome.error()));
 }
 
 // Runs the HTTP server until a stop signal arrives, and then shuts the node down. `watchdog` is
@@ -342,9 +343,9 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
                    {"alert_checks", alert_tick, [&notifier] { notifier.read(); }},
                    {"alert_sender", alert_tick, [&notifier] { notifier.notify(); }}});
   node.report_alerts([&notifier] { return notifier.status(); });
-  tell_where(config, node, **server);
-  if (const auto told = sys::notify_started(); !told)
-    log_warn("mainstayd", "{}", to_string(told.error()));
+  log_addresses(config, node, **server);
+  if (const auto outcome = sys::notify_started(); !outcome)
+    log_warn("mainstayd", "{}", to_string(outcome.error()));
   const int signal = wait_for_end(config, node, **server);
   if (asks_to_start_again(signal))
     log_info("mainstayd", "shutting down to switch to another release");
@@ -353,7 +354,7 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   if (asks_to_start_again(signal))
     successor = installation;
   else if (installation != nullptr)
-    tell_clean_end(*installation);
+    record_clean_end(*installation);
   const Millis grace = drain(node, **server, config.drain_timeout);
   watchdog = std::jthread{watch_the_stop, grace + actors_stop_max + last_resort};
   samples.stop();

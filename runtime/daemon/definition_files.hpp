@@ -92,8 +92,8 @@ void take_each(const std::vector<std::string>& files, const Definitions& before,
     const std::string name = sys::Path{file}.stem().string();
     const auto known = find_definition(before, name);
     if (known) next.usable.push_back(known);
-    const auto told = before.mistakes.find(name);
-    if (told == before.mistakes.end() || told->second != taken.error().message)
+    const auto logged = before.mistakes.find(name);
+    if (logged == before.mistakes.end() || logged->second != taken.error().message)
       log_error("mainstayd", "{}: {}: {}", name,
                 known ? "keeping the last valid definition"
                       : "the definition is invalid, so it cannot run on this node",

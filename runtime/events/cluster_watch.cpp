@@ -20,7 +20,8 @@ Events ClusterWatch::observe(const cluster::ClusterView& view,
     watch_membership(view);
     for (const cluster::MemberView& member : view.members) {
       std::optional<bool> drains;
-      if (const auto told = draining.find(member.id); told != draining.end()) drains = told->second;
+      if (const auto reported = draining.find(member.id); reported != draining.end())
+        drains = reported->second;
       watch_member(member, member.id == view.self ? view.draining : drains);
     }
     watch_leader(view);

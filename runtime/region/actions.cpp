@@ -141,7 +141,7 @@ class Planner {
     return std::move(plan_);
   }
 
-  void tell_of_adapters(const std::string& region) {
+  void describe_adapter_move(const std::string& region) {
     effect("adapters_move", "run the adapters and services in region " + region,
            {{"to", json::Value::string(region)}});
     // Two different paths can lead to the same network share, so a difference is only a warning in
@@ -159,9 +159,9 @@ class Planner {
             {"other", json::Value::string(other)}});
     }
   }
-  void tell_of_promotion() {
+  void describe_promotion() {
     if (status_.is_primary() && status_.has_lease()) return;
-    tell_of_adapters(self_);
+    describe_adapter_move(self_);
     effect("adapters_verify",
            "look up each pending outbound operation in the external system before sending it");
   }
@@ -180,7 +180,7 @@ class Planner {
   }
   void require_able_peer(bool has_default_home) {
     if (has_default_home) {
-      tell_of_adapters(peer_);
+      describe_adapter_move(peer_);
       warn_of_followers();
     }
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
@@ -317,7 +317,7 @@ Plan plan_remove(const record::StateReader& view, std::uint64_t now_millis) {
   if (!planner.propose_for_pair(record::remove_region(), "invalid")) return planner.finish();
   const std::string& peer = planner.peer();
   planner.effect("unpair", "end the pairing with region " + peer);
-  planner.tell_of_promotion();
+  planner.describe_promotion();
   if (peer_exists(planner.pairing())) {
     planner.warn(
         "remove_in_peer",
@@ -395,7 +395,7 @@ Plan plan_take_over(const record::StateReader& view, std::uint64_t now_millis, b
   const std::size_t count = status.homes_held_by(pairing.peer);
   planner.effect("take_homes", fmt::format("take {} from region {}", homes_text(count), peer),
                  number_param("count", count));
-  planner.tell_of_promotion();
+  planner.describe_promotion();
   planner.warn(
       "peer_must_be_stopped",
       fmt::format("all nodes of region {} must have been stopped for {} s. Otherwise stock "

@@ -135,9 +135,9 @@ Result<std::optional<Membership>> plan_join(const Membership& current, const Mem
     // The node is a member but lacks the initial membership, which is not in any log entry. An
     // entry that repeats the membership delivers it. Setting `auto_promote` makes the entry differ,
     // and has no effect on a voter.
-    Member told = *known;
-    told.auto_promote = true;
-    return with(current, std::move(told));
+    Member promoting = *known;
+    promoting.auto_promote = true;
+    return with(current, std::move(promoting));
   }
   if (known->role == MemberRole::voter && active)
     return fail(Errc::conflict,

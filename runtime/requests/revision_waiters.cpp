@@ -39,7 +39,7 @@ void RevisionWaiters::give_up(std::uint64_t id) {
   const auto at = waiters_.find(id);
   const auto [after, late] = std::pair{at->second.after, at->second.late};
   const RevisionHandler done = take(at);
-  if (late == Late::told) return done(revision_);
+  if (late == Late::answered) return done(revision_);
   done(fail(Errc::deadline_exceeded, "this node has applied revision " + std::to_string(revision_) +
                                          ", and the request timed out while waiting for revision " +
                                          std::to_string(after + 1)));
@@ -49,7 +49,7 @@ void RevisionWaiters::end_feeds() {
   std::vector<RevisionHandler> feeds;
   for (auto at = waiters_.begin(); at != waiters_.end();) {
     const auto next = std::next(at);
-    if (at->second.late == Late::told) feeds.push_back(take(at));
+    if (at->second.late == Late::answered) feeds.push_back(take(at));
     at = next;
   }
   for (const RevisionHandler& done : feeds)

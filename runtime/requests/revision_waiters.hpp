@@ -24,8 +24,8 @@ class RevisionWaiters {
  public:
   // The result for a waiter whose deadline passes.
   enum class Late {
-    told,    // It gets the newest revision, as for a change feed without changes.
-    failed,  // It fails with deadline_exceeded, as for a read that needs the revision.
+    answered,  // It gets the newest revision, as for a change feed without changes.
+    failed,    // It fails with deadline_exceeded, as for a read that needs the revision.
   };
 
   RevisionWaiters() = default;
@@ -56,7 +56,7 @@ class RevisionWaiters {
   struct Waiter {
     record::Revision after = 0;
     MonotonicTime deadline;
-    Late late = Late::told;
+    Late late = Late::answered;
     RevisionHandler done;
   };
   using Waiters = std::map<std::uint64_t, Waiter>;

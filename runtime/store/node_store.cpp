@@ -238,9 +238,9 @@ RecordStore& NodeStore::records() {
 record::ClusterVersion NodeStore::needed_version() const {
   const record::ClusterVersion rows = impl_->records->newest_row_version();
   const record::ClusterVersion known = record::newest_version(impl_->options.apply.forms);
-  const bool log_tells_more =
+  const bool log_implies_more =
       impl_->log->version_changed() >= impl_->log->first_index() && !MUTANT(log_not_trimmed);
-  return log_tells_more ? std::max<record::ClusterVersion>(known, 2) : rows;
+  return log_implies_more ? std::max<record::ClusterVersion>(known, 2) : rows;
 }
 
 consensus::InitialState NodeStore::initial_state() const {

@@ -45,7 +45,7 @@ class Decoder {
     ends,  // An invalid byte is an error.
     // An invalid byte becomes U+FFFD and is reported by wrong_between(), so that the other lines
     // can still be read.
-    is_told,
+    is_reported,
   };
   explicit Decoder(Said said = {}, Wrong wrong = Wrong::ends)
       : said_{std::move(said)}, wrong_{wrong} {}

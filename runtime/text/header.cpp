@@ -124,12 +124,12 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
   Cells names = header.names;
   for (std::size_t top = at; top > 0 && header.last - top + 1 < header_levels_max; --top) {
     names = joined_levels(rows[top - 1], std::move(names));
-    const bool tells_apart = !repeated_columns(header.names).empty() &&
-                             repeated_columns(names).empty() &&
-                             count_known(names, form) >= count_known(header.names, form);
+    const bool disambiguates = !repeated_columns(header.names).empty() &&
+                               repeated_columns(names).empty() &&
+                               count_known(names, form) >= count_known(header.names, form);
     const bool completes =
         form.header_line == 0 && count_known(names, form) > count_known(header.names, form);
-    if (tells_apart || completes) header.names = names;
+    if (disambiguates || completes) header.names = names;
   }
   for (const std::size_t i : repeated_columns(header.names))
     if (is_unused(header.names[i], form))

@@ -17,7 +17,7 @@ class Source {
   using Read = std::function<Result<std::string>()>;  // Returns the next bytes, or "" at the end.
 
   explicit Source(Read read, Said said = {})
-      : read_{std::move(read)}, decoder_{std::move(said), Decoder::Wrong::is_told} {}
+      : read_{std::move(read)}, decoder_{std::move(said), Decoder::Wrong::is_reported} {}
   // `stream` must outlive the Source.
   static Source of(std::istream& stream, Said said = {});
   static Source of(std::string bytes, Said said = {});

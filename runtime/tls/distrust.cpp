@@ -88,7 +88,7 @@ std::string words_for(int error, X509_STORE_CTX& check, X509& certificate,
 
 }  // namespace
 
-void tell_distrust(SSL& ssl, std::string& why) {
+void capture_distrust(SSL& ssl, std::string& why) {
   SSL_set_ex_data(&ssl, words_slot, &why);
 }
 

@@ -10,7 +10,7 @@ namespace mainstay::tls {
 
 // Registers `why` to receive the message if a certificate of this connection is rejected. `why`
 // must outlive the connection.
-void tell_distrust(SSL& ssl, std::string& why);
+void capture_distrust(SSL& ssl, std::string& why);
 
 // Registers the name of the setting that holds the trusted CAs, for the messages of all connections
 // of `context`. `setting` must outlive the context.
@@ -20,4 +20,9 @@ void name_ca_setting(SSL_CTX& context, std::string& setting);
 // for a rejection.
 int note_distrust(int trusted, X509_STORE_CTX* check);
 
+}  // namespace mainstay::tls
+
+// Released names that remain for compatibility.
+namespace mainstay::tls {
+inline constexpr auto& tell_distrust = capture_distrust;
 }  // namespace mainstay::tls

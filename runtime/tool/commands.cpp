@@ -24,7 +24,7 @@ namespace mainstay::tool {
 Result<client::Session*> Run::session() {
   if (opened == nullptr) {
     TRY_ASSIGN(Context context, find_context(flags, world.environment));
-    if (!context.warning.empty()) tell_notice(*this, "warning: " + context.warning);
+    if (!context.warning.empty()) print_notice(*this, "warning: " + context.warning);
     TRY(open(std::move(context), "--ca or MAINSTAY_CA"));
   }
   return opened.get();
@@ -86,11 +86,11 @@ void add_operation(Run& run, CLI::App* command, std::string& operation) {
   add_plan(run, command);
 }
 
-int tell_plan(const Run& run, const std::string& what) {
+int print_plan(const Run& run, const std::string& what) {
   return print(run, json::Value::object({{"plan", text(what)}}), "would " + what);
 }
 
-void tell_problem(const Run& run, const Error& error) {
+void print_problem(const Run& run, const Error& error) {
   if (run.json)
     run.world.err << json::to_text(json::Value::object({{"error", text(to_string(error.code))},
                                                         {"message", text(error.message)}}))
@@ -99,7 +99,7 @@ void tell_problem(const Run& run, const Error& error) {
     run.world.err << "mainstay: " << error.message << " (" << to_string(error.code) << ")\n";
 }
 
-void tell_notice(const Run& run, const std::string& what) {
+void print_notice(const Run& run, const std::string& what) {
   run.world.err << (run.json ? json::to_text(json::Value::object({{"notice", text(what)}})) : what)
                 << "\n";
 }
@@ -158,7 +158,7 @@ Result<bool> each_item(Run& run, const std::string& target, const std::string& m
                run.ask({http::Method::get, cursor.empty() ? target
                                                           : target + first + "after=" +
                                                                 http::percent_encode(cursor)}));
-    warning = tell_page_warning(run, reply, warning);
+    warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& items = items_at(page, member);
     cursor = text_of(page, "next");
@@ -181,8 +181,8 @@ Result<std::uint64_t> held_from(Run& run) {
   if (answer.reply.status < 400) return std::uint64_t{0};
   const Error problem = client::problem_of(answer.reply);
   if (problem.code != Errc::compacted) return Failure{problem};
-  TRY_ASSIGN(const json::Value told, json::parse(answer.reply.body));
-  return number_at(told, "floor");
+  TRY_ASSIGN(const json::Value details, json::parse(answer.reply.body));
+  return number_at(details, "floor");
 }
 
 Result<std::uint64_t> newest_revision(Run& run) {

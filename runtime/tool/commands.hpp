@@ -59,11 +59,11 @@ void add_plan(Run& run, CLI::App* command);
 void add_operation(Run& run, CLI::App* command, std::string& operation);
 
 // Prints the result of a dry run, as "would …", or as {"plan":…} with --json.
-int tell_plan(const Run& run, const std::string& what);
+int print_plan(const Run& run, const std::string& what);
 
 // These two functions print an error or a notice to standard error. With --json, they print JSON.
-void tell_problem(const Run& run, const Error& error);
-void tell_notice(const Run& run, const std::string& what);
+void print_problem(const Run& run, const Error& error);
+void print_notice(const Run& run, const std::string& what);
 
 // Prints `document` with --json, and otherwise `text`. Appends a newline.
 int print(const Run& run, const json::Value& document, const std::string& text);
@@ -151,4 +151,11 @@ void add_help_commands(CLI::App& app, Run& run);  // help, version
 // Adds shell completion, and the generator of the command reference for the documentation.
 void add_completion_commands(CLI::App& app, Run& run);
 
+}  // namespace mainstay::tool
+
+// Released names that remain for compatibility.
+namespace mainstay::tool {
+inline constexpr auto& tell_notice = print_notice;
+inline constexpr auto& tell_plan = print_plan;
+inline constexpr auto& tell_problem = print_problem;
 }  // namespace mainstay::tool

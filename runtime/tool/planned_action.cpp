@@ -11,7 +11,7 @@ Result<void> fail_if_rejected(const Run& run, const Error& error) {
   if (http_status_of(error.code) < 500 && error.code != Errc::unauthorized &&
       error.code != Errc::forbidden)
     return Failure{error};
-  tell_notice(run, "the action would fail right now: " + error.message);
+  print_notice(run, "the action would fail right now: " + error.message);
   return {};
 }
 
@@ -27,16 +27,16 @@ Result<json::Value> post_json(Run& run, const std::string& target, const std::st
 
 int print_planned_action(const Run& run, const json::Value& plan) {
   for (const json::Value& effect : items_at(plan, "effects"))
-    if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+    if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
   return print(run, plan, "would " + text_of(plan, "plan"));
 }
 
-Result<int> tell_planned_action(Run& run, const std::string& target, const std::string& body,
-                                const std::string& fallback) {
+Result<int> print_action_preview(Run& run, const std::string& target, const std::string& body,
+                                 const std::string& fallback) {
   const auto plan = post_json(run, target + "?dry_run=true", body);
   if (plan) return print_planned_action(run, *plan);
   if (!rejects_parameter(plan.error(), "dry_run")) TRY(fail_if_rejected(run, plan.error()));
-  return tell_plan(run, fallback);
+  return print_plan(run, fallback);
 }
 
 Result<int> run_planned_action(Run& run, Write action) {
@@ -49,7 +49,7 @@ Result<int> run_planned_action(Run& run, Write action) {
                 text_of(*refusal, "detail"));
   if (run.plan) return print_planned_action(run, response);
   for (const json::Value& effect : items_at(response, "effects"))
-    if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+    if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
   return print(run, response, text_of(response, "result"));
 }
 

@@ -24,8 +24,8 @@ int print_planned_action(const Run& run, const json::Value& plan);
 
 // Sends the POST request as a dry run and prints the node's plan. Prints `fallback` if no node
 // returns a plan.
-Result<int> tell_planned_action(Run& run, const std::string& target, const std::string& body,
-                                const std::string& fallback);
+Result<int> print_action_preview(Run& run, const std::string& target, const std::string& body,
+                                 const std::string& fallback);
 
 // Sends an action whose dry run returns a plan with `allowed`, and whose response has `result` and
 // `effects`. With --dry-run, prints the plan, and fails if the action would be rejected.

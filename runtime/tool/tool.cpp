@@ -24,7 +24,7 @@ namespace mainstay::tool {
 namespace {
 
 int report(const Run& run, const Error& error) {
-  tell_problem(run, error);
+  print_problem(run, error);
   return exit_code_of(error.code);
 }
 

@@ -28,7 +28,7 @@ void Evidence::wrong(std::string_view name, std::string finding) {
   const std::lock_guard guard{mutex_};
   Check& check = find(name);
   ++check.wrong;
-  if (check.findings.size() < findings_told_max) check.findings.push_back(std::move(finding));
+  if (check.findings.size() < findings_kept_max) check.findings.push_back(std::move(finding));
 }
 
 void Evidence::note(std::string_view name, std::string note) {

@@ -12,7 +12,7 @@
 namespace mainstay::torture {
 
 // The number of violations per check whose text is kept.
-inline constexpr std::size_t findings_told_max = 20;
+inline constexpr std::size_t findings_kept_max = 20;
 
 struct Check {
   std::string name;
@@ -51,4 +51,9 @@ class Evidence {
   std::vector<Check> checks_;
 };
 
+}  // namespace mainstay::torture
+
+// Released names that remain for compatibility.
+namespace mainstay::torture {
+inline constexpr auto& findings_told_max = findings_kept_max;
 }  // namespace mainstay::torture

@@ -54,16 +54,16 @@ std::string_view word_of(const Outcome& outcome) {
 // Lists the skipped faults. Those that this machine cannot inject come first.
 std::string left_out_lines(const Outcome& outcome) {
   std::string lines;
-  std::set<std::string> told;
+  std::set<std::string> listed;
   const auto add = [&](const std::string& reason, const std::string& what) {
     if (!reason.empty()) lines += fmt::format("left out: {}, because {}\n", what, reason);
-    told.insert(reason);
+    listed.insert(reason);
   };
   add(outcome.abilities.no_network, "network faults");
   add(outcome.abilities.no_hook, "disk faults, clock faults and crash images");
   add(outcome.abilities.no_mount, "disk-full faults");
   for (const Struck& struck : outcome.struck)
-    if (!told.contains(struck.left_out))
+    if (!listed.contains(struck.left_out))
       add(struck.left_out, std::string{to_string(struck.fault.kind)});
   return lines;
 }
@@ -343,10 +343,10 @@ std::string summary_text(const json::Array& verdicts) {
     load_ms += number_at(verdict, "load_ms");
   }
   // The general facts come from the first cluster that reached a verdict. The others lack them.
-  const auto told = std::find_if(verdicts.begin(), verdicts.end(), [](const json::Value& verdict) {
-    return verdict.find("machine") != nullptr;
-  });
-  const json::Value facts = told != verdicts.end() ? *told : json::Value::object();
+  const auto described =
+      std::find_if(verdicts.begin(), verdicts.end(),
+                   [](const json::Value& verdict) { return verdict.find("machine") != nullptr; });
+  const json::Value facts = described != verdicts.end() ? *described : json::Value::object();
   return fmt::format(
       "| date | release | machine | seed | nodes | minutes |\n|---|---|---|---|---|---|\n"
       "| {} | {} | {} | {} | {} | {:.1f} |\n\n"

@@ -215,8 +215,8 @@ void judge_service(const Outcome& outcome, const TortureOptions& options, Eviden
 class Torture {
  public:
   Torture(const TortureOptions& options, const std::atomic<bool>& interrupted,
-          const std::function<void(const std::string&)>& tell)
-      : options_{options}, interrupted_{interrupted}, tell_{tell} {
+          const std::function<void(const std::string&)>& report_progress)
+      : options_{options}, interrupted_{interrupted}, report_progress_{report_progress} {
     expect_checks(evidence_, options.layout);
     if (options.layout == Layout::zones)
       expect_zone_checks(evidence_);
@@ -257,7 +257,7 @@ class Torture {
       if (replaces_node()) take_step(nemesis, timeline, {FaultKind::replace});
       end_on_one_release(nemesis, timeline);
     }
-    tell_("the test has stopped sending requests and is checking the results");
+    report_progress_("the test has stopped sending requests and is checking the results");
     const MonotonicTime end = sys::system_clock().monotonic();
     load->stop();
     timeline.stop(end);
@@ -297,7 +297,7 @@ class Torture {
       }
       nemesis.strike(fault);
       if (interrupted_) return;
-      tell_last(nemesis.struck());
+      report_last_fault(nemesis.struck());
     }
     nemesis.idle_until(end);
   }
@@ -350,7 +350,7 @@ class Torture {
     step.at = now_in(timeline);
     step.lasts = Millis{500};
     const bool well = nemesis.strike(step);
-    if (!interrupted_) tell_last(nemesis.struck());
+    if (!interrupted_) report_last_fault(nemesis.struck());
     return well;
   }
 
@@ -449,7 +449,7 @@ class Torture {
 
   // Starts the nodes, and waits until they have formed a cluster.
   Result<void> form() {
-    tell_(fmt::format("starting {} nodes", options_.nodes));
+    report_progress_(fmt::format("starting {} nodes", options_.nodes));
     Timeline timeline{sys::system_clock().monotonic()};
     Courier courier{endpoints(), 0, timeline};
     const std::unique_ptr<RegionPair> regions = make_regions(timeline);
@@ -478,14 +478,15 @@ class Torture {
     return fmt::format("the nodes run {}", fmt::join(struck.releases, " "));
   }
 
-  void tell_last(const std::vector<Struck>& struck) const {
+  void report_last_fault(const std::vector<Struck>& struck) const {
     const Struck& last = struck.back();
-    tell_(to_string(last.fault) +
-          (last.happened() ? fmt::format("; {}; recovered after {} ms{}{}", last.target(),
-                                         (last.well - last.healed).count(),
-                                         last.note.empty() ? "" : "; " + last.note,
-                                         two_programs() ? "; " + runs(last) : "")
-                           : "; left out: " + last.left_out));
+    report_progress_(to_string(last.fault) +
+                     (last.happened()
+                          ? fmt::format("; {}; recovered after {} ms{}{}", last.target(),
+                                        (last.well - last.healed).count(),
+                                        last.note.empty() ? "" : "; " + last.note,
+                                        two_programs() ? "; " + runs(last) : "")
+                          : "; left out: " + last.left_out));
   }
 
   void check_end(Nemesis& nemesis, Load& load) {
@@ -520,7 +521,7 @@ class Torture {
     TRY(sys::write_file_durably(options_.directory / "summary.md", summary_text({verdict})));
     TRY(sys::write_file_durably(options_.directory / "report.html", verdict_page(outcome_)));
     if (!outcome_.passed() && !outcome_.interrupted) {
-      if (const auto kept = lab_->keep_small_disk(); !kept) tell_(kept.error().message);
+      if (const auto kept = lab_->keep_small_disk(); !kept) report_progress_(kept.error().message);
       lab_.reset();
       return {};
     }
@@ -539,7 +540,7 @@ class Torture {
 
   const TortureOptions options_;
   const std::atomic<bool>& interrupted_;
-  const std::function<void(const std::string&)>& tell_;
+  const std::function<void(const std::string&)>& report_progress_;
   Evidence evidence_;
   Outcome outcome_;
   bool has_actors_ = false;
@@ -568,8 +569,8 @@ std::string option_value_of(FaultKind kind) {
 }
 
 Result<Outcome> run_torture(const TortureOptions& options, const std::atomic<bool>& interrupted,
-                            const std::function<void(const std::string&)>& tell) {
-  return Torture{options, interrupted, tell}.run();
+                            const std::function<void(const std::string&)>& report_progress) {
+  return Torture{options, interrupted, report_progress}.run();
 }
 
 }  // namespace mainstay::torture

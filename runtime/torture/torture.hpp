@@ -53,9 +53,9 @@ std::vector<std::string> layout_words(const TortureOptions& options);
 
 // Runs the test, and writes report.html, torture.json and summary.md into the directory. No child
 // process, namespace or mount remains afterwards. Setting `interrupted` ends the run within
-// seconds. `tell` receives a progress message at each step. The calling process must have only one
-// thread. Fails if the run cannot start.
+// seconds. `report_progress` receives a progress message at each step. The calling process must
+// have only one thread. Fails if the run cannot start.
 Result<Outcome> run_torture(const TortureOptions& options, const std::atomic<bool>& interrupted,
-                            const std::function<void(const std::string&)>& tell);
+                            const std::function<void(const std::string&)>& report_progress);
 
 }  // namespace mainstay::torture

@@ -11,7 +11,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr const char* json_type = "application/json";
-constexpr std::size_t told_max = 5;  // The most rows that one finding names.
+constexpr std::size_t rows_listed_max = 5;  // The most rows that one finding names.
 constexpr Millis list_patience{20'000};
 
 std::string record_target(const std::string& collection, const std::string& key) {
@@ -36,11 +36,11 @@ bool each_row(Courier& courier, std::uint32_t node, const std::string& target,
   return for_each_listed(ask, target, member, take);
 }
 
-void tell(Evidence& evidence, const char* check, const std::string& what, std::uint32_t node,
-          const std::vector<std::string>& rows) {
+void report_rows(Evidence& evidence, const char* check, const std::string& what, std::uint32_t node,
+                 const std::vector<std::string>& rows) {
   if (rows.empty()) return;
   std::string text = fmt::format("{} {} at node {}:", rows.size(), what, node);
-  for (std::size_t i = 0; i < std::min(rows.size(), told_max); ++i)
+  for (std::size_t i = 0; i < std::min(rows.size(), rows_listed_max); ++i)
     text.append(" ").append(rows[i]);
   evidence.wrong(check, std::move(text));
 }
@@ -100,9 +100,9 @@ class NumberedWriter : public Worker {
     evidence_.looked(check::doubled, comparison.seen());
     if (!whole)
       evidence_.wrong(check::acknowledged, fmt::format("cannot list the records on node {}", node));
-    tell(evidence_, check::acknowledged, "rows missing", node, comparison.missing());
-    tell(evidence_, check::doubled, "unexpected rows", node, comparison.foreign());
-    tell(evidence_, check::doubled, "rows written twice", node, doubled);
+    report_rows(evidence_, check::acknowledged, "rows missing", node, comparison.missing());
+    report_rows(evidence_, check::doubled, "unexpected rows", node, comparison.foreign());
+    report_rows(evidence_, check::doubled, "rows written twice", node, doubled);
   }
 };
 

@@ -154,7 +154,7 @@ Result<void> Installation::choose_for_trial(const std::string& release, std::uin
   });
 }
 
-Result<void> Installation::tell_recomputed() {
+Result<void> Installation::record_recomputed() {
   return change([](Choice& choice) { choice.recompute = 0; });
 }
 
@@ -165,7 +165,7 @@ Result<void> Installation::forget_failure() {
   });
 }
 
-Result<void> Installation::tell_ready() {
+Result<void> Installation::record_ready() {
   sys::end_after(Millis{0});
   return change([this](Choice& choice) {
     if (choice.trial == release_)
@@ -188,7 +188,7 @@ Result<void> Installation::leave_to_later() {
                   ". Install a newer release that can read the cluster's data format");
 }
 
-Result<void> Installation::tell_clean_end() {
+Result<void> Installation::record_clean_end() {
   return change([this](Choice& choice) {
     if (choice.trial == release_ && choice.starts > 0) choice.starts -= 1;
   });

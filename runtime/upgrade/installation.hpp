@@ -46,10 +46,10 @@ class Installation {
   // Makes `release` start next, on trial. `applied` is the index of the last applied log entry.
   Result<void> choose_for_trial(const std::string& release, std::uint64_t applied);
   Result<void> forget_failure();
-  Result<void> tell_recomputed();
+  Result<void> record_recomputed();
   // Reports that this release is ready, which cancels the starter's timeout. Unless the release is
   // on trial, it becomes the permanent choice.
-  Result<void> tell_ready();
+  Result<void> record_ready();
   // Abandons the trial, so that the permanent (`settled`) release starts next.
   Result<void> give_up(const std::string& why);
   // Called when the stored data has a cluster version that this release does not support. It
@@ -57,7 +57,7 @@ class Installation {
   // release is installed.
   Result<void> leave_to_later();
   // Reports a deliberate stop, so that this start does not count as a failure of the trial.
-  Result<void> tell_clean_end();
+  Result<void> record_clean_end();
 
   // Replaces this process with the starter, which runs the chosen release. Returns only on failure.
   Error start_again() const;

@@ -27,8 +27,8 @@ constexpr Millis rehearses_max{3'600'000};
 constexpr Millis snapshot_alert_after{15 * 60'000}, snapshot_wait_max{2 * 3'600'000};
 constexpr const char* snapshot_wait = "waiting for the snapshot that a rollback would need on ";
 // An upgrade that is not finalized raises an alert after `soaks_max`. A rollback is reported only
-// for the period `told_for`.
-constexpr Millis soaks_max{7 * 24 * 3'600'000}, told_for{24 * 3'600'000};
+// for the period `reported_for`.
+constexpr Millis soaks_max{7 * 24 * 3'600'000}, reported_for{24 * 3'600'000};
 
 const Host* find_host(const Facts& facts, std::uint64_t node) {
   const auto at = std::find_if(facts.hosts.begin(), facts.hosts.end(),
@@ -452,7 +452,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
 
 std::string question_of(const Plan& plan, std::uint64_t now) {
   if (plan.state == State::ended)
-    return plan.why.empty() || plan.cause == Plan::Cause::requested || is_over(plan, told_for, now)
+    return plan.why.empty() || plan.cause == Plan::Cause::requested ||
+                   is_over(plan, reported_for, now)
                ? ""
                : "rolled back: " + plan.why;
   if (plan.paused)

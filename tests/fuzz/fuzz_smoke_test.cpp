@@ -13,15 +13,15 @@ namespace {
 
 // 64-bit words that are special to Cap'n Proto, such as far pointers, lists of zero-size structs
 // and extreme lengths.
-constexpr std::uint64_t telling_words[] = {0,
-                                           ~0ULL,
-                                           0x00000000fffffffc,
-                                           0x0000000100000001,
-                                           0xfffffff900000001,
-                                           0x0000000700000001,
-                                           0x8000000000000002,
-                                           0x0001000100000000,
-                                           0xffffffffffff0000};
+constexpr std::uint64_t dictionary_words[] = {0,
+                                              ~0ULL,
+                                              0x00000000fffffffc,
+                                              0x0000000100000001,
+                                              0xfffffff900000001,
+                                              0x0000000700000001,
+                                              0x8000000000000002,
+                                              0x0001000100000000,
+                                              0xffffffffffff0000};
 
 void overwrite_word(std::string& bytes, std::size_t at, std::uint64_t word) {
   for (std::size_t i = 0; i < 8 && at + i < bytes.size(); ++i)
@@ -40,7 +40,7 @@ void mutate(std::string& bytes, const std::string& other, Random& random) {
       bytes[at] = static_cast<char>(random.next());
       break;
     case 2:
-      overwrite_word(bytes, word_at, telling_words[random.between(0, 8)]);
+      overwrite_word(bytes, word_at, dictionary_words[random.between(0, 8)]);
       break;
     case 3:
       overwrite_word(bytes, word_at, random.next());

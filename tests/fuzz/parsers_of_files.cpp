@@ -46,7 +46,7 @@ bool feed_interchanges(const std::string& file, const std::vector<edi::Guide>& g
             edi::read_document(*guide, transaction.segments, interchange.delimiters.decimal);
         if (!document) continue;
         feed_edi_document(*guide, *document);
-        edi::tell_levels_above(*guide, *document);
+        edi::add_parent_levels(*guide, *document);
         edi::number_items(*guide, *document, 2);
         has_document = true;
       }
@@ -93,7 +93,7 @@ Parser file_parser(const std::string& settings, Samples samples) {
 
 bool feed_charset(const std::string& input) {
   const auto [encoding, bytes] = split_input(input);
-  text::Decoder decoder{{.set = encoding}, text::Decoder::Wrong::is_told};
+  text::Decoder decoder{{.set = encoding}, text::Decoder::Wrong::is_reported};
   std::string pieces;
   for (std::size_t at = 0; at < bytes.size(); at += 7)
     if (!decoder.take(bytes.substr(at, 7), at + 7 >= bytes.size(), pieces)) break;

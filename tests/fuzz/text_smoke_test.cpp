@@ -10,7 +10,7 @@ namespace mainstay::fuzz {
 namespace {
 
 // Fragments that have a special meaning for one of the parsers.
-constexpr const char* telling[] = {
+constexpr const char* dictionary[] = {
     "\r\n",
     "\n",
     "%",
@@ -61,7 +61,7 @@ std::string mutated(std::string text, const std::string& other, Random& random) 
         if (at < text.size()) text[at] = static_cast<char>(random.next());
         break;
       case 1:
-        text.insert(at, telling[random.between(0, std::size(telling) - 1)]);
+        text.insert(at, dictionary[random.between(0, std::size(dictionary) - 1)]);
         break;
       case 2:
         text.erase(at, random.between(1, 8));

@@ -72,9 +72,9 @@ class Replay {
     core_->set_reach(status_.reach);
     random_.armed = true;
     quiet_ = false;
-    tell("begins as {} of term {}, log {}..{}, commit {}, applied {}, {}", to_string(core_->role()),
-         core_->term(), status_.first, status_.last, status_.commit, status_.applied,
-         describe(status_.membership));
+    print_line("begins as {} of term {}, log {}..{}, commit {}, applied {}, {}",
+               to_string(core_->role()), core_->term(), status_.first, status_.last, status_.commit,
+               status_.applied, describe(status_.membership));
   }
 
   void feed(const Input& input);
@@ -89,7 +89,7 @@ class Replay {
   }
 
   template <class... Args>
-  void tell(fmt::format_string<Args...> format, Args&&... args) {
+  void print_line(fmt::format_string<Args...> format, Args&&... args) {
     if (!quiet_) out_ << fmt::format(format, std::forward<Args>(args)...) << '\n';
   }
 
@@ -183,18 +183,19 @@ class Replay {
   }
 
   void take(Ready ready) {
-    if (!ready.persist.empty()) tell("  writes {}", describe(ready.persist));
-    for (const Message& message : ready.send_now) tell("  sends {}", describe(message));
+    if (!ready.persist.empty()) print_line("  writes {}", describe(ready.persist));
+    for (const Message& message : ready.send_now) print_line("  sends {}", describe(message));
     for (const Message& message : ready.send_after_stored)
-      tell("  sends when stored {}", describe(message));
+      print_line("  sends when stored {}", describe(message));
     for (const consensus::ReadState& read : ready.reads)
-      tell("  read {} {}", read.context,
-           read.index == 0 ? "refused" : "may be served at " + std::to_string(read.index));
+      print_line("  read {} {}", read.context,
+                 read.index == 0 ? "refused" : "may be served at " + std::to_string(read.index));
     if (ready.pull_snapshot)
-      tell("  pulls snapshot {} from n{}", ready.pull_snapshot->index, ready.snapshot_source.value);
+      print_line("  pulls snapshot {} from n{}", ready.pull_snapshot->index,
+                 ready.snapshot_source.value);
     if (!ready.committed.empty()) {
       emitted_ = ready.committed.back().index;
-      tell("  gives out for applying {}..{}", ready.committed.front().index, emitted_);
+      print_line("  gives out for applying {}..{}", ready.committed.front().index, emitted_);
     }
     if (!ready.persist.empty()) pending_.push_back(std::move(ready.persist));
   }
@@ -228,7 +229,7 @@ class Replay {
     if (index <= emitted_) core_->applied(index);
   }
 
-  void tell_input(const Input& input);
+  void print_input(const Input& input);
 
   const consensus::Checkpoint& start_;
   const Status& status_;
@@ -241,41 +242,41 @@ class Replay {
   bool quiet_ = true;
 };
 
-void Replay::tell_input(const Input& input) {
+void Replay::print_input(const Input& input) {
   switch (input.kind) {
     case Input::Kind::tick:
-      return tell("{} ticks", input.number);
+      return print_line("{} ticks", input.number);
     case Input::Kind::step:
-      return tell("gets {}", describe(input.message));
+      return print_line("gets {}", describe(input.message));
     case Input::Kind::propose:
-      return tell("is asked to propose {} bytes", input.number);
+      return print_line("is asked to propose {} bytes", input.number);
     case Input::Kind::propose_check:
-      return tell("is asked for a state check");
+      return print_line("is asked for a state check");
     case Input::Kind::propose_membership:
-      return tell("is asked for the membership {}", describe(input.membership));
+      return print_line("is asked for the membership {}", describe(input.membership));
     case Input::Kind::read_index:
-      return tell("is asked for read {}", input.number);
+      return print_line("is asked for read {}", input.number);
     case Input::Kind::transfer:
-      return tell("is asked to hand over to n{}", input.number);
+      return print_line("is asked to hand over to n{}", input.number);
     case Input::Kind::draining:
-      return tell("draining {}", input.number);
+      return print_line("draining {}", input.number);
     case Input::Kind::disk_low:
-      return tell("disk low {}", input.number);
+      return print_line("disk low {}", input.number);
     case Input::Kind::reach:
-      return tell("reaches {} voters", input.number);
+      return print_line("reaches {} voters", input.number);
     case Input::Kind::quarantined:
-      return tell("quarantined {}", input.number);
+      return print_line("quarantined {}", input.number);
     case Input::Kind::unreachable:
-      return tell("lost its connection to n{}", input.number);
+      return print_line("lost its connection to n{}", input.number);
     case Input::Kind::stored:
-      return tell("hears that {}@t{} is stored", input.mark.last_index, input.mark.term);
+      return print_line("hears that {}@t{} is stored", input.mark.last_index, input.mark.term);
     case Input::Kind::applied:
-      return tell("hears that {} is applied", input.number);
+      return print_line("hears that {} is applied", input.number);
     case Input::Kind::snapshot_received:
-      return tell("hears of snapshot {}: {}", input.snapshot.index,
-                  input.number != 0 ? "staged" : "failed");
+      return print_line("hears of snapshot {}: {}", input.snapshot.index,
+                        input.number != 0 ? "staged" : "failed");
     case Input::Kind::snapshot_lacks_writes:
-      return tell("hears that snapshot {} lacks writes", input.snapshot.index);
+      return print_line("hears that snapshot {} lacks writes", input.snapshot.index);
     case Input::Kind::draw:
       UNREACHABLE();  // Random values are not inputs. They are in Recording::draws.
   }
@@ -283,7 +284,7 @@ void Replay::tell_input(const Input& input) {
 
 void Replay::feed(const Input& input) {
   const CoreRole before = core_->role();
-  tell_input(input);
+  print_input(input);
   switch (input.kind) {
     case Input::Kind::tick:
       wait(input.number);
@@ -293,22 +294,22 @@ void Replay::feed(const Input& input) {
       break;
     case Input::Kind::propose:
       if (const auto done = core_->propose(Bytes{std::string(input.number, '\0')}); !done)
-        tell("  refused: {}", to_string(done.error().code));
+        print_line("  refused: {}", to_string(done.error().code));
       break;
     case Input::Kind::propose_check:
       if (const auto done = core_->propose_check(); !done)
-        tell("  refused: {}", to_string(done.error().code));
+        print_line("  refused: {}", to_string(done.error().code));
       break;
     case Input::Kind::propose_membership:
       if (const auto done = core_->propose_membership(input.membership); !done)
-        tell("  refused: {}", to_string(done.error().code));
+        print_line("  refused: {}", to_string(done.error().code));
       break;
     case Input::Kind::read_index:
       core_->read_index(input.number);
       break;
     case Input::Kind::transfer:
       if (const auto done = core_->transfer(NodeId{input.number}); !done)
-        tell("  refused: {}", to_string(done.error().code));
+        print_line("  refused: {}", to_string(done.error().code));
       break;
     case Input::Kind::draining:
       core_->set_draining(input.number != 0);
@@ -341,7 +342,8 @@ void Replay::feed(const Input& input) {
       UNREACHABLE();
   }
   pump();
-  if (core_->role() != before) tell("is {} of term {}", to_string(core_->role()), core_->term());
+  if (core_->role() != before)
+    print_line("is {} of term {}", to_string(core_->role()), core_->term());
 }
 
 }  // namespace

@@ -254,7 +254,7 @@ class SimNode final : private replica::Effects {
   void apply_soon();
   void apply_some();
   void install_some();
-  void tell_applied(const store::ApplyResult& result, bool jumped);
+  void publish_applied(const store::ApplyResult& result, bool jumped);
   // Flushes the records before a snapshot. The copy would flush them too, but could not stop the
   // node on an error. Returns false if the power was cut meanwhile.
   bool flush_records();

@@ -64,7 +64,7 @@ void SimNode::install_some() {
   store::ApplyResult result;
   result.applied = applied_ = snapshot.index;
   look_through(1);
-  tell_applied(result, true);
+  publish_applied(result, true);
 }
 
 bool SimNode::flush_records() {
@@ -112,12 +112,12 @@ void SimNode::apply_some() {
   if (has_model) compare(before, *result);
   if (!gathers) look_through(settings_.audit_one_in);
   applied_term_ = entries.back().term;
-  tell_applied(*result, false);
+  publish_applied(*result, false);
   maintain();
 }
 
 // Reports the applied entries, first to the request handling and then to the replica.
-void SimNode::tell_applied(const store::ApplyResult& result, bool jumped) {
+void SimNode::publish_applied(const store::ApplyResult& result, bool jumped) {
   std::vector<record::BatchOutcome> own;
   for (const record::BatchOutcome& batch : result.outcomes)
     if (batch.origin == id_ && batch.origin_boot == boot_) own.push_back(batch);

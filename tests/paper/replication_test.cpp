@@ -105,9 +105,9 @@ TEST(Section53, AppendsAndHeartbeatsCarryTheCommitIndex) {
   Solo solo;
   solo.become_leader();
   solo.take();
-  const auto told = of(solo.step(solo.ack(2, 1)), MessageType::append);
-  ASSERT_EQ(told.size(), 1U);
-  EXPECT_EQ(told[0].commit, 1U);
+  const auto announcements = of(solo.step(solo.ack(2, 1)), MessageType::append);
+  ASSERT_EQ(announcements.size(), 1U);
+  EXPECT_EQ(announcements[0].commit, 1U);
   const auto heartbeats = of(solo.tick(5), MessageType::heartbeat);
   ASSERT_EQ(heartbeats.size(), 2U);
   EXPECT_EQ(heartbeats[0].commit, 1U);

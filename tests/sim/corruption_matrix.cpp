@@ -73,8 +73,9 @@ Child start(const MatrixCase& one) {
   }
   ::alarm(case_seconds_max);
   const std::string line = run_case(one);
-  const bool told = ::write(ends[1], line.data(), line.size()) == static_cast<ssize_t>(line.size());
-  ::_exit(told ? 0 : 1);
+  const bool is_written =
+      ::write(ends[1], line.data(), line.size()) == static_cast<ssize_t>(line.size());
+  ::_exit(is_written ? 0 : 1);
 }
 
 MatrixResult finish(const MatrixCase& one, const Child& child) {

@@ -273,7 +273,7 @@ Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
                                             ". Add a guide with the setting 'guides'");
   TRY_ASSIGN(Value read,
              edi::read_document(*guide, transaction.segments, interchange.delimiters.decimal));
-  edi::tell_levels_above(*guide, read);
+  edi::add_parent_levels(*guide, read);
   edi::add_destinations(read);
   if (const std::size_t first = first_item_of(message.id); first != 0)
     edi::number_items(*guide, read, first);

@@ -232,8 +232,8 @@ const FileIn* FileAdapter::in_of_name(std::string_view name) const {
 }
 
 // Missing columns cause only a warning, because a sender may omit a column in some files.
-void FileAdapter::tell_missing_columns(const std::string& name,
-                                       const std::vector<std::string>& columns) {
+void FileAdapter::warn_of_missing_columns(const std::string& name,
+                                          const std::vector<std::string>& columns) {
   std::string missing;
   for (const std::string& column : columns)
     missing += (missing.empty() ? "'" : ", '") + column + "'";
@@ -246,7 +246,7 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
                                         const std::string& version) {
   const FileIn& in = *in_of_name(name);
   TRY_ASSIGN(CutFile file, cut_file(std::move(content), in.form));
-  if (!in.form.csv.columns.empty()) tell_missing_columns(name, file.missing_columns);
+  if (!in.form.csv.columns.empty()) warn_of_missing_columns(name, file.missing_columns);
   TRY(report_doubts(*this, archive_name(name, version), file));
   const std::string read_as_set =
       file.reading.empty() ? version : content_hash(version + file.reading);

@@ -93,7 +93,7 @@ class FileAdapter final : public integration::Adapter,
   const FileIn* in_of_name(std::string_view name) const;
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
-  void tell_missing_columns(const std::string& name, const std::vector<std::string>& columns);
+  void warn_of_missing_columns(const std::string& name, const std::vector<std::string>& columns);
   // Adds the file's objects to `page`, skipping the first `given` parts. Sets `page.next` if the
   // page is full.
   Result<void> observe_file(const FileObserve& what, const FolderEntry& file, std::uint64_t given,

@@ -210,7 +210,7 @@ void FolderSource::forget_done(Position& at,
 }
 
 // Warns about files that match no pattern, because the sender may have misnamed them.
-void FolderSource::tell_strangers(const std::vector<FolderEntry>& all) {
+void FolderSource::warn_of_unmatched_files(const std::vector<FolderEntry>& all) {
   std::string first;
   std::size_t count = 0;
   passed_over_.clear();
@@ -281,7 +281,7 @@ Result<bool> FolderSource::list_anew(Position& at) {
   std::erase_if(seen_, [&](const auto& seen) {
     return !present.contains({seen.first, seen.second.stamp});
   });
-  tell_strangers(all);
+  warn_of_unmatched_files(all);
   std::erase_if(all, [&](const FolderEntry& entry) {
     return is_unfinished(entry.name) || done.contains({entry.name, entry.stamp}) ||
            !type_of_(entry.name) || !is_settled(entry);

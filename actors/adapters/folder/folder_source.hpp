@@ -109,7 +109,7 @@ class FolderSource {
   void give_name_back(FolderEntry& entry);
   bool give_utf8_name(FolderEntry& entry);
   void forget_done(Position& at, const std::function<bool(const Done& file)>& has_gone) const;
-  void tell_strangers(const std::vector<FolderEntry>& all);
+  void warn_of_unmatched_files(const std::vector<FolderEntry>& all);
   Result<std::vector<FolderEntry>> list_and_watch(const Position& at);
   // Lists the input directory and fills `round_`. Returns false if reading cannot start yet, in
   // which case fetch() should be called again immediately.

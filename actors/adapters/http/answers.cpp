@@ -54,7 +54,7 @@ bool any_fits(std::string_view body, const std::vector<BodySays>& any) {
 }
 
 // Detects common failure flags such as "success": false, for APIs without configured rules.
-bool tells_failure(std::string_view body) {
+bool signals_failure(std::string_view body) {
   static const Value no = Value::boolean(false);
   for (const char* pointer : {"/success", "/Success", "/ok", "/isSuccess", "/IsSuccess",
                               "/Result/ResponseStatus/IsSuccess"})
@@ -149,10 +149,10 @@ Said what_it_says(std::string_view body, const Answers& answers) {
   if (any_fits(body, answers.refused)) return Said::refused;
   if (!answers.success.empty())
     return any_fits(body, answers.success) ? Said::success : Said::refused;
-  return answers.refused.empty() && tells_failure(body) ? Said::refused : Said::success;
+  return answers.refused.empty() && signals_failure(body) ? Said::refused : Said::success;
 }
 
-bool tells_error(std::string_view body, const Answers& answers) {
+bool has_error_field(std::string_view body, const Answers& answers) {
   if (!answers.success.empty() || !answers.refused.empty() || !json::check(body)) return false;
   for (const char* pointer : {"/error", "/errors", "/errcode"}) {
     const auto found = json::part(body, pointer);
@@ -192,7 +192,7 @@ EffectResult judge(const Result<http::Reply>& reply, bool sent, const Answers& a
                                 to_string(reply.error()));
   const int status = reply->status;
   const Said says = what_it_says(reply->body, answers);
-  const bool fails = says == Said::success && tells_error(reply->body, answers);
+  const bool fails = says == Said::success && has_error_field(reply->body, answers);
   const auto said = verdict_of_body(fails ? Said::refused : says, status);
   if (status >= 200 && status < 300 && !said) return EffectResult::done();
   const auto pause = retry_after(reply->headers, now);
@@ -254,12 +254,13 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
 }
 
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now) {
-  const auto told = parse_http_date(headers.find("Date").value_or(""));
-  if (const auto field = headers.find("Retry-After")) return pause_of(*field, told.value_or(now));
+  const auto server_time = parse_http_date(headers.find("Date").value_or(""));
+  if (const auto field = headers.find("Retry-After"))
+    return pause_of(*field, server_time.value_or(now));
   for (const char* name : {"X-RateLimit-", "RateLimit-", "X-Rate-Limit-"})
     if (headers.find(name + std::string{"Remaining"}) == "0")
       if (const auto reset = headers.find(name + std::string{"Reset"}))
-        return pause_of(*reset, told.value_or(now));
+        return pause_of(*reset, server_time.value_or(now));
   return std::nullopt;
 }
 

@@ -50,7 +50,7 @@ Said what_it_says(std::string_view body, const Answers& answers);
 bool is_page(std::string_view body);
 // Returns true if the body has a value in `error`, `errors` or `errcode`, and there are no rules
 // for success. Next to the requested data, this may be only a warning. On its own, it is a failure.
-bool tells_error(std::string_view body, const Answers& answers);
+bool has_error_field(std::string_view body, const Answers& answers);
 // Returns a text for error messages. It is the body's message field, or else the start of the body.
 std::string quoted(std::string_view body, const Answers& answers);
 
@@ -76,4 +76,9 @@ std::optional<WallTime> parse_http_date(std::string_view text);
 // Returns the text of the string or number at a JSON pointer, or "" if there is none.
 std::string text_at(const json::Value& value, std::string_view pointer);
 
+}  // namespace mainstay::adapters
+
+// Released names that remain for compatibility.
+namespace mainstay::adapters {
+inline constexpr auto& tells_error = has_error_field;
 }  // namespace mainstay::adapters

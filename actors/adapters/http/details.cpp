@@ -68,7 +68,7 @@ class Completion {
     TRY(check_answer(reply, answers, name_of(call)));
     TRY(count(reply.body.size()));
     auto body = json::parse(reply.body);
-    if (!body || tells_error(reply.body, answers))
+    if (!body || has_error_field(reply.body, answers))
       return fail(Errc::invalid_argument, name_of(call) + ": status 200 without the expected JSON");
     return body;
   }

@@ -204,7 +204,7 @@ bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   if (!call) return false;
   const auto reply = calls.call(*call);
   return reply && check_answer(*reply, calls.endpoint().answers, "") &&
-         !tells_error(reply->body, calls.endpoint().answers) &&
+         !has_error_field(reply->body, calls.endpoint().answers) &&
          was_applied(out, effect, reply->body).value_or(false);
 }
 
@@ -355,7 +355,7 @@ Result<std::optional<Value>> look_up_operation(HttpCalls& calls, const HttpOut& 
     if (checked.error().code == Errc::invalid_argument) checked.error().code = Errc::unavailable;
     return Failure{checked.error()};
   }
-  if (tells_error(reply.body, answers))
+  if (has_error_field(reply.body, answers))
     return fail(Errc::unavailable, name + ": " + quoted(reply.body, answers));
   const auto applied = was_applied(out, effect, reply.body);
   if (!applied) return fail(applied.error().code, name + ": " + applied.error().message);

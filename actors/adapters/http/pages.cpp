@@ -59,24 +59,24 @@ Value scalar_in(std::string_view body, const std::string& pointer) {
 
 // Returns the response's value at a location from the settings, which is a JSON pointer into the
 // body or a header name.
-Value told(const http::Reply& reply, const std::string& pointer_or_header) {
+Value reply_value(const http::Reply& reply, const std::string& pointer_or_header) {
   if (pointer_or_header.starts_with('/')) return scalar_in(reply.body, pointer_or_header);
   const auto field =
       pointer_or_header.empty() ? std::nullopt : reply.headers.find(pointer_or_header);
   return field ? Value::string(std::string{*field}) : Value{};
 }
 
-std::string text_told(const http::Reply& reply, const std::string& pointer_or_header) {
-  const Value value = told(reply, pointer_or_header);
+std::string reply_text(const http::Reply& reply, const std::string& pointer_or_header) {
+  const Value value = reply_value(reply, pointer_or_header);
   return value.is(Type::string) || value.is(Type::number) ? value.text() : "";
 }
 
 // OData 4.01 may omit the prefix "odata.", and OData 3 has no "@".
-std::string link_told(const http::Reply& reply, const std::string& pointer_or_header) {
-  std::string link = text_told(reply, pointer_or_header);
+std::string reply_link(const http::Reply& reply, const std::string& pointer_or_header) {
+  std::string link = reply_text(reply, pointer_or_header);
   if (pointer_or_header != "/@odata.nextLink") return link;
   for (const char* other : {"/@nextLink", "/odata.nextLink"})
-    if (link.empty()) link = text_told(reply, other);
+    if (link.empty()) link = reply_text(reply, other);
   return link;
 }
 
@@ -223,7 +223,7 @@ Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& re
     answer.from = static_cast<std::size_t>(items->data() - body.data());
     answer.size = items->size();
   }
-  if (!answer.has_items() && tells_error(body, poll.answers))
+  if (!answer.has_items() && has_error_field(body, poll.answers))
     return fail(Errc::invalid_argument, request.name + ": " + quoted(body, poll.answers));
   return answer;
 }
@@ -356,7 +356,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
                                          const Answer& answer) {
   const http::Reply& reply = answer.reply;
   if (reply.status == 304 || reply.body.empty() || poll.only_first) return std::string{};
-  const Value more = told(reply, poll.more);
+  const Value more = reply_value(reply, poll.more);
   if (is_no(more)) return std::string{};
   std::string next;
   if (mark.page_size(poll) > 0) return next_number(poll, mark, asked, answer);
@@ -364,7 +364,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
   if (poll.paging == HttpPoll::Paging::page) return next_number(poll, mark, asked, answer);
   if (poll.paging == HttpPoll::Paging::cursor) {
     TRY_ASSIGN(next, next_cursor(poll, mark, asked, answer));
-  } else if (std::string link = link_told(reply, poll.next); !link.empty()) {
+  } else if (std::string link = reply_link(reply, poll.next); !link.empty()) {
     next = path_from_url(link, asked.call.target);
     if (!next.empty()) link = parse_url(calls_.endpoint().url).value().path + next;
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
@@ -388,7 +388,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
 Result<std::string> HttpPages::next_cursor(const HttpPoll& poll, const Mark& mark,
                                            const Request& asked, const Answer& answer) {
   const std::uint64_t empty = answer.has_items() ? 0 : mark.number("empty", 0) + 1;
-  std::string cursor = text_told(answer.reply, poll.next);
+  std::string cursor = reply_text(answer.reply, poll.next);
   if (poll.next.empty() && empty == 0) {
     std::string_view last;
     for (json::Items items{answer.array()}; const auto item = items.next();) last = *item;
@@ -416,8 +416,8 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   const std::uint64_t read = mark.number("read", 0) + items;
   const std::uint64_t page = mark.number("page", poll.first_page);
   const std::uint64_t empty = items > 0 ? 0 : mark.number("empty", 0) + 1;
-  const bool more = is_yes(told(answer.reply, poll.more));
-  const auto total = total_in(text_told(answer.reply, poll.total));
+  const bool more = is_yes(reply_value(answer.reply, poll.more));
+  const auto total = total_in(reply_text(answer.reply, poll.total));
   if (empty > empty_pages_max || (empty > 0 && total && read < *total))
     return looped(asked.name +
                   ": the server returned an empty page although more items were expected. Items "
@@ -493,11 +493,12 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Question& question,
   }
   const std::uint64_t offset = mark.number("offset", 0);
   const std::uint64_t most = mark.number("most", 0);
-  const auto total = total_in(text_told(open.answer.reply, poll.total));
-  if (cut.rows == 0 || is_no(told(open.answer.reply, poll.more))) return {};
+  const auto total = total_in(reply_text(open.answer.reply, poll.total));
+  if (cut.rows == 0 || is_no(reply_value(open.answer.reply, poll.more))) return {};
   // A shorter page than before may be the last one, but the server may also have omitted some rows.
   bool follows = total ? offset + cut.rows < *total : most > 0 && cut.rows >= most;
-  follows = follows || (!total && cut.overlap > 0 && is_yes(told(open.answer.reply, poll.more)));
+  follows =
+      follows || (!total && cut.overlap > 0 && is_yes(reply_value(open.answer.reply, poll.more)));
   if (!follows && !total) {
     TRY_ASSIGN(follows, has_more_rows(poll, question, offset + cut.rows));
     if (!follows && cut.rows >= most) TRY(check_last_page(poll, question, mark, open.answer));

@@ -267,10 +267,10 @@ Counters::Counters(std::vector<CounterRule> rules, const SeriesStates& known,
       correcting_.insert(type);
 }
 
-void Counters::tell_uncounted(const std::string& machine, std::string why, Counted& counted) {
-  const auto [told, is_first] = uncounted_.try_emplace(machine);
-  if (is_first || told->second != why) counted.notices.push_back({"uncounted", machine, why});
-  told->second = why;
+void Counters::report_uncounted(const std::string& machine, std::string why, Counted& counted) {
+  const auto [reported, is_first] = uncounted_.try_emplace(machine);
+  if (is_first || reported->second != why) counted.notices.push_back({"uncounted", machine, why});
+  reported->second = why;
   if (!why.empty()) counted.warnings.push_back(std::move(why));
 }
 
@@ -284,7 +284,7 @@ Counted Counters::on_event(const SparkplugEvent& event) {
     count(event, number, counted);
   }
   if (event.kind == SparkplugEvent::Kind::birth)
-    tell_uncounted(event.path, matched ? "" : mismatch_of(event, rules_), counted);
+    report_uncounted(event.path, matched ? "" : mismatch_of(event, rules_), counted);
   return counted;
 }
 
@@ -428,7 +428,7 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   // Later values make up for a gap in live readings, but not for skipped history. A notice about
   // history is therefore never withdrawn.
   if (!event.historical || !obstacle.empty())
-    tell_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
+    report_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
   if (!obstacle.empty()) return;
   if (const std::string metric = valueless_context(event, rule); !metric.empty())
     counted.warnings.push_back(fmt::format(

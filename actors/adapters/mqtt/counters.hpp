@@ -49,7 +49,7 @@ class Counters {
   SeriesChange add_up(const std::string& name, SparkplugEvent& event, const CounterRule& rule,
                       Counted& counted);
   // Reports why a machine is not counted. An empty `why` withdraws the notice.
-  void tell_uncounted(const std::string& machine, std::string why, Counted& counted);
+  void report_uncounted(const std::string& machine, std::string why, Counted& counted);
   void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
   std::string order_of(const std::string& name, const SparkplugEvent& event,
                        const CounterRule& rule);

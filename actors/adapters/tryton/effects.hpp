@@ -98,7 +98,7 @@ class Effects {
   Receipt confirm_output(const Production& job);
   Result<void> post_output(const Production& job);
   Result<void> finish_production(const integration::Effect& effect, const Production& job);
-  Result<void> tell(integration::Notice notice) const;
+  Result<void> report_notice(integration::Notice notice) const;
   // --- orders ---
   Result<json::Value> order_values(const integration::Effect& effect);
   Result<json::Value> order_line(const json::Value& head, const Line& line,

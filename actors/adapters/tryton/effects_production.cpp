@@ -14,7 +14,7 @@ using integration::Effect;
 using json::Type;
 using json::Value;
 
-Result<void> Effects::tell(integration::Notice notice) const {
+Result<void> Effects::report_notice(integration::Notice notice) const {
   if (options_.notices == nullptr) return {};
   return options_.notices->report({std::move(notice)});
 }
@@ -90,7 +90,7 @@ Effects::Receipt Effects::confirm_output(const Production& job) {
         job.posted.to_string(), number, job.good.to_string());
   if (job.is_final && !excess.empty())
     receipt.set(std::string{integration::receipt_warning}, text(excess));
-  TRY(tell({"excess_output", number, job.is_final ? "" : excess}));
+  TRY(report_notice({"excess_output", number, job.is_final ? "" : excess}));
   return receipt;
 }
 
@@ -101,14 +101,16 @@ Effects::Receipt Effects::report_production(const Effect& effect) {
     const std::string state = text_at(job.order, "/state");
     const Id id = id_of(job.order);
     if (state == "running" && job.is_last_foreign)
-      TRY(tell({"foreign_output", effect.key,
-                "another user has posted output for this production order, which the adapter "
-                "takes for a part of the reported total. If these are other parts, the ERP has "
-                "too few"}));
+      TRY(report_notice(
+          {"foreign_output", effect.key,
+           "another user has posted output for this production order, which the adapter "
+           "takes for a part of the reported total. If these are other parts, the ERP has "
+           "too few"}));
     if (state == "draft") {
-      TRY(tell({"started_draft", effect.key,
-                "this report starts a production order that was only a draft in the ERP. Check "
-                "that the order was meant to run"}));
+      TRY(report_notice(
+          {"started_draft", effect.key,
+           "this report starts a production order that was only a draft in the ERP. Check "
+           "that the order was meant to run"}));
       TRY(rpc_.press("production", "wait", {id}));
     } else if (state == "waiting") {
       TRY_ASSIGN(const Value assigned, rpc_.press("production", "assign_try", {id}));
@@ -206,10 +208,11 @@ Result<void> Effects::finish_production(const Effect& effect, const Production& 
   const bool has_by_products = ids_at(job.order, "outputs").size() > job.outputs.size();
   if ((made < ordered && !ids_at(job.order, "inputs").empty()) ||
       (made != ordered && has_by_products))
-    TRY(tell({"posted_as_planned", effect.key,
-              fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
-                          "and by-products as planned. Correct their stock in the ERP",
-                          made.to_string(), ordered.to_string())}));
+    TRY(report_notice(
+        {"posted_as_planned", effect.key,
+         fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
+                     "and by-products as planned. Correct their stock in the ERP",
+                     made.to_string(), ordered.to_string())}));
   Ids left;
   for (const Value& move : job.outputs)
     if (is_open(move)) left.push_back(id_of(move));

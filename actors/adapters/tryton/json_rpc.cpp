@@ -234,8 +234,8 @@ Result<Value> JsonRpc::warned(std::string_view method, const json::Array& params
   for (std::size_t i = 0; i < warnings_max && !warning_.empty(); ++i) {
     const Value yes = object(
         {{"user", integer(user_id_)}, {"name", text(warning_)}, {"always", Value::boolean(false)}});
-    auto told = attempt("model.res.user.warning.create", {list({yes}), context_}, false);
-    if (!told) return told;
+    auto confirmed = attempt("model.res.user.warning.create", {list({yes}), context_}, false);
+    if (!confirmed) return confirmed;
     auto result = attempt(method, params, reading);
     if (result) return result;
     error = std::move(result).error();

@@ -49,8 +49,8 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
     at.due_ms = now + static_cast<std::uint64_t>(options_.sweep.count());
     return {};
   }
-  TRY_ASSIGN(const bool told, sweep_block(*model, position, room, page));
-  if (!told) return {};
+  TRY_ASSIGN(const bool is_block_done, sweep_block(*model, position, room, page));
+  if (!is_block_done) return {};
   TRY(next_block(*model, position));
   if (at.block >= 0) return {};
   const auto next = std::next(model);
@@ -137,8 +137,8 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
 
   Ids gone = without(known_ids, there);
   TRY(check_loss(model, position.rights, gone.size(), known_ids.size()));
-  const bool all_gone_told = gone.size() <= room;
-  if (!all_gone_told) gone.resize(room);
+  const bool all_gone_fit = gone.size() <= room;
+  if (!all_gone_fit) gone.resize(room);
   TRY(report_vanished(model, gone));
   for (const Id id : gone) {
     page.messages.push_back(deletion_message(model, id));
@@ -147,19 +147,19 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   // Remove the reported deletions from the block's stored IDs. Any remaining deletions follow on
   // the next page.
   if (!gone.empty()) before->second = {"", to_ranges(without(known_ids, gone))};
-  if (!all_gone_told) return false;
+  if (!all_gone_fit) return false;
   room -= gone.size();
 
-  Ids told;
-  for (std::size_t i = at.skip; i < rows.size() && told.size() < room; ++i)
-    told.push_back(rows[i].id);
-  TRY_ASSIGN(std::vector<Document> found, documents(model, told));
+  Ids page_ids;
+  for (std::size_t i = at.skip; i < rows.size() && page_ids.size() < room; ++i)
+    page_ids.push_back(rows[i].id);
+  TRY_ASSIGN(std::vector<Document> found, documents(model, page_ids));
   TRY(report_ignored(model, found));
   for (Document& document : found)
     page.messages.push_back(
         document_message(model, document.stamp.id, document.stamp.version, document.value));
-  if (at.skip + told.size() < rows.size()) {
-    at.skip += told.size();
+  if (at.skip + page_ids.size() < rows.size()) {
+    at.skip += page_ids.size();
     at.hash = hash;
     return false;
   }

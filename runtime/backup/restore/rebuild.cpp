@@ -130,12 +130,12 @@ Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
   return rebuild;
 }
 
-void Rebuild::tell_damage(const Error& error) {
+void Rebuild::report_damage(const Error& error) {
   if (!damage_) damage_ = error;
   if (watcher_.damaged) watcher_.damaged(error);
 }
 
-void Rebuild::tell_progress(const char* what, std::uint64_t done, std::uint64_t goal) const {
+void Rebuild::report_progress(const char* what, std::uint64_t done, std::uint64_t goal) const {
   if (watcher_.progress) watcher_.progress(what, done, goal);
 }
 
@@ -207,7 +207,7 @@ Result<void> Rebuild::choose() {
       if (plan_.set.entry <= last_entry_by(archive_, *moment_.at)) return {};
       moment_.later = plan_.set.entry;
     } else {
-      tell_damage(set.error());
+      report_damage(set.error());
       lose(plan_.set);
     }
   }
@@ -241,7 +241,7 @@ Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName>
     const auto segment = read_segment(*storage_, name, keys_);
     if (!segment) {
       if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
-      tell_damage(segment.error());
+      report_damage(segment.error());
       drop(name);
       std::erase(segments, name);
       files = fewest(segments, 0, before - 1);
@@ -276,7 +276,7 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
   const Manifest& manifest = set_->manifest();
   const auto goal = std::accumulate(manifest.rows.begin(), manifest.rows.end(), std::uint64_t{0});
   const auto refused = [this](const Error& error) -> Result<bool> {
-    tell_damage(error);
+    report_damage(error);
     lose(plan_.set);
     return false;
   };
@@ -284,7 +284,7 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
     return refused({error.code, plan_.set.text() + " cannot be used: " + error.message});
   };
   for (std::uint64_t count = 0;; ++count) {
-    tell_progress("rows", count, goal);
+    report_progress("rows", count, goal);
     const auto row = set_->next();
     if (!row && is_damaged_file(row.error().code)) return refused(row.error());
     if (!row) return Failure{row.error()};
@@ -316,12 +316,12 @@ Result<bool> Rebuild::replay(store::RowImport& import) {
     if (segment) {
       TRY_ASSIGN(const bool applied, apply(import, *segment));
       if (!applied) return false;
-      tell_progress("log entries", counters_.applied_index - plan_.set.entry,
-                    plan_.end.entry - plan_.set.entry);
+      report_progress("log entries", counters_.applied_index - plan_.set.entry,
+                      plan_.end.entry - plan_.set.entry);
       continue;
     }
     if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
-    tell_damage(segment.error());
+    report_damage(segment.error());
     drop(name);
     const SetName set = plan_.set;
     TRY(choose());
@@ -336,8 +336,8 @@ Result<bool> Rebuild::replay(store::RowImport& import) {
 
 Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
   const auto refused = [&](const std::string& why) -> Result<bool> {
-    tell_damage({Errc::corrupt,
-                 "the archived log in '" + segment.name.path() + "' cannot be used: " + why});
+    report_damage({Errc::corrupt,
+                   "the archived log in '" + segment.name.path() + "' cannot be used: " + why});
     drop(segment.name);
     return false;
   };

@@ -87,8 +87,8 @@ class Rebuild {
     std::erase(archive_.segments, segment);
     archive_.lost.push_back(segment);
   }
-  void tell_damage(const Error& error);
-  void tell_progress(const char* what, std::uint64_t done, std::uint64_t goal) const;
+  void report_damage(const Error& error);
+  void report_progress(const char* what, std::uint64_t done, std::uint64_t goal) const;
 
   Storage* storage_;
   std::vector<SecretKey> keys_;

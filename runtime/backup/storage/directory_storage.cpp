@@ -13,12 +13,12 @@ namespace {
 namespace fs = std::filesystem;
 
 Failure failure(std::string_view action, const sys::Path& path, const std::error_code& error) {
-  Error told = sys::system_error(action, path, error.value());
-  if (told.code == Errc::io_error) told.code = Errc::unavailable;
+  Error described = sys::system_error(action, path, error.value());
+  if (described.code == Errc::io_error) described.code = Errc::unavailable;
   if (error == std::errc::permission_denied || error == std::errc::operation_not_permitted ||
       error == std::errc::read_only_file_system)
-    told.code = Errc::unauthorized;
-  return Failure{std::move(told)};
+    described.code = Errc::unauthorized;
+  return Failure{std::move(described)};
 }
 
 // Returns true if a listing may omit an entry that cannot be inspected. That applies to a file that

@@ -232,7 +232,7 @@ class CounterLots {
     if (first->second != lot && further_.empty()) further_ = report.key;
   }
 
-  void tell(Uncounted& uncounted) const {
+  void report_to(Uncounted& uncounted) const {
     if (!further_.empty())
       uncounted.push_back(further_ +
                           " shares its counting session with another lot, so only the highest "
@@ -261,8 +261,8 @@ class RepeatedParts {
       unplaced_ = report.key;
   }
 
-  void tell(std::size_t steps, const Decimal& good, const Decimal& ordered,
-            Uncounted& uncounted) const {
+  void report_to(std::size_t steps, const Decimal& good, const Decimal& ordered,
+                 Uncounted& uncounted) const {
     const bool exceeds_order = good > ordered;
     // Parallel machines share the ordered quantity, while sequential steps each report all of it. A
     // total above 1.5 times the order therefore suggests steps.
@@ -540,7 +540,7 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
     uncounted.push_back(stray_end +
                         " does not finish the order, which lacks its segment. If it is the final "
                         "report, remove 'segment'");
-  lots.tell(uncounted);
+  lots.report_to(uncounted);
   const auto made = made_of(order, groups, units, uncounted);
   if (!made && !finished) return false;
   if (!made) forget_made(order);
@@ -548,8 +548,8 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
     order.set("good", Value::string(made->good.to_string()));
     order.set("scrap", Value::string(made->scrap.to_string()));
     order.set("rework", Value::string(made->rework.to_string()));
-    repeated.tell(steps.size(), made->good, quantity_of(order, "quantity").value_or(made->good),
-                  uncounted);
+    repeated.report_to(steps.size(), made->good,
+                       quantity_of(order, "quantity").value_or(made->good), uncounted);
   }
   if (finished)
     order.set("finished", Value::boolean(true));
@@ -576,17 +576,19 @@ bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
     worst = now;
   }
   const LotStatus status = std::get<0>(worst);
-  const auto tell = [&lot](const char* name, const std::string& text) {
+  const auto set_field = [&lot](const char* name, const std::string& text) {
     if (text.empty())
       lot.erase(name);
     else
       lot.set(name, Value::string(text));
   };
-  tell("status", std::string{to_string(status)});
-  tell("result", text_of(decides->value, "result"));
-  tell("since", text_of(decides->value, "time"));
-  tell("reason", status > LotStatus::released ? text_of(decides->value, "characteristic") : "");
-  if (const std::string item = text_of(decides->value, "item"); !item.empty()) tell("item", item);
+  set_field("status", std::string{to_string(status)});
+  set_field("result", text_of(decides->value, "result"));
+  set_field("since", text_of(decides->value, "time"));
+  set_field("reason",
+            status > LotStatus::released ? text_of(decides->value, "characteristic") : "");
+  if (const std::string item = text_of(decides->value, "item"); !item.empty())
+    set_field("item", item);
   return true;
 }
 

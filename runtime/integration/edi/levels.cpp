@@ -151,7 +151,7 @@ class Numbering {
 
 }  // namespace
 
-void tell_levels_above(const Guide& guide, Value& document) {
+void add_parent_levels(const Guide& guide, Value& document) {
   const SegmentRule* rule = levels_of(guide);
   Value* levels = rule == nullptr ? nullptr : document.find(rule->name);
   if (levels == nullptr || !levels->is(Type::array) || !has_element(*rule, "level")) return;

@@ -19,10 +19,15 @@
 namespace mainstay::edi {
 
 // Adds the field `above` to the levels of an incoming X12 document.
-void tell_levels_above(const Guide& guide, json::Value& document);
+void add_parent_levels(const Guide& guide, json::Value& document);
 
 // Flattens and numbers the levels of an outgoing document. Errors: invalid_argument, if a level is
 // not an object or is nested too deeply.
 Result<void> number_levels(const Guide& guide, json::Value& document);
 
+}  // namespace mainstay::edi
+
+// Released names that remain for compatibility.
+namespace mainstay::edi {
+inline constexpr auto& tell_levels_above = add_parent_levels;
 }  // namespace mainstay::edi

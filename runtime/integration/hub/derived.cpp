@@ -282,9 +282,9 @@ std::optional<Action> letter_about(const record::StateReader& view, const Adapte
   for (const std::string& one : uncounted)
     letter.reason += (&one == &uncounted[0] ? "" : "; ") + one;
   letter.reason = beginning_of(letter.reason, uncounted_bytes_max);
-  const bool is_told =
+  const bool is_reported =
       known && (known->state == LetterState::parked || known->state == LetterState::discarded);
-  if (is_told && known->reason == letter.reason) return std::nullopt;
+  if (is_reported && known->reason == letter.reason) return std::nullopt;
   letter.adapter = epoch.adapter;
   letter.direction = "export";
   letter.id = id;

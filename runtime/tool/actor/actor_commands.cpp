@@ -37,8 +37,8 @@ Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
     TRY(cluster::mail::check_json(body, "body", cluster::mail::body_bytes_max));
   }
   if (run.plan)
-    return tell_plan(run,
-                     fmt::format("send '{}' to {}/{}", options.method, options.kind, options.key));
+    return print_plan(run,
+                      fmt::format("send '{}' to {}/{}", options.method, options.kind, options.key));
   const std::string id = options.operation.empty() ? new_operation_id(run) : options.operation;
   http::Call call{
       http::Method::post, target, {{"Idempotency-Key", id}, {"Content-Type", "application/json"}}};
@@ -83,7 +83,7 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   for (const json::Value& one : items_at(actor, "dead_letters"))
     rows.push_back({"dead letter", fmt::format("{} {}: {}", text_of(one, "id"),
                                                text_of(one, "method"), text_of(one, "error"))});
-  if (flag_at(actor, "truncated")) tell_notice(run, "the actor may have more mail than is shown");
+  if (flag_at(actor, "truncated")) print_notice(run, "the actor may have more mail than is shown");
   std::string table = table_text(std::move(rows));
   if (table.ends_with('\n')) table.pop_back();
   return print(run, actor, table);
@@ -176,9 +176,10 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
     has_more = flag_at(page, "more");
   }
   if (flag_at(counts, "awaits_change"))
-    tell_notice(run,
-                "an earlier followed change may still bring the actor back. Let the kind run until "
-                "it has caught up, and then repeat this command");
+    print_notice(
+        run,
+        "an earlier followed change may still bring the actor back. Let the kind run until "
+        "it has caught up, and then repeat this command");
   return print(run, counts,
                fmt::format("{} {}, {}, {} and {}", run.plan ? "would delete" : "deleted",
                            count_text(number_at(counts, "states"), "state"),

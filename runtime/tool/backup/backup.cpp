@@ -28,10 +28,10 @@ Result<int> make_recovery_key(const Run& run, const BackupOptions& options) {
   const backup::SecretKey key = backup::SecretKey::generate();
   TRY(backup::write_key_file(options.file, key));
   const std::string recipient = key.recipient().text();
-  tell_notice(run, "wrote " + options.file +
-                       ". This file contains the private key. You cannot restore a backup without "
-                       "it, and anyone who has it can decrypt the backups. Keep a copy in a safe "
-                       "place away from the nodes");
+  print_notice(run, "wrote " + options.file +
+                        ". This file contains the private key. You cannot restore a backup without "
+                        "it, and anyone who has it can decrypt the backups. Keep a copy in a safe "
+                        "place away from the nodes");
   return print(run,
                json::Value::object({{"file", text(options.file)}, {"recipient", text(recipient)}}),
                recipient);
@@ -51,10 +51,10 @@ Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
   TRY_ASSIGN(const auto storage, backup::open_storage(options.selection.repository));
   if (const auto checked = check_rescue_on_copy(*storage, options.data); !checked) {
     if (checked.error().code != Errc::storage_full) return Failure{checked.error()};
-    tell_notice(run,
-                "the data was not compared with the repository, so the rescue may still be "
-                "refused. To compare it, set TMPDIR to a directory with room for a copy of '" +
-                    options.data + "'");
+    print_notice(run,
+                 "the data was not compared with the repository, so the rescue may still be "
+                 "refused. To compare it, set TMPDIR to a directory with room for a copy of '" +
+                     options.data + "'");
   }
   const auto records =
       doctor::read_environment(std::filesystem::path{options.data} / "records" / "data.mdb");
@@ -64,9 +64,9 @@ Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
     TRY_ASSIGN(const std::uint64_t free, free_bytes_at(repository));
     room = ", which has " + size_text(free) + " free";
   }
-  return tell_plan(run, "back up the data of node " + std::to_string(seen.node) + " of cluster " +
-                            seen.cluster + " (at most " + size_text(records.file_bytes) + ") to '" +
-                            repository + "'" + room);
+  return print_plan(run, "back up the data of node " + std::to_string(seen.node) + " of cluster " +
+                             seen.cluster + " (at most " + size_text(records.file_bytes) +
+                             ") to '" + repository + "'" + room);
 }
 
 Result<int> rescue(const Run& run, const BackupOptions& options) {
@@ -118,7 +118,7 @@ Result<int> list_backups(const Run& run, const BackupOptions& options) {
   TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   std::vector<ClusterId> closed;
   TRY_ASSIGN(const auto sets, backup::list_sets(*repository, &closed));
-  for (const ClusterId cluster : closed) tell_problem(run, closed_folder(*repository, cluster));
+  for (const ClusterId cluster : closed) print_problem(run, closed_folder(*repository, cluster));
   TRY_ASSIGN(const auto reached, reach_of(*repository, sets));
   json::Array rows;
   for (std::size_t i = 0; i < sets.size(); ++i)
@@ -170,10 +170,10 @@ Result<int> verify_folders(const Run& run, backup::Storage& repository,
     TRY_ASSIGN(const auto left, repository.list(to_string(cluster)));
     TRY_ASSIGN(const auto seen, backup::survey_cluster(repository, cluster));
     if (seen.is_retired || (left.size() == 1 && left.front().name == "evidence")) continue;
-    tell_problem(run, {Errc::corrupt, "cluster " + to_string(cluster) +
-                                          " has a folder in the repository, but no complete "
-                                          "backup, so it cannot be restored. Run `mainstay backup "
-                                          "status` on that cluster"});
+    print_problem(run, {Errc::corrupt, "cluster " + to_string(cluster) +
+                                           " has a folder in the repository, but no complete "
+                                           "backup, so it cannot be restored. Run `mainstay backup "
+                                           "status` on that cluster"});
     exit_code = exit_code_of(Errc::corrupt);
   }
   return exit_code;
@@ -185,7 +185,7 @@ Result<int> verify(const Run& run, const BackupOptions& options) {
   TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   std::vector<ClusterId> closed;
   TRY_ASSIGN(const auto sets, find_sets(*repository, options.selection, &closed));
-  for (const ClusterId cluster : closed) tell_problem(run, closed_folder(*repository, cluster));
+  for (const ClusterId cluster : closed) print_problem(run, closed_folder(*repository, cluster));
   int exit_code = closed.empty() ? 0 : exit_code_of(Errc::unauthorized);
   for (const backup::SetName& name : sets) {
     const auto records = verify_set(run, *repository, name, keys);
@@ -193,7 +193,7 @@ Result<int> verify(const Run& run, const BackupOptions& options) {
       print(run, json::Value::object({{"set", text(name.text())}, {"records", number(*records)}}),
             name.text() + ": whole, " + std::to_string(*records) + " records");
     } else {
-      tell_problem(run, {records.error().code, name.text() + ": " + records.error().message});
+      print_problem(run, {records.error().code, name.text() + ": " + records.error().message});
       if (exit_code == 0) exit_code = exit_code_of(records.error().code);
     }
   }

@@ -203,7 +203,7 @@ json::Value document_of(const Kit& kit) {
 Result<int> make_kit(const Run& run, const KitOptions& options) {
   TRY_ASSIGN(const Kit kit, kit_of(run, options.configuration));
   for (const KitRepository& one : kit.repositories)
-    if (!one.problem.empty()) tell_notice(run, "service " + one.service + ": " + one.problem);
+    if (!one.problem.empty()) print_notice(run, "service " + one.service + ": " + one.problem);
   std::string page = page_of(kit);
   if (!options.file.empty()) {
     TRY(sys::write_file_durably(options.file, page));

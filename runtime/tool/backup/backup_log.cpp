@@ -54,21 +54,22 @@ class LogVerifier {
     TRY_ASSIGN(const backup::SetListing listing, backup::list_sets_of(repository_, cluster));
     for (const SetName& orphan : listing.orphans)
       problem({Errc::corrupt, orphan.text() + ": the full backup that it is based on is missing"});
-    if (exit_code_ == 0 && !archive.segments.empty()) tell_whole(cluster, archive.segments);
+    if (exit_code_ == 0 && !archive.segments.empty()) print_intact_log(cluster, archive.segments);
     // Here, `lost` can hold only the end of the log that the catalogue records. If it is empty, the
     // repository has no such record.
     if (archive.lost.empty() && !archive.segments.empty())
-      tell_notice(run_, fmt::format("the repository does not record where the log of cluster {} "
-                                    "ends, as is usual for release 0.5. If its last files were "
-                                    "lost, this check cannot tell. Compare the end of the log with "
-                                    "the time of the cluster's last write",
-                                    to_string(cluster)));
+      print_notice(run_,
+                   fmt::format("the repository does not record where the log of cluster {} "
+                               "ends, as is usual for release 0.5. If its last files were "
+                               "lost, this check cannot tell. Compare the end of the log with "
+                               "the time of the cluster's last write",
+                               to_string(cluster)));
     if (before != 0) exit_code_ = before;
     return {};
   }
 
   void problem(const Error& error) {
-    tell_problem(run_, error);
+    print_problem(run_, error);
     if (exit_code_ == 0) exit_code_ = exit_code_of(error.code);
   }
 
@@ -99,7 +100,7 @@ class LogVerifier {
     return points;
   }
 
-  void tell_whole(ClusterId cluster, const std::vector<SegmentName>& segments) const {
+  void print_intact_log(ClusterId cluster, const std::vector<SegmentName>& segments) const {
     const auto last = std::max_element(
         segments.begin(), segments.end(),
         [](const SegmentName& a, const SegmentName& b) { return a.end.entry < b.end.entry; });

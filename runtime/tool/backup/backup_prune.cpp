@@ -38,10 +38,10 @@ WallTime end_of_window(const Run& run, backup::Storage& repository,
       newest = std::max(newest, seen->last_activity);
   if (newest == WallTime{}) return now;
   if (now - newest > std::chrono::days{1})
-    tell_notice(run, "warning: the repository was last written at " + time_text(newest) +
-                         ", but this machine's clock shows " + time_text(now) +
-                         ". The retention period is counted from the earlier time. Check the "
-                         "clock and `mainstay backup status`");
+    print_notice(run, "warning: the repository was last written at " + time_text(newest) +
+                          ", but this machine's clock shows " + time_text(now) +
+                          ". The retention period is counted from the earlier time. Check the "
+                          "clock and `mainstay backup status`");
   return std::min<WallTime>(now, newest + std::chrono::hours{1});
 }
 
@@ -54,11 +54,11 @@ Result<backup::Pruning> pruning_of(const Run& run, backup::Storage& repository, 
     const std::string ended = "cluster " + to_string(cluster) + " was last backed up at " +
                               time_text(seen->last_activity);
     if (expired) {
-      tell_notice(run, ended + " and is replaced or retired, so all its backups have expired");
+      print_notice(run, ended + " and is replaced or retired, so all its backups have expired");
       return *std::move(expired);
     }
     if (seen->has_backup && !seen->is_retired && seen->last_activity < now - window)
-      tell_notice(
+      print_notice(
           run,
           ended + ", but its last backup is kept. To let it expire, run `mainstay backup retire`");
   }
@@ -71,15 +71,15 @@ Result<backup::Pruning> pruning_of(const Run& run, backup::Storage& repository, 
 Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& repository,
                                        std::chrono::days window, int& exit_code) {
   const auto problem = [&run, &exit_code](const Error& error) {
-    tell_problem(run, error);
+    print_problem(run, error);
     exit_code = exit_code_of(error.code);
   };
   TRY(backup::dispensable({}, {}, window));  // This call only validates `window`.
   TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
   if (clusters.empty())
-    tell_notice(run,
-                "warning: '" + repository.text() +
-                    "' contains no backups. If it is a share or a disk, check that it is mounted");
+    print_notice(run,
+                 "warning: '" + repository.text() +
+                     "' contains no backups. If it is a share or a disk, check that it is mounted");
   // If a folder cannot be read, no cluster expires, and the loop reports that folder.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const WallTime now = end_of_window(run, repository, clusters);
@@ -113,7 +113,7 @@ Result<int> prune(const Run& run, const PruneOptions& options) {
                            " unfinished ones; every moment of the last " +
                            std::to_string(window.count()) + " days stays";
   if (run.plan) {
-    tell_plan(run, "delete " + what);
+    print_plan(run, "delete " + what);
     return exit_code;
   }
   Progress progress{run.world.err, run.world.err_terminal, "files", all.files.size()};

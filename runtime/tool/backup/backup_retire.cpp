@@ -38,7 +38,7 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
             " current again. If that is not production, retire it too";
     sources.push_back(text(to_string(source)));
   }
-  if (run.plan) return tell_plan(run, "retire " + what);
+  if (run.plan) return print_plan(run, "retire " + what);
   TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
                json::Value::object({{"cluster", text(selection.cluster)},

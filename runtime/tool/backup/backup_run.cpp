@@ -73,38 +73,39 @@ Result<int> show_drills(Run& run) {
 
 // Warns about all invalid service definitions. Their kind is unknown, so any of them may define a
 // backup service.
-void tell_invalid_definitions(Run& run) {
+void print_invalid_definitions(Run& run) {
   const auto services = list_of(run, "services");
   if (!services) return;
   for (const json::Value& service : *services)
     if (const json::Array& mistakes = items_at(service, "mistakes"); !mistakes.empty())
-      tell_notice(run, fmt::format("the definition of service {} is invalid on node {}: {}",
-                                   text_of(service, "service"), number_at(mistakes.front(), "node"),
-                                   text_of(mistakes.front(), "mistake")));
+      print_notice(run,
+                   fmt::format("the definition of service {} is invalid on node {}: {}",
+                               text_of(service, "service"), number_at(mistakes.front(), "node"),
+                               text_of(mistakes.front(), "mistake")));
 }
 
 // Prints the `exposure` text of /v1/recovery. Errors are ignored, because release 0.5 does not
 // provide it.
-void tell_exposure(Run& run) {
+void print_exposure(Run& run) {
   const auto recovery = run.get("/v1/recovery");
   if (const json::Value* exposure = recovery ? recovery->find("exposure") : nullptr)
-    tell_notice(run, text_of(*exposure, "text"));
+    print_notice(run, text_of(*exposure, "text"));
 }
 
 Result<int> show_backups(Run& run) {
   TRY_ASSIGN(json::Array all, list_of(run, "backups"));
-  tell_invalid_definitions(run);
+  print_invalid_definitions(run);
   if (all.empty())
-    tell_notice(run,
-                "no backup service is configured, so the cluster is not backed up automatically");
+    print_notice(run,
+                 "no backup service is configured, so the cluster is not backed up automatically");
   else if (!run.json)
-    tell_exposure(run);
+    print_exposure(run);
   for (const json::Value& one : all)
     if (const json::Value* gap = one.find("last_gap"); gap != nullptr && !run.json)
-      tell_notice(run, fmt::format("service {} found a gap in the archived log at {}. You cannot "
-                                   "restore to log entries {} to {}",
-                                   text_of(one, "service"), text_of(*gap, "at"),
-                                   number_at(*gap, "first"), number_at(*gap, "last")));
+      print_notice(run, fmt::format("service {} found a gap in the archived log at {}. You cannot "
+                                    "restore to log entries {} to {}",
+                                    text_of(one, "service"), text_of(*gap, "at"),
+                                    number_at(*gap, "first"), number_at(*gap, "last")));
   if (!run.json)
     for (json::Value& one : all) one = as_row(std::move(one));
   print_rows(run, all,
@@ -180,10 +181,11 @@ Result<int> run_backup(Run& run, RunOptions options) {
   if (options.new_repository) body.set("new_repository", json::Value::boolean(true));
   write.body = json::to_text(body);
   if (run.plan)
-    return tell_planned_action(run, write.target, write.body,
-                               "ask service " + options.service + " for " +
-                                   (options.increment ? "a differential backup" : "a full backup") +
-                                   (options.new_repository ? " in a new repository" : ""));
+    return print_action_preview(
+        run, write.target, write.body,
+        "ask service " + options.service + " for " +
+            (options.increment ? "a differential backup" : "a full backup") +
+            (options.new_repository ? " in a new repository" : ""));
   write.content_type = "application/json";
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
@@ -199,8 +201,8 @@ Result<int> forget_service(Run& run, const RunOptions& options) {
   Write write{http::Method::post,
               "/v1/backups/" + http::percent_encode(options.service) + "/forget"};
   if (run.plan)
-    return tell_planned_action(run, write.target, "",
-                               "forget the removed service " + options.service);
+    return print_action_preview(run, write.target, "",
+                                "forget the removed service " + options.service);
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(const json::Value answer, object_of(reply));

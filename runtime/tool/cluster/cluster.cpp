@@ -83,12 +83,12 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
     return Failure{*plan.refusal};
   if (kind == RequestKind::remove_member &&
       std::ranges::count(view.members, request.member.id, &cluster::MemberView::id) == 0)
-    return tell_plan(run, "change nothing, because node " + to_string(request.member.id) +
-                              " is not a member" + members_now(view));
+    return print_plan(run, "change nothing, because node " + to_string(request.member.id) +
+                               " is not a member" + members_now(view));
   for (const auto& effect : plan.effects)
-    if (effect.is_warning) tell_notice(run, "warning: " + effect.text);
-  return tell_plan(run,
-                   plan.description + (kind == RequestKind::end_drain ? "" : members_now(view)));
+    if (effect.is_warning) print_notice(run, "warning: " + effect.text);
+  return print_plan(run,
+                    plan.description + (kind == RequestKind::end_drain ? "" : members_now(view)));
 }
 
 // Moves the session to a ready node, because a removed or isolated node has an outdated member list
@@ -128,8 +128,8 @@ Result<int> list_members(Run& run) {
   if (members == nullptr || !members->is(json::Type::array))
     return fail(Errc::internal, "the node's response contains no member list");
   if (const auto view = mainstay::cluster::view_of(cluster); view && !view->leader)
-    tell_notice(run, "this list may be outdated, because node " + to_string(view->self) +
-                         " knows no leader");
+    print_notice(run, "this list may be outdated, because node " + to_string(view->self) +
+                          " knows no leader");
   if (run.json) return print(run, *members, "");
   return print_rows(run, members->items(),
                     {{"NODE", "id"},
@@ -163,10 +163,10 @@ void warn_if_none_is_ready(Run& run, NodeId drained) {
         return node.ready && node.id != drained;
       }))
     return;
-  tell_notice(run,
-              "warning: no other node is ready, so load balancers have no node to send requests "
-              "to. To undo the drain, run: mainstay drain " +
-                  to_string(drained) + " --end");
+  print_notice(run,
+               "warning: no other node is ready, so load balancers have no node to send requests "
+               "to. To undo the drain, run: mainstay drain " +
+                   to_string(drained) + " --end");
 }
 
 // The request is sent to the drained node first, because that also works with release 0.5 and

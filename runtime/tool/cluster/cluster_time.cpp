@@ -126,7 +126,7 @@ Result<int> reset_time(Run& run, const TimeResetOptions& options) {
   TRY_ASSIGN(const json::Value before, await_right_clocks(run, options));
   const Millis ahead = span_at(before, "stored_ahead_ms");
   if (run.plan)
-    return tell_plan(
+    return print_plan(
         run, ahead == Millis{0}
                  ? "leave the stored time as it is, because it is not ahead of the nodes' clocks"
                  : "set the stored time back by " + clock_span_text(ahead));

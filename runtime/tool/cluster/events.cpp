@@ -12,9 +12,9 @@ Result<int> show_events(Run& run, std::size_t limit) {
     return fail(Errc::not_found, "`mainstay events` needs release 0.6.0 or later on the node");
   if (!page) return Failure{page.error()};
   if (!run.json)
-    tell_notice(run, "these are the events that node " + cell_of(page->find("node")) +
-                         " has observed. Events before " + text_of(*page, "recorded_since") +
-                         " may be missing");
+    print_notice(run, "these are the events that node " + cell_of(page->find("node")) +
+                          " has observed. Events before " + text_of(*page, "recorded_since") +
+                          " may be missing");
   return print_rows(run, items_at(*page, "events"),
                     {{"WHEN", "time"}, {"SEVERITY", "severity"}, {"EVENT", "message"}});
 }

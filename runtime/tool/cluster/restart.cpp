@@ -166,10 +166,10 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
   // a leader.
   const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_safe_to_stop(run, step.node, wait, options.accept_gap && small));
-  tell_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
+  print_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
   TRY(restart_and_verify(run, step, boot_of(*before), wait));
   TRY(wait_until_taking_part(run, step.node, wait));
-  tell_notice(run, fmt::format("node {} is ready", step.node.value));
+  print_notice(run, fmt::format("node {} is ready", step.node.value));
   return {};
 }
 
@@ -186,7 +186,7 @@ Result<int> restart_rolling(Run& run, const RestartOptions& options) {
     commands += "\n  " + step.command;
   }
   const std::string order = fmt::format("{}", fmt::join(left, " "));
-  if (run.plan) return tell_plan(run, "restart the nodes in the order " + order + ":" + commands);
+  if (run.plan) return print_plan(run, "restart the nodes in the order " + order + ":" + commands);
   for (const RestartStep& step : steps) {
     if (const auto done = restart_one(run, step, options, wait); !done)
       return fail(done.error().code,

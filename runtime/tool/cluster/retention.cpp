@@ -62,11 +62,11 @@ Result<int> change_retention(Run& run, const RetentionOptions& options) {
       return fail(Errc::conflict,
                   "changing the retention window requires cluster version 3. Run `mainstay upgrade "
                   "finalize`");
-    return tell_plan(run,
-                     fmt::format("change the retention window from {} to {} hours{}", before, hours,
-                                 hours < before ? " and delete older idempotency keys, feed "
-                                                  "changes and record versions"
-                                                : ""));
+    return print_plan(
+        run, fmt::format("change the retention window from {} to {} hours{}", before, hours,
+                         hours < before ? " and delete older idempotency keys, feed "
+                                          "changes and record versions"
+                                        : ""));
   }
   TRY(send_write(run, {.target = retention_target,
                        .body = fmt::format(R"({{"window_hours":{},"accept_loss":{}}})", hours,

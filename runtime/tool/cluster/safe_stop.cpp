@@ -219,7 +219,7 @@ Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap
                                  const std::function<Result<cluster::StopSafety>()>& ask) {
   StopDecision decision;
   Millis leader_seen{};
-  bool told = false;
+  bool is_announced = false;
   TRY(poll_until(run, longest, [&](Millis passed) -> Result<bool> {
     TRY_ASSIGN(decision.answer, ask());
     const cluster::StopSafetyReason reason = decision.answer.reason;
@@ -228,8 +228,8 @@ Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap
     decision.allowed =
         decision.answer.ok() || (accept_gap && (too_few || passed - leader_seen >= leaderless_max));
     if (decision.allowed || too_few) return true;
-    if (passed >= Millis{1'000} && !std::exchange(told, true))
-      tell_notice(run, "waiting: " + decision.answer.detail);
+    if (passed >= Millis{1'000} && !std::exchange(is_announced, true))
+      print_notice(run, "waiting: " + decision.answer.detail);
     return false;
   }));
   return decision;

@@ -71,7 +71,7 @@ Result<int> change_service(Run& run, const ServiceOptions& options, const std::s
                            const std::string& done) {
   Write write{http::Method::post,
               "/v1/services/" + http::percent_encode(options.service) + "/" + what};
-  if (run.plan) return tell_planned_action(run, write.target, body, plan);
+  if (run.plan) return print_action_preview(run, write.target, body, plan);
   write.body = body;
   if (!body.empty()) write.content_type = "application/json";
   write.operation = options.operation;
@@ -123,7 +123,7 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
     return text_of(one, "key") == "*" && text_of(one, "body").starts_with('[');
   };
   if (!run.json && std::ranges::any_of(found, has_list))
-    tell_notice(run, "to see the list in the body of a report, add --json");
+    print_notice(run, "to see the list in the body of a report, add --json");
   return print_rows(run, found, columns);
 }
 
@@ -132,11 +132,11 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
 bool is_retried_with_all(Run& run, const json::Value& letter) {
   const std::string id = text_of(letter, "id");
   if (letter.find("method") != nullptr && text_of(letter, "method").empty()) {
-    tell_notice(run, "dead letter " + id + " stays, because it is a report. Read and discard it");
+    print_notice(run, "dead letter " + id + " stays, because it is a report. Read and discard it");
     return false;
   }
   if (flag_at(letter, "superseded")) {
-    tell_notice(
+    print_notice(
         run, fmt::format(
                  "dead letter {} stays, because it may undo a later message or "
                  "change of {}. Discard it, or retry it by its ID. If that change was a deletion, "
@@ -145,9 +145,9 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
     return false;
   }
   if (flag_at(letter, "overtaken"))
-    tell_notice(run, fmt::format("dead letter {} may undo later turns of the actor {}. Check "
-                                 "that actor's state afterwards",
-                                 id, text_of(letter, "key")));
+    print_notice(run, fmt::format("dead letter {} may undo later turns of the actor {}. Check "
+                                  "that actor's state afterwards",
+                                  id, text_of(letter, "key")));
   return true;
 }
 
@@ -205,7 +205,7 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
                 "--operation cannot be used with --all, because each dead letter is one write and "
                 "needs its own idempotency key");
   TRY_ASSIGN(const json::Array found, service_letters(run, options));
-  if (found.empty()) tell_notice(run, "service " + options.service + " has no dead letters");
+  if (found.empty()) print_notice(run, "service " + options.service + " has no dead letters");
   for (const std::vector<std::string>& ids : letter_groups(run, found, verb == "retry")) {
     TRY_ASSIGN(const bool is_done, retry_letter_group(run, options.service, ids));
     if (is_done) continue;
@@ -225,10 +225,10 @@ Result<int> retry_service_letters(Run& run, const ServiceOptions& options) {
 Result<int> discard_service_letters(Run& run, const ServiceOptions& options) {
   for (const json::Value& letter : service_letters(run, options).value_or(json::Array{}))
     if (letter.find("timer") != nullptr && (options.all || options.letter == text_of(letter, "id")))
-      tell_notice(run,
-                  fmt::format("without its dead letter, the timer '{}' of the actor {} does not "
-                              "repeat. To continue recurring work, let the actor set it again",
-                              text_of(letter, "timer"), text_of(letter, "key")));
+      print_notice(run,
+                   fmt::format("without its dead letter, the timer '{}' of the actor {} does not "
+                               "repeat. To continue recurring work, let the actor set it again",
+                               text_of(letter, "timer"), text_of(letter, "key")));
   return change_service_letters(run, options, "discard", "is discarded");
 }
 

@@ -31,18 +31,18 @@ Result<std::vector<Span>> served_spans(Run& run) {
   return served;
 }
 
-std::string told_text(const json::Value& told) {
-  std::vector<Row> rows{{"availability", cell_of(told.find("availability_percent")) + " %"},
-                        {"measured", text_of(told, "from") + " to " + text_of(told, "until")},
-                        {"down", cell_of(told.find("down_seconds")) + " s"}};
-  if (const json::Value* budget = told.find("budget_seconds"))
-    rows.push_back({"error budget", cell_of(told.find("budget_remaining_seconds")) + " s of " +
+std::string sla_text(const json::Value& summary) {
+  std::vector<Row> rows{{"availability", cell_of(summary.find("availability_percent")) + " %"},
+                        {"measured", text_of(summary, "from") + " to " + text_of(summary, "until")},
+                        {"down", cell_of(summary.find("down_seconds")) + " s"}};
+  if (const json::Value* budget = summary.find("budget_seconds"))
+    rows.push_back({"error budget", cell_of(summary.find("budget_remaining_seconds")) + " s of " +
                                         cell_of(budget) + " s left (target " +
                                         levels::target_percent + " %)"});
-  if (json::flag_at(told, "stale"))
-    rows.push_back({"stale", "nothing was measured after " + text_of(told, "until") +
+  if (json::flag_at(summary, "stale"))
+    rows.push_back({"stale", "nothing was measured after " + text_of(summary, "until") +
                                  ". Check that the '" + levels::kind + "' service is running"});
-  for (const json::Value& outage : json::items_at(told, "outages"))
+  for (const json::Value& outage : json::items_at(summary, "outages"))
     rows.push_back(
         {"outage",
          text_of(outage, "from") + ", " + cell_of(outage.find("seconds")) + " s" +
@@ -62,9 +62,9 @@ Result<int> show_levels(Run& run, const SlaOptions& options) {
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
   TRY_ASSIGN(std::vector<Span> served, served_spans(run));
   TRY_ASSIGN(const levels::Report report, levels::report_of(*month, std::move(served), time, now));
-  json::Value told = to_value(report, tool::time_text);
-  if (options.budget) add_budget(told, report);
-  return print(run, told, told_text(told));
+  json::Value summary = to_value(report, tool::time_text);
+  if (options.budget) add_budget(summary, report);
+  return print(run, summary, sla_text(summary));
 }
 
 }  // namespace

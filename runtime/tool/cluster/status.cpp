@@ -276,10 +276,10 @@ int exit_code_for(const Run& run, const Look& seen) {
   return is_storage_full(seen) ? exit_code_of(Errc::storage_full) : 0;
 }
 
-void tell_of_expired_certificates(Run& run, const Look& seen) {
+void print_expired_certificates(Run& run, const Look& seen) {
   for (const NodeStatus& node : seen.nodes)
     if (has_expired_certificate(run, node))
-      tell_notice(
+      print_notice(
           run,
           fmt::format(
               "the certificate of node {} has expired. Stop no node, and run `mainstay doctor`",
@@ -301,7 +301,7 @@ Result<int> show(Run& run, const StatusOptions& options) {
     const std::string output = status_output(run, *session, seen, options.tree);
     if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
     run.world.out << output << std::flush;
-    tell_of_expired_certificates(run, seen);
+    print_expired_certificates(run, seen);
     if (!options.watch || shown == options.count) return exit_code_for(run, seen);
     run.world.pause(interval);
   }

@@ -40,7 +40,7 @@ Result<int> create(Run& run, const TokenOptions& options) {
   }
   if (options.audit) body.set("audit", json::Value::boolean(true));
   if (!options.expires.empty()) body.set("expires", text(options.expires));
-  if (run.plan) return tell_plan(run, "create a token: " + json::to_text(body));
+  if (run.plan) return print_plan(run, "create a token: " + json::to_text(body));
   TRY_ASSIGN(const http::Reply reply,
              send_write(run, {http::Method::post, "/v1/tokens", json::to_text(body),
                               "application/json", options.operation}));
@@ -80,7 +80,8 @@ Result<int> list(Run& run) {
 
 Result<int> remove(Run& run, const TokenOptions& options) {
   if (run.plan)
-    return tell_plan(run, "revoke token " + options.id + ", so that requests with it are rejected");
+    return print_plan(run,
+                      "revoke token " + options.id + ", so that requests with it are rejected");
   TRY_ASSIGN(
       const http::Reply reply,
       send_write(run, {http::Method::remove, "/v1/tokens/" + http::percent_encode(options.id), "",

@@ -44,14 +44,14 @@ Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) 
   return upgrade::Lowering{version, number_at(change, "rows"), number_at(change, "lossy")};
 }
 
-void tell_release_warnings(Run& run, const std::string& from, const std::string& to) {
+void print_release_warnings(Run& run, const std::string& from, const std::string& to) {
   for (const cluster::CodedText& warning : upgrade::older_release_warnings(from, to))
-    tell_notice(run, warning.text);
+    print_notice(run, warning.text);
 }
 
-void tell_plan_warnings(Run& run, const json::Value& plan) {
+void print_plan_warnings(Run& run, const json::Value& plan) {
   for (const json::Value& effect : items_at(plan, "effects"))
-    if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+    if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
 }
 
 // Prints the warnings for a downgrade, and returns a node's plan for it. The plan must come from a
@@ -64,10 +64,10 @@ std::string preview_downgrade(Run& run, const std::string& from, const std::stri
                               json::to_text(json::Value::object(
                                   {{"to", text(to)}, {"accept_gap", yes}, {"accept_loss", yes}})));
   if (!plan) {
-    tell_release_warnings(run, from, to);
+    print_release_warnings(run, from, to);
     return "";
   }
-  tell_plan_warnings(run, *plan);
+  print_plan_warnings(run, *plan);
   return text_of(*plan, "plan");
 }
 
@@ -81,14 +81,14 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
       options.to, {}, options.accept_gap, options.accept_loss, options.skip_rehearsal};
   TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, view.leader.value));
   std::string steps = preview_downgrade(run, plan.from, plan.to);
-  if (!steps.empty()) return tell_plan(run, steps);
+  if (!steps.empty()) return print_plan(run, steps);
   std::optional<upgrade::Lowering> lowering;
   if (const auto version = upgrade::version_needed_by(plan.to, facts)) {
     TRY_ASSIGN(lowering, lowering_to(run, *version));
   }
   for (const cluster::CodedText& step : upgrade::describe_start(plan, lowering))
     steps += (steps.empty() ? "" : "; then ") + step.text;
-  return tell_plan(run, steps);
+  return print_plan(run, steps);
 }
 
 std::string sentence_of(const json::Value& plan) {
@@ -105,9 +105,9 @@ std::string sentence_of(const json::Value& plan) {
 }
 
 // Prints the note unless it is the one that was printed last.
-void tell_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
+void print_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
   const std::string note = text_of(plan, "rehearsal_note");
-  if (!note.empty() && note != last) tell_notice(run, note);
+  if (!note.empty() && note != last) print_notice(run, note);
   last = note;
 }
 
@@ -126,10 +126,10 @@ Result<std::optional<record::ClusterVersion>> version_to_finalize(Run& run,
 
 // Prints the services that prevent the log from being discarded. A downgrade waits until every node
 // has discarded the log from before the version change.
-Result<void> tell_log_holders(Run& run) {
+Result<void> print_log_holders(Run& run) {
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   for (const auto& [holder, from] : view.log_holds)
-    tell_notice(
+    print_notice(
         run, fmt::format("node {} keeps its log from entry {} for '{}'. A backup service needs "
                          "these log entries until its new full backup is complete. Run `mainstay "
                          "backup status` to check",
@@ -137,12 +137,12 @@ Result<void> tell_log_holders(Run& run) {
   return {};
 }
 
-void tell_blocked_rollback(Run& run, const json::Value& row, const json::Value& answer) {
+void print_blocked_rollback(Run& run, const json::Value& row, const json::Value& answer) {
   const auto plan = upgrade::plan_of(row);
   const auto hosts = hosts_in(answer);
   if (!plan || !hosts) return;
   for (const cluster::CodedText& blocked : upgrade::blocked_rollbacks(*plan, *hosts))
-    tell_notice(run, blocked.text);
+    print_notice(run, blocked.text);
 }
 
 Result<int> show_upgrade(Run& run) {
@@ -151,14 +151,14 @@ Result<int> show_upgrade(Run& run) {
   const json::Value* plan = answer.find("upgrade");
   if (plan != nullptr && plan->is(json::Type::object))
     run.world.out << sentence_of(*plan) << "\n\n";
-  if (std::string none; plan != nullptr) tell_rehearsal_note(run, *plan, none);
-  if (plan != nullptr) tell_blocked_rollback(run, *plan, answer);
-  if (plan != nullptr && text_of(*plan, "state") == "lowering") TRY(tell_log_holders(run));
+  if (std::string none; plan != nullptr) print_rehearsal_note(run, *plan, none);
+  if (plan != nullptr) print_blocked_rollback(run, *plan, answer);
+  if (plan != nullptr && text_of(*plan, "state") == "lowering") TRY(print_log_holders(run));
   TRY_ASSIGN(const auto version, version_to_finalize(run, answer));
   if (version)
-    tell_notice(run, fmt::format("all nodes support cluster version {}, but the cluster uses an "
-                                 "older one. To raise it, run `mainstay upgrade finalize`",
-                                 *version));
+    print_notice(run, fmt::format("all nodes support cluster version {}, but the cluster uses an "
+                                  "older one. To raise it, run `mainstay upgrade finalize`",
+                                  *version));
   json::Array rows;
   for (json::Value row : items_at(answer, "nodes")) {
     if (text_of(row, "problem").empty()) row.set("problem", text(text_of(row, "why")));
@@ -210,11 +210,12 @@ Result<int> compare_releases(Run& run) {
       rows.push_back(unmeasured_row(host, to));
   }
   if (paused)
-    tell_notice(run, sentence_of(*plan));
+    print_notice(run, sentence_of(*plan));
   else if (rows.empty())
-    tell_notice(run,
-                "there is no report, because the upgrade did not monitor any node for long enough. "
-                "To get a report, run the upgrade with --watch 12s or longer");
+    print_notice(
+        run,
+        "there is no report, because the upgrade did not monitor any node for long enough. "
+        "To get a report, run the upgrade with --watch 12s or longer");
   return print_rows(run, rows,
                     {{"NODE", "node"},
                      {"READS TAKE", "reads"},
@@ -225,14 +226,14 @@ Result<int> compare_releases(Run& run) {
 
 // Waits until the upgrade has ended or needs a decision by the operator.
 Result<int> wait_for_upgrade(Run& run, Millis longest) {
-  std::string told, noted;
+  std::string printed, noted;
   for (Millis waited{}; waited < longest; waited += look_every) {
     TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
     const json::Value& plan = *answer.find("upgrade");
     const std::string now = sentence_of(plan), state = text_of(plan, "state");
-    if (now != told) tell_notice(run, now);
-    told = now;
-    tell_rehearsal_note(run, plan, noted);
+    if (now != printed) print_notice(run, now);
+    printed = now;
+    print_rehearsal_note(run, plan, noted);
     if (state == "soaking") return print(run, plan, "all nodes run release " + text_of(plan, "to"));
     const std::string why = text_of(plan, "why");
     if (state == "ended" && why.empty()) return print(run, plan, now);
@@ -294,7 +295,7 @@ Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
     if (const auto change = lowering_to(run, version);
         !change && change.error().code == Errc::conflict)
       return Failure{change.error()};
-    return tell_plan(run, fmt::format("raise the cluster version to {}", version));
+    return print_plan(run, fmt::format("raise the cluster version to {}", version));
   }
   http::Call call{http::Method::post, "/v1/cluster/version"};
   call.headers.emplace_back("Content-Type", "application/json");
@@ -358,20 +359,20 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
       if (version) return raise_cluster_version(run, *version);
     }
     if (run.plan)
-      return tell_planned_action(run, std::string{"/v1/upgrade/"} + steering.action, "",
-                                 steering.plan);
+      return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
+                                  steering.plan);
     if (std::string_view{steering.name} == "rollback") {
       TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
       const json::Value* plan = state.find("upgrade");
       if (plan != nullptr && text_of(*plan, "state") == "ended" && text_of(*plan, "why").empty())
-        tell_notice(run, "the last upgrade is finalized. To undo it, use `mainstay downgrade`");
+        print_notice(run, "the last upgrade is finalized. To undo it, use `mainstay downgrade`");
       else if (const auto preview = post_json(run, "/v1/upgrade/back?dry_run=true", "");
                preview &&
                std::ranges::any_of(items_at(*preview, "effects"),
                                    [](const json::Value& one) { return flag_at(one, "warning"); }))
-        tell_plan_warnings(run, *preview);
+        print_plan_warnings(run, *preview);
       else if (plan != nullptr && text_of(*plan, "state") != "ended")
-        tell_release_warnings(run, text_of(*plan, "to"), text_of(*plan, "from"));
+        print_release_warnings(run, text_of(*plan, "to"), text_of(*plan, "from"));
     }
     TRY_ASSIGN(
         const json::Value answer,

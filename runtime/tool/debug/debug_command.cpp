@@ -270,7 +270,7 @@ Result<int> make_bundle(Run& run, BundleOptions options) {
   Bundle bundle{run, options, std::move(archive)};
   TRY(bundle.all());
   if (!bundle.missing().empty())
-    tell_notice(run, "these items could not be collected:\n" + bundle.missing());
+    print_notice(run, "these items could not be collected:\n" + bundle.missing());
   json::Array names;
   for (const std::string& name : bundle.names()) names.push_back(text(name));
   return print(run,

@@ -59,12 +59,12 @@ void warn_if_ca_expires_first(const Run& run, const CertsOptions& options) {
   const auto ca = tls::read_any_certificate(file);
   const WallTime now = run.world.clock.wall();
   if (!ca || ca->not_after > now + std::chrono::days{options.days - 1}) return;
-  tell_notice(run, "warning: the certificate authority (CA) in " + file.string() +
-                       (ca->not_after <= now ? " expired at " : " expires at ") +
-                       time_text(ca->not_after) +
-                       ", and the new certificate does not work after that time. Create a new CA "
-                       "with `mainstay certs init-ca`. See 'Replace the certificate authority' in "
-                       "the manual");
+  print_notice(run, "warning: the certificate authority (CA) in " + file.string() +
+                        (ca->not_after <= now ? " expired at " : " expires at ") +
+                        time_text(ca->not_after) +
+                        ", and the new certificate does not work after that time. Create a new CA "
+                        "with `mainstay certs init-ca`. See 'Replace the certificate authority' in "
+                        "the manual");
 }
 
 Result<int> init_authority(const Run& run, const CertsOptions& options) {
@@ -89,9 +89,10 @@ Result<int> rotate(const Run& run, const CertsOptions& options) {
   const fs::path file = tls::node_certificate_file(options.directory, NodeId{options.node});
   TRY_ASSIGN(const tls::CertificateInfo old, tls::read_certificate(file));
   if (run.plan)
-    return tell_plan(run, "replace " + file.string() + ", valid until " + time_text(old.not_after) +
-                              ", and its key. The new certificate would be valid for " +
-                              std::to_string(options.days) + " days");
+    return print_plan(run, "replace " + file.string() + ", valid until " +
+                               time_text(old.not_after) +
+                               ", and its key. The new certificate would be valid for " +
+                               std::to_string(options.days) + " days");
   TRY(tls::make_node_certificate(options.directory, old.identity,
                                  options.hosts.empty() ? old.hosts : hosts_in(options),
                                  run.world.clock.wall(), options.days, tls::Existing::replace));
@@ -106,14 +107,14 @@ Result<int> make_api(const Run& run, const CertsOptions& options) {
     TRY_ASSIGN(const tls::CertificateInfo old, tls::read_any_certificate(file));
     if (hosts.empty()) hosts = old.hosts;
     if (!tls::is_issued_by(file, tls::authority_file(options.directory)))
-      tell_notice(run, "warning: another CA issued " + file.string() +
-                           ". Clients that trust only that CA will reject the new certificate");
+      print_notice(run, "warning: another CA issued " + file.string() +
+                            ". Clients that trust only that CA will reject the new certificate");
     if (run.plan)
-      return tell_plan(run, "replace " + file.string() + ", valid until " +
-                                time_text(old.not_after) +
-                                ", and its key with a new certificate and key");
+      return print_plan(run, "replace " + file.string() + ", valid until " +
+                                 time_text(old.not_after) +
+                                 ", and its key with a new certificate and key");
   }
-  if (run.plan) return tell_plan(run, "create " + file.string() + " and its key");
+  if (run.plan) return print_plan(run, "create " + file.string() + " and its key");
   TRY(tls::make_api_certificate(options.directory, options.name, hosts, run.world.clock.wall(),
                                 options.days,
                                 options.renew ? tls::Existing::replace : tls::Existing::refuse));

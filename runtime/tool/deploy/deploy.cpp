@@ -47,15 +47,15 @@ void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const Deplo
     return each.cluster.find_first_not_of('0') != std::string::npos;
   });
   if (other == hosts.end()) return;
-  tell_notice(run, "warning: the hosts have the cluster " + other->cluster + ", but " +
-                       site.directory.string() + " was deployed to the cluster " + site.cluster +
-                       ". If the hosts have started without their data volumes, stop all nodes "
-                       "and mount the volumes. If the disks are lost, stop all nodes and deploy "
-                       "with --restore --replace. "
-                       "If you have restored the cluster, deploy with --backup to record the new "
-                       "ID. If you have deleted the data on purpose, "
-                       "first run: mainstay backup retire REPOSITORY --cluster " +
-                       site.cluster);
+  print_notice(run, "warning: the hosts have the cluster " + other->cluster + ", but " +
+                        site.directory.string() + " was deployed to the cluster " + site.cluster +
+                        ". If the hosts have started without their data volumes, stop all nodes "
+                        "and mount the volumes. If the disks are lost, stop all nodes and deploy "
+                        "with --restore --replace. "
+                        "If you have restored the cluster, deploy with --backup to record the new "
+                        "ID. If you have deleted the data on purpose, "
+                        "first run: mainstay backup retire REPOSITORY --cluster " +
+                        site.cluster);
 }
 
 // Rejects a deployment to hosts that have all lost their data. Their nodes would form a new, empty
@@ -103,13 +103,13 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site,
                                 const backup::StorageOptions& storage) {
   save_context(run, site.directory);
   const bool is_first = site.cluster.empty();
-  tell_notice(run, "waiting for a backup");
+  print_notice(run, "waiting for a backup");
   TRY(confirm_backup(run, site, storage));
-  tell_notice(run, "the cluster is backed up");
+  print_notice(run, "the cluster is backed up");
   if (is_first)
-    tell_notice(run,
-                "keep a copy of the directory " + site.directory.string() +
-                    " at another site. Without a recovery key, nobody can decrypt the backups");
+    print_notice(run,
+                 "keep a copy of the directory " + site.directory.string() +
+                     " at another site. Without a recovery key, nobody can decrypt the backups");
   return {};
 }
 
@@ -125,7 +125,7 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   if (!run.plan) {
     // A failure is not fatal, so that the directory may be read-only. Only a later --join needs the
     // saved logins.
-    if (const auto saved = site.save(); !saved) tell_notice(run, saved.error().message);
+    if (const auto saved = site.save(); !saved) print_notice(run, saved.error().message);
     TRY(own.carry_out());
     if (peer) TRY(peer->carry_out());
   }
@@ -160,10 +160,11 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
     return options.rebuild.restore ? restore_site(rebuild) : join_site(rebuild);
   }
   TRY_ASSIGN(Deployment own, Deployment::prepare(run, site, settings, run.plan));
-  own.tell_warnings();
+  own.print_warnings();
   if (options.cluster_given && own.name() != settings.cluster)
-    tell_notice(run, "--cluster " + settings.cluster + " is ignored, because " + options.directory +
-                         " already holds the files of the cluster '" + own.name() + "'");
+    print_notice(run, "--cluster " + settings.cluster + " is ignored, because " +
+                          options.directory + " already holds the files of the cluster '" +
+                          own.name() + "'");
   if (options.output.empty()) return update_site(run, own, site, settings.backup);
   // The playbook does not wait for a backup, so the shares are recorded as confirmed on the basis
   // of the hosts' own checks.

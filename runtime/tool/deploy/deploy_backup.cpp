@@ -183,9 +183,9 @@ Result<void> check_repository_is_kept(const Run& run, const fs::path& folder,
                             "the backups, first change the repository in that file and in its "
                             "drill. To use both repositories, change it in a copy of that file",
                             (folder / "services" / known.service).string(), known.storage.url));
-  tell_notice(run, fmt::format("service {} will back up to {}, and no longer to {}. If you have a "
-                               "drill, change its repository too",
-                               known.service, storage.url, known.storage.url));
+  print_notice(run, fmt::format("service {} will back up to {}, and no longer to {}. If you have a "
+                                "drill, change its repository too",
+                                known.service, storage.url, known.storage.url));
   return {};
 }
 
@@ -311,8 +311,8 @@ Result<void> confirm_backup(const Run& run, DeployedSite& site,
                            "`chmod -R g+rX` on it, and `chmod g+s` on all its directories"
                          : ". Check that this machine and all hosts use the same storage"));
   if (keeps_previous_cluster(site, *repository, view.cluster))
-    tell_notice(run, "warning: --restore still selects the previous cluster " + site.cluster +
-                         ", because it has not been retired");
+    print_notice(run, "warning: --restore still selects the previous cluster " + site.cluster +
+                          ", because it has not been retired");
   else
     site.cluster = wanted.cluster;
   TRY(site.save());

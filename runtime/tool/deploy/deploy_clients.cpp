@@ -48,7 +48,7 @@ Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
   TRY(sys::make_directory(fs::absolute(file).parent_path()));
   TRY_ASSIGN(const bool is_changed, set_toml_options(file, name, options));
   if (is_changed)
-    tell_notice(run, "wrote " + file.string() + ". Try: mainstay --context " + name + " status");
+    print_notice(run, "wrote " + file.string() + ". Try: mainstay --context " + name + " status");
   return name;
 }
 
@@ -57,7 +57,7 @@ Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
 std::string save_context(const Run& run, const fs::path& folder) {
   const auto name = write_site_context(run, folder);
   if (name) return "--context " + *name;
-  tell_notice(run, "the tool's context was not saved: " + name.error().message);
+  print_notice(run, "the tool's context was not saved: " + name.error().message);
   const auto client = SiteClient::open(run, folder);
   if (!client) return "--endpoint HOST:PORT";
   const ContextFlags& flags = client->run().flags;

@@ -26,7 +26,7 @@ Result<void> send_data(const Run& run, const HostSurvey& host, const fs::path& d
        at.increment(error))
     if (at->is_regular_file(error)) bytes += at->file_size(error);
   if (error) return Failure{sys::system_error("list", data, error.value())};
-  tell_notice(run, "sending the restored data to " + host.host.login);
+  print_notice(run, "sending the restored data to " + host.host.login);
   TRY(run_data_script(host.host, {"receive", host.node.data_directory, std::to_string(bytes)},
                       data));
   return {};
@@ -88,7 +88,7 @@ Result<void> set_data_aside(const Run& run, const HostSurvey& host) {
   // A host that had no data during the survey may have started a node since, so it is stopped too.
   TRY_ASSIGN(const auto lines,
              run_data_script(host.host, {host.has_data ? "set-aside" : "stop", host.directory}));
-  for (const std::string& line : lines) tell_notice(run, host.host.login + ": " + line);
+  for (const std::string& line : lines) print_notice(run, host.host.login + ": " + line);
   return {};
 }
 
@@ -107,9 +107,9 @@ Result<void> restore_to_host(
   try {
     TRY_ASSIGN(OpenedSource opened, open_source(run, source, stop_if_ended));
     TRY_ASSIGN(const RestoredCluster restored, restore_cluster(run, local, opened, &source));
-    tell_notice(run, "restored " + count_text(restored.user_records, "record") +
-                         " of your collections. The last write was at " +
-                         mainstay::time_text(backup::last_write_of(restored.moment)));
+    print_notice(run, "restored " + count_text(restored.user_records, "record") +
+                          " of your collections. The last write was at " +
+                          mainstay::time_text(backup::last_write_of(restored.moment)));
     stop_if_ended();
     TRY(before_sending(to_string(restored.cluster)));
     return send_data(run, host, local.data_directory);

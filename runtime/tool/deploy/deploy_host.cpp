@@ -39,7 +39,7 @@ std::string command_there(const std::string& arguments) {
          script + "; else sudo -n " + script + "; fi; exit $?";
 }
 
-std::vector<std::string> told_lines(const fs::path& file) {
+std::vector<std::string> reported_lines(const fs::path& file) {
   std::vector<std::string> lines;
   std::istringstream text{sys::read_file(file, output_bytes_max).value_or("")};
   for (std::string line; std::getline(text, line);) {
@@ -50,11 +50,11 @@ std::vector<std::string> told_lines(const fs::path& file) {
 }
 
 // The last line is the reason. The lines before it are the output of the program that failed.
-std::string failure_text(const std::vector<std::string>& told) {
-  std::string text = told.back();
-  for (std::size_t at = told.size() - std::min(told.size(), detail_lines_max); at + 1 < told.size();
-       ++at)
-    text += "\n  " + told[at];
+std::string failure_text(const std::vector<std::string>& reported) {
+  std::string text = reported.back();
+  for (std::size_t at = reported.size() - std::min(reported.size(), detail_lines_max);
+       at + 1 < reported.size(); ++at)
+    text += "\n  " + reported[at];
   return text;
 }
 
@@ -70,16 +70,16 @@ Result<std::vector<std::string>> run_over_ssh(const DeployHost& host, const std:
   std::optional<int> code;
   for (Millis waited{}; !code && waited < longest && !is_ended(); waited += signal_check_interval)
     code = process.wait(signal_check_interval);
-  if (code == 0) return told_lines(steps);
-  const std::vector<std::string> told = told_lines(problems);
-  const std::string why = !code          ? "the operation timed out"
-                          : told.empty() ? "exit code " + std::to_string(*code)
-                                         : failure_text(told);
+  if (code == 0) return reported_lines(steps);
+  const std::vector<std::string> reported = reported_lines(problems);
+  const std::string why = !code              ? "the operation timed out"
+                          : reported.empty() ? "exit code " + std::to_string(*code)
+                                             : failure_text(reported);
   if (code == exit_unreachable)
     return fail(Errc::unavailable, host.login + " cannot be reached: " + why);
   if (code == exit_no_room)
     return fail(Errc::unavailable, host.login + " cannot store temporary files: " +
-                                       (told.empty() ? why : told.front()));
+                                       (reported.empty() ? why : reported.front()));
   if (code == exit_other_ca) return fail(Errc::wrong_cluster, host.login + ": " + why);
   if (code == exit_unsafe_to_stop) return fail(Errc::not_ready, host.login + ": " + why);
   return fail(code == exit_refused ? Errc::conflict : Errc::internal, host.login + ": " + why);

@@ -21,7 +21,7 @@ namespace {
 constexpr Millis pair_ready_max{120'000};
 constexpr const char* link_token_file = "services/region.token";
 
-Result<void> tell_default_conflict_rules(const SiteClient& peer) {
+Result<void> print_default_conflict_rules(const SiteClient& peer) {
   std::vector<std::string> names;
   TRY(each_item(peer.run(), "/v1/collections?limit=1000", "collections", "",
                 [&names](const json::Value& collection) {
@@ -34,12 +34,13 @@ Result<void> tell_default_conflict_rules(const SiteClient& peer) {
                   return true;
                 }));
   if (!names.empty())
-    tell_notice(peer.run(),
-                fmt::format("these collections have the default conflict rule, so a later write in "
-                            "one region overwrites even a conditional write in the other: {}. To "
-                            "let only the primary write, run: mainstay collection patch NAME "
-                            "'{{\"conflict\": \"home_region\"}}'",
-                            fmt::join(names, ", ")));
+    print_notice(
+        peer.run(),
+        fmt::format("these collections have the default conflict rule, so a later write in "
+                    "one region overwrites even a conditional write in the other: {}. To "
+                    "let only the primary write, run: mainstay collection patch NAME "
+                    "'{{\"conflict\": \"home_region\"}}'",
+                    fmt::join(names, ", ")));
   return {};
 }
 
@@ -144,7 +145,7 @@ class SiteJoin {
     TRY_ASSIGN(Deployment peer, Deployment::prepare(run_, peer_, {}, true));
     name_ = own.name();
     peer_name_ = pair_.paired ? pair_.name : peer.name();
-    tell_notice(run_, "checking " + peer_name_);
+    print_notice(run_, "checking " + peer_name_);
     for (HostSurvey& each : peer.leave_out_lost_hosts(targets)) {
       addresses.push_back(each.node.api_address());
       others_.push_back(std::move(each));
@@ -216,7 +217,7 @@ class SiteJoin {
     TRY_ASSIGN(source_, rebuild_.source_of(backup_, to_string(view.cluster)));
     source_.as_region = name_;
     TRY(open_source(run_, source_));
-    return tell_default_conflict_rules(client_);
+    return print_default_conflict_rules(client_);
   }
 
   void add_join() {
@@ -254,7 +255,7 @@ class SiteJoin {
     }
     for (const RegionStatus::Home& home : pair_.homes)
       if (home.home == pair_.peer)
-        tell_notice(
+        print_notice(
             run_,
             fmt::format("to give a home back afterwards, run: mainstay --context {} "
                         "region home {} {}",
@@ -321,11 +322,11 @@ class SiteJoin {
       return check_region_ready(client_, !site_.arbiter.empty());
     }));
     TRY_ASSIGN(const json::Value status, get_region(own.run()));
-    tell_notice(run_, region_summary(status));
+    print_notice(run_, region_summary(status));
     if (!site_.arbiter.empty() && !has_default_times(status))
-      tell_notice(run_,
-                  "the pair keeps its lease and silence. For a take-over within 20 seconds, run "
-                  "this in the primary: mainstay region set --lease 7s --silence 14s");
+      print_notice(run_,
+                   "the pair keeps its lease and silence. For a take-over within 20 seconds, run "
+                   "this in the primary: mainstay region set --lease 7s --silence 14s");
     return {};
   }
 
@@ -340,10 +341,10 @@ class SiteJoin {
                   fmt::format("the regions hold different data. For details, run: "
                               "mainstay --context {} region compare --peer-context {}",
                               name_, peer_name_));
-    tell_notice(run_, "found no difference in " + count_text(found.items, "item"));
+    print_notice(run_, "found no difference in " + count_text(found.items, "item"));
     if (!found.changing.empty())
-      tell_notice(run_, count_text(found.changing.size() + found.unchecked, "item") +
-                            " changed too often to be compared");
+      print_notice(run_, count_text(found.changing.size() + found.unchecked, "item") +
+                             " changed too often to be compared");
     return {};
   }
 

@@ -97,9 +97,9 @@ bool is_site_running(const Run& run, const sys::Path& folder) {
 }
 
 Result<void> SiteRebuild::look(const std::vector<std::string>& others) {
-  tell_notice(run, "checking the hosts");
+  print_notice(run, "checking the hosts");
   TRY_ASSIGN(draft, Deployment::prepare(run, site, settings, true));
-  draft->tell_warnings();
+  draft->print_warnings();
   TRY_ASSIGN(hosts, draft->survey(&others));
   // The command can stop only the nodes on its own hosts.
   for (const NodeStatus& old : look_at_site(run, site.directory).nodes)
@@ -132,12 +132,12 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   const SiteBackup last{backup.service, backup.storage, last_recipients(source, backup.service)};
   if (options.restore && !last.recipients.empty() &&
       !std::ranges::is_permutation(last.recipients, backup.recipients))
-    tell_notice(run, fmt::format("warning: the latest backups are encrypted for {}, but {}.toml "
-                                 "has other recipients, which the restored cluster may use. If "
-                                 "this directory is an older copy, it also brings back disabled "
-                                 "tokens and old definitions. Use the current directory",
-                                 json::to_text(json::Value::array(last.recipients)),
-                                 (site.directory / "services" / backup.service).string()));
+    print_notice(run, fmt::format("warning: the latest backups are encrypted for {}, but {}.toml "
+                                  "has other recipients, which the restored cluster may use. If "
+                                  "this directory is an older copy, it also brings back disabled "
+                                  "tokens and old definitions. Use the current directory",
+                                  json::to_text(json::Value::array(last.recipients)),
+                                  (site.directory / "services" / backup.service).string()));
   auto key = find_recovery_key(source.selection.identity, site, last);
   if (!key) key = find_recovery_key(source.selection.identity, site, backup);
   TRY_ASSIGN(source.selection.identity, std::move(key));
@@ -169,7 +169,7 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
     return fail(Errc::precondition_failed, "another repository may have later writes than " + url +
                                                ". To continue without them, add --accept-loss" +
                                                doubts);
-  tell_notice(run, "using the backups in " + url);
+  print_notice(run, "using the backups in " + url);
   return best.source;
 }
 
@@ -218,7 +218,7 @@ Result<int> SiteRebuild::carry_out(const std::string& result, bool leaves_paused
     names.push_back(text(name));
     plan += fmt::format("\n  {}. {}", names.size(), name);
     if (run.plan) continue;
-    tell_notice(run, fmt::format("[{}/{}] {}", names.size(), steps.size(), name));
+    print_notice(run, fmt::format("[{}/{}] {}", names.size(), steps.size(), name));
     if (const auto done = step(); !done)
       return fail(done.error().code,
                   fmt::format("{}\nstep {} failed. To continue, remove the cause and run the same "

@@ -52,9 +52,9 @@ bool still_serves(const SiteRebuild& rebuild) {
   const auto works = retry_for(rebuild.run, serving_wait_max, [&client] {
     return client ? check_needs_no_restore(*client) : Result<void>{};
   });
-  tell_notice(rebuild.run, works ? "skipping the restore, because the cluster is running. To "
-                                   "restore it anyway, stop all nodes first"
-                                 : "the cluster is running, but " + works.error().message);
+  print_notice(rebuild.run, works ? "skipping the restore, because the cluster is running. To "
+                                    "restore it anyway, stop all nodes first"
+                                  : "the cluster is running, but " + works.error().message);
   return works.has_value();
 }
 
@@ -81,7 +81,7 @@ Result<void> check_other_region_is_stopped(const SiteRebuild& rebuild) {
       "cannot confirm that the other region is stopped. If it runs, resuming the adapters creates "
       "a second primary";
   if (rebuild.options.resume) return fail(Errc::conflict, doubt + ". Omit --resume");
-  tell_notice(rebuild.run, doubt);
+  print_notice(rebuild.run, doubt);
   return {};
 }
 
@@ -103,11 +103,12 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const std::string& request) 
     return fail(work.error().code, work.error().message +
                                        "\nno host was changed. In this command, the option that "
                                        "selects another cluster's backups is --from-cluster");
-  if (rebuild.run.plan) tell_notice(rebuild.run, "would restore " + *work);
+  if (rebuild.run.plan) print_notice(rebuild.run, "would restore " + *work);
   if (request != latest_restore_request)
-    tell_notice(rebuild.run,
-                "if a bad file or row caused the restore, remove it before the adapters resume, or "
-                "they import it again");
+    print_notice(
+        rebuild.run,
+        "if a bad file or row caused the restore, remove it before the adapters resume, or "
+        "they import it again");
   rebuild.add_installation(request);
   // The old nodes keep running until the backup has proved to be intact.
   rebuild.steps.emplace_back(
@@ -148,7 +149,7 @@ Result<int> restore_site(SiteRebuild& rebuild) {
   const bool resumes = rebuild.options.resume;
   bool is_restored = true;
   if (site.unfinished == request && holds_cluster(rebuild.hosts, site.restored))
-    tell_notice(rebuild.run, "continuing an interrupted restore");
+    print_notice(rebuild.run, "continuing an interrupted restore");
   else if (request == latest_restore_request && still_serves(rebuild))
     is_restored = false;
   else

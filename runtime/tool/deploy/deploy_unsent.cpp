@@ -13,7 +13,7 @@ Result<std::string> read_unsent_writes(const SiteClient& region, const RegionSta
   std::vector<std::string> notices;
   auto lines =
       region.command({"region", "unsent", "--after", std::to_string(pair.merged)}, &notices);
-  for (const std::string& notice : notices) tell_notice(region.run(), notice);
+  for (const std::string& notice : notices) print_notice(region.run(), notice);
   return lines;
 }
 
@@ -27,8 +27,8 @@ Result<std::string> read_unsent_backup(const SiteRebuild& rebuild, const RegionS
   std::string lines;
   TRY(query_backup(run, source, context.token,
                    [&](const std::string& address, const std::string& last_write) -> Result<void> {
-                     tell_notice(run,
-                                 "the backups of region " + pair.peer + " end at " + last_write);
+                     print_notice(run,
+                                  "the backups of region " + pair.peer + " end at " + last_write);
                      flags.endpoints = {"http://" + address};
                      TRY_ASSIGN(lines, read_unsent_writes(SiteClient{run, flags}, pair));
                      return {};
@@ -42,8 +42,8 @@ Result<std::string> find_unsent_writes(const SiteRebuild& rebuild, const RegionS
     TRY_ASSIGN(const SiteClient region, SiteClient::open(rebuild.run, rebuild.site.directory));
     auto lines = read_unsent_writes(region, pair);
     if (lines) return lines;
-    tell_notice(rebuild.run, "using the backups, because region " + pair.peer +
-                                 " cannot be read: " + lines.error().message);
+    print_notice(rebuild.run, "using the backups, because region " + pair.peer +
+                                  " cannot be read: " + lines.error().message);
   }
   return read_unsent_backup(rebuild, pair);
 }
@@ -70,19 +70,19 @@ Result<void> save_unsent_writes(const SiteRebuild& rebuild, const SiteClient& pe
                     pair.merged, lines.error().message);
     if (!rebuild.options.source.accept_loss)
       return fail(Errc::precondition_failed, problem + ". To join without them, add --accept-loss");
-    tell_notice(rebuild.run, problem);
+    print_notice(rebuild.run, problem);
     return {};
   }
   if (lines->empty()) return {};
   TRY_ASSIGN(const sys::Path file, keep_unsent_writes(rebuild.site.directory, *lines));
-  tell_notice(rebuild.run,
-              "review " + file.string() + ", and repeat the writes that you still need");
+  print_notice(rebuild.run,
+               "review " + file.string() + ", and repeat the writes that you still need");
   std::istringstream rows{*lines};
   for (std::string line; std::getline(rows, line);) {
     const json::Value row = json::parse(line).value_or(json::Value::object());
     if (text_of(row, "collection") != "_tokens" || !flag_at(row, "deleted")) continue;
     TRY(peer.revoke_token(text_of(row, "key")));
-    tell_notice(rebuild.run, "revoked token " + text_of(row, "key") + " in region " + pair.name);
+    print_notice(rebuild.run, "revoked token " + text_of(row, "key") + " in region " + pair.name);
   }
   return {};
 }

@@ -157,20 +157,20 @@ Result<void> Deployment::note_written(const Result<std::vector<std::string>>& fi
   return {};
 }
 
-void Deployment::tell_warnings() const {
+void Deployment::print_warnings() const {
   std::vector<config::Config> configurations;
   for (const HostSteps& each : hosts_) {
     for (const std::string& notice : definitions_left_out(site_.directory, each.configuration))
-      tell_notice(*run_, notice);
+      print_notice(*run_, notice);
     configurations.push_back(each.configuration);
   }
-  for (const std::string& warning : layout_warnings(configurations)) tell_notice(*run_, warning);
+  for (const std::string& warning : layout_warnings(configurations)) print_notice(*run_, warning);
   const HostSteps& first = hosts_.front();
   if (std::ranges::count(configurations, first.configuration.auth_bootstrap_token_hash,
                          &config::Config::auth_bootstrap_token_hash) != std::ssize(configurations))
-    tell_notice(*run_,
-                "warning: auth.bootstrap_token_hash differs between the files node-N.toml, so a "
-                "node may accept a revoked admin token. Use the same value in all files, or none");
+    print_notice(*run_,
+                 "warning: auth.bootstrap_token_hash differs between the files node-N.toml, so a "
+                 "node may accept a revoked admin token. Use the same value in all files, or none");
   const fs::path parcel = scratch_->path() / "carried";
   if (!pack(folder_, first.host, {}, true, parcel) ||
       !pack_definitions(definitions(), first.configuration, parcel))
@@ -178,7 +178,7 @@ void Deployment::tell_warnings() const {
   std::error_code error;
   for (const std::string& path : paths_named_in(definitions()))
     if (!fs::exists(parcel / "etc" / fs::path{path}.lexically_relative("/etc/mainstay"), error))
-      tell_notice(
+      print_notice(
           *run_, "warning: a definition names " + path +
                      ", which a new host would not get. Keep that file next to the definition in " +
                      site_.directory.string() + ", and adjust the path");
@@ -289,7 +289,7 @@ Result<void> Deployment::carry_out() {
     TRY_ASSIGN(renewed[each->host.node], run_on(*each, DeployMode::apply, NodeStart::certificates));
   }
   for (HostSteps* each : order) {
-    tell_notice(*run_, "setting up " + each->host.login);
+    print_notice(*run_, "setting up " + each->host.login);
     if (restarts_ready_node(each->steps)) TRY(wait_until_old_leader_allows_stop(each->host.node));
     auto done = run_on(*each, DeployMode::apply, start_);
     if (!done && each != order.front())
@@ -313,7 +313,7 @@ Result<void> Deployment::roll_out(NodeStart start) {
   // The warnings are printed here, because a rebuild prints no report of these steps.
   for (const HostSteps& each : hosts_)
     for (const std::string& step : each.steps)
-      if (step.starts_with("warning: ")) tell_notice(*run_, each.host.login + ": " + step);
+      if (step.starts_with("warning: ")) print_notice(*run_, each.host.login + ": " + step);
   return {};
 }
 
@@ -364,10 +364,10 @@ Result<void> Deployment::wait_until_ready() const {
   for (int second = 0; second < ready_seconds; ++second) {
     const Look seen = look(*session, look_wait_max);
     if (seen.whole() || seen.refused()) {
-      tell_notice(*run_, (seen.whole() ? "all nodes are ready: "
-                                       : "cannot check the nodes from here, because the token or "
-                                         "a certificate was rejected. Check them with: ") +
-                             command);
+      print_notice(*run_, (seen.whole() ? "all nodes are ready: "
+                                        : "cannot check the nodes from here, because the token or "
+                                          "a certificate was rejected. Check them with: ") +
+                              command);
       return {};
     }
     run_->world.pause(Millis{1000});

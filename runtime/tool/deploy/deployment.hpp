@@ -38,7 +38,7 @@ class Deployment {
   // Returns the directory with services/ and adapters/ as the hosts receive them.
   std::filesystem::path definitions() const { return scratch_->path() / "definitions"; }
   const std::string& name() const { return name_; }
-  void tell_warnings() const;
+  void print_warnings() const;
 
   // Inspects all hosts. If `others` is given, each host also tries to connect to those addresses
   // and to all nodes of its cluster.

@@ -40,11 +40,11 @@ Result<std::string> SiteClient::command(std::vector<std::string> words,
   const int code = tool::run(words, world, run_->version);
   Error error{Errc::internal, "`mainstay " + words.front() + "` failed"};
   for (std::string line; std::getline(err, line);) {
-    const json::Value told = json::parse(line).value_or(json::Value::object());
-    if (const auto known = errc_of(text_of(told, "error")))
-      error = {*known, text_of(told, "message")};
+    const json::Value printed = json::parse(line).value_or(json::Value::object());
+    if (const auto known = errc_of(text_of(printed, "error")))
+      error = {*known, text_of(printed, "message")};
     else if (notices != nullptr)
-      notices->push_back(text_of(told, "notice"));
+      notices->push_back(text_of(printed, "notice"));
   }
   if (code == 0) return out.str();
   return Failure{std::move(error)};

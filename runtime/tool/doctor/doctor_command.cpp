@@ -89,15 +89,15 @@ void print_findings(std::ostream& out, const std::vector<doctor::Problem>& findi
         << "\n  mend:     " << finding.fix << "\n";
 }
 
-void tell_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
+void warn_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
   const cluster::ClusterView* leader = doctor::leader_view(evidence);
   const doctor::NodeSeen* node =
       leader == nullptr ? nullptr : doctor::find_node(evidence, leader->self);
   if (node != nullptr && node->metrics.contains("mainstay_uptime_seconds") &&
       !node->metrics.contains("mainstay_cluster_time_seconds"))
-    tell_notice(run,
-                "the cluster time was not checked, because that needs release 0.6.0 or later on "
-                "the leader");
+    print_notice(run,
+                 "the cluster time was not checked, because that needs release 0.6.0 or later on "
+                 "the leader");
 }
 
 Result<int> examine(Run& run, const DoctorOptions& options) {
@@ -123,7 +123,7 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     const cluster::ClusterView* view = doctor::newest_view(evidence);
     if (view != nullptr && view->formed) from_node = look_at_stored_state(*session, run, evidence);
   }
-  if (!run.json) tell_if_time_is_unchecked(run, evidence);
+  if (!run.json) warn_if_time_is_unchecked(run, evidence);
   look_at_hosts(run, options, evidence);
   std::vector<doctor::Problem> own;
   for (const doctor::Finding& finding : doctor::examine(evidence))

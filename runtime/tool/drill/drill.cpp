@@ -48,7 +48,7 @@ Result<void> keep_evidence(const Run& run, const DrillOptions& options, WallTime
   TRY_ASSIGN(const auto sets, sets_of(*storage, options.source));
   TRY_ASSIGN(const std::string name,
              backup::keep_evidence(*storage, sets.front().cluster, began, evidence, sign));
-  tell_notice(run, "saved the drill report in the repository: " + name);
+  print_notice(run, "saved the drill report in the repository: " + name);
   return {};
 }
 

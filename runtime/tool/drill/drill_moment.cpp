@@ -41,11 +41,11 @@ Result<int> drill_moment(const Run& run, const DrillOptions& options) {
   const auto source = open_source(run, options.source);
   if (!source) return end_drill(run, options, "moment", at, source.error());
   if (run.plan)
-    return tell_plan(
+    return print_plan(
         run, "restore " +
                  (asks_for_moment(*source) ? work_text(*source) : "a random point in time") +
                  ", into a temporary directory");
-  if (const std::string end = end_text(*source); !end.empty()) tell_notice(run, end);
+  if (const std::string end = end_text(*source); !end.empty()) print_notice(run, end);
   const HeldSignals signals;
   try {
     TRY_ASSIGN(std::filesystem::path directory, make_own_directory(options.scratch));

@@ -35,7 +35,7 @@ Result<int> drill_record(Run& run) {
   const std::string key = hex_of({run.world.random.next(), run.world.random.next()});
   const std::string name = std::string{probes} + "/" + key;
   if (run.plan)
-    return tell_plan(run, "create, overwrite, restore and delete the test record " + name);
+    return print_plan(run, "create, overwrite, restore and delete the test record " + name);
   const WallTime at = run.world.clock.wall();
   const MonotonicTime began = run.world.clock.monotonic();
   const auto done = practise_record(run, key);

@@ -331,7 +331,7 @@ Result<int> drill_region(Run& run, RegionDrillOptions options) {
   TRY(prepare_evidence(run, options.common));
   if (run.plan) TRY(check_hand_over(here.is_primary ? pair.here() : pair.there()));
   if (run.plan)
-    return tell_plan(
+    return print_plan(
         run,
         fmt::format("hand the homes and adapters of region {0} to region {1}, pause the link, "
                     "write conflicting test records, resume the link, hand the homes back, and "
@@ -344,7 +344,7 @@ Result<int> drill_region(Run& run, RegionDrillOptions options) {
   {
     const HeldSignals signals;
     const std::string problem = drill.run().problem;
-    if (is_ended()) tell_notice(run, problem);
+    if (is_ended()) print_notice(run, problem);
   }
   // The comparison takes longest, so it comes after the homes have returned.
   if (drill.drilled().problem.empty()) drill.compare();

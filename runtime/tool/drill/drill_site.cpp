@@ -193,7 +193,8 @@ class Site {
   }
 
   Result<void> start(std::uint32_t node) {
-    tell_notice(run_, fmt::format("starting node {} at {}", node, to_string(lab_->endpoint(node))));
+    print_notice(run_,
+                 fmt::format("starting node {} at {}", node, to_string(lab_->endpoint(node))));
     return lab_->start(node);
   }
 
@@ -293,7 +294,7 @@ Result<int> drill_site(const Run& run, SiteOptions options) {
   const Room room = room_for(options.nodes, source->rebuild.manifest().row_bytes);
   TRY(check_room(above, room));
   if (run.plan)
-    return tell_plan(
+    return print_plan(
         run,
         fmt::format("restore {} into a new directory in '{}', start {} new nodes on free ports of "
                     "127.0.0.1, and {}. The drill needs up to {} of disk space and {} of memory",

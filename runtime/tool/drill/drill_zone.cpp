@@ -89,7 +89,8 @@ class ZoneDrill {
   // Writes test records until the isolation ends, waits for the zone to rejoin, and verifies the
   // writes. Fails with `unavailable` if a signal interrupts the drill.
   Result<Drilled> finish() {
-    tell_notice(run_, fmt::format("zone {} is isolated for {} s", options_.zone, options_.seconds));
+    print_notice(run_,
+                 fmt::format("zone {} is isolated for {} s", options_.zone, options_.seconds));
     write_during_isolation();
     const MonotonicTime ended = now();
     const Result<void> rejoined = wait_for_rejoin();
@@ -135,7 +136,7 @@ class ZoneDrill {
   // Ends the isolation early. The other zones cannot reach the isolated nodes, so the request goes
   // to each isolated node directly.
   void end_isolation() {
-    tell_notice(run_, "ending the isolation of zone " + options_.zone);
+    print_notice(run_, "ending the isolation of zone " + options_.zone);
     run_.world.pause(zone_start_arrives_within);
     const http::Call call{http::Method::remove, isolation_target(options_.zone)};
     for (const std::string& node : isolated_) {
@@ -144,10 +145,10 @@ class ZoneDrill {
         return session_.ask_node(endpoint, call, zone_end_attempt_max);
       }();
       if (!ended)
-        tell_notice(run_,
-                    fmt::format("node {} may stay isolated until the {} s have passed ({}). To "
-                                "end its isolation now, restart it",
-                                node, options_.seconds, ended.error().message));
+        print_notice(run_,
+                     fmt::format("node {} may stay isolated until the {} s have passed ({}). To "
+                                 "end its isolation now, restart it",
+                                 node, options_.seconds, ended.error().message));
     }
   }
 
@@ -256,8 +257,8 @@ class ZoneDrill {
                      json::Value::object({{"operations", json::Value::array(std::move(actions))}})),
                  "application/json"});
       if (!done)
-        return tell_notice(run_, fmt::format("cannot delete the test records {}/{}*: {}", probes,
-                                             prefix_, done.error().message));
+        return print_notice(run_, fmt::format("cannot delete the test records {}/{}*: {}", probes,
+                                              prefix_, done.error().message));
     }
   }
 
@@ -300,9 +301,9 @@ Result<int> drill_zone(Run& run, ZoneDrillOptions options) {
   TRY(ask_for_isolation(run, options, true));
   TRY(prepare_evidence(run, options.report));
   if (run.plan)
-    return tell_plan(run, fmt::format("isolate zone {} for {} s, write test records to {} "
-                                      "meanwhile, and verify them",
-                                      options.zone, options.seconds, probes));
+    return print_plan(run, fmt::format("isolate zone {} for {} s, write test records to {} "
+                                       "meanwhile, and verify them",
+                                       options.zone, options.seconds, probes));
   TRY(declare_probes(run));
   TRY_ASSIGN(client::Session * session, run.session());
   const WallTime at = run.world.clock.wall();

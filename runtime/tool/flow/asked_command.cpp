@@ -9,7 +9,7 @@ constexpr Millis poll{100};
 
 }  // namespace
 
-Result<int> tell_begin(Run& run, json::Value asked, const std::string& look) {
+Result<int> print_when_started(Run& run, json::Value asked, const std::string& look) {
   const std::string adapter = text_of(asked, "adapter");
   const std::string target =
       record_target("hub-commands", adapter + "/" + text_of(asked, "command"));
@@ -22,11 +22,11 @@ Result<int> tell_begin(Run& run, json::Value asked, const std::string& look) {
   }
   if (state == "failed") return fail(Errc::conflict, text_of(command, "detail"));
   if (state == "asked")
-    tell_notice(run,
-                "adapter " + adapter +
-                    " has not started the request yet. The adapter may be busy, paused or stopped, "
-                    "or it may not support this request. To check, run `mainstay flow status " +
-                    adapter + "`");
+    print_notice(
+        run, "adapter " + adapter +
+                 " has not started the request yet. The adapter may be busy, paused or stopped, "
+                 "or it may not support this request. To check, run `mainstay flow status " +
+                 adapter + "`");
   asked.set("state", text(state));
   return print(run, asked, state + "; " + look);
 }

@@ -11,6 +11,11 @@ namespace mainstay::tool {
 // the API's response, which names the adapter and the command. `look` is a hint that is printed
 // after the state, such as where to follow the progress. If the command has failed, returns
 // `conflict` with the adapter's reason.
-Result<int> tell_begin(Run& run, json::Value asked, const std::string& look);
+Result<int> print_when_started(Run& run, json::Value asked, const std::string& look);
 
+}  // namespace mainstay::tool
+
+// Released names that remain for compatibility.
+namespace mainstay::tool {
+inline constexpr auto& tell_begin = print_when_started;
 }  // namespace mainstay::tool

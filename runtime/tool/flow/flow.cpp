@@ -77,10 +77,10 @@ Result<json::Value> send(Run& run, const FlowOptions& options, http::Method meth
 Result<int> change(Run& run, const FlowOptions& options, http::Method method,
                    const std::string& target, const json::Value& body, const std::string& plan,
                    const std::string& done) {
-  if (run.plan && method != http::Method::post) return tell_plan(run, plan);
+  if (run.plan && method != http::Method::post) return print_plan(run, plan);
   if (run.plan)
-    return tell_planned_action(run, target, body.is(json::Type::null) ? "" : json::to_text(body),
-                               plan);
+    return print_action_preview(run, target, body.is(json::Type::null) ? "" : json::to_text(body),
+                                plan);
   TRY_ASSIGN(const json::Value answer, send(run, options, method, target, body));
   return print(run, answer, done);
 }
@@ -90,11 +90,11 @@ Result<int> change(Run& run, const FlowOptions& options, http::Method method,
 Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
                 const json::Value& body, const std::string& plan, const std::string& look) {
   if (run.plan)
-    return tell_planned_action(run, adapter_target(options, what), json::to_text(body),
-                               plan + " adapter " + options.adapter + ": " + json::to_text(body));
+    return print_action_preview(run, adapter_target(options, what), json::to_text(body),
+                                plan + " adapter " + options.adapter + ": " + json::to_text(body));
   TRY_ASSIGN(json::Value asked,
              send(run, options, http::Method::post, adapter_target(options, what), body));
-  return tell_begin(run, std::move(asked), look);
+  return print_when_started(run, std::move(asked), look);
 }
 
 // --- Commands that only read ---
@@ -243,7 +243,7 @@ Result<int> sweep(Run& run, const FlowOptions& options) {
 
 Result<int> reconcile(Run& run, const FlowOptions& options) {
   if (options.repair && run.plan)
-    return tell_repair_plan(run, options.adapter, options.name, options.key);
+    return print_repair_plan(run, options.adapter, options.name, options.key);
   json::Value body = json::Value::object();
   add(body, "name", options.name);
   if (options.repair) body.set("repair", json::Value::boolean(true));
@@ -289,7 +289,7 @@ Result<int> replay(Run& run, const FlowOptions& options) {
     std::string names;
     for (const json::Value& letter : found)
       names += "\n  " + text_of(letter, "letter") + ", parked since " + text_of(letter, "first");
-    return tell_plan(
+    return print_plan(
         run, fmt::format("replay {} of adapter {}{}{}", count_text(found.size(), "dead letter"),
                          options.adapter, names.empty() ? "" : ":", names));
   }

@@ -15,7 +15,7 @@ Result<int> show_factors(Run& run, const std::string& key, const std::string& mi
                    {http::Method::remove, target + "/" + http::percent_encode(mistyped), "", ""}));
   TRY_ASSIGN(const json::Value factors, run.get(target));
   if (!mistyped.empty() && run.plan)
-    return tell_plan(run, "drop the factor " + mistyped + " of " + key);
+    return print_plan(run, "drop the factor " + mistyped + " of " + key);
   return print_rows(run, items_at(factors, "replaced"),
                     {{"UNIT", "unit"}, {"QUANTITY", "quantity"}, {"OF", "of"}, {"UNTIL", "until"}});
 }

@@ -41,7 +41,7 @@ Result<int> preview_replay(Run& run, const PreviewOptions& options) {
                            http::percent_encode(options.letter) + "/preview",
                        json::to_text(request)));
   for (const json::Value& warning : items_at(preview, "warnings"))
-    tell_notice(run, text_of(warning, "text"));
+    print_notice(run, text_of(warning, "text"));
   return print(run, preview, preview_text(preview));
 }
 

@@ -31,7 +31,7 @@ Result<int> show_notices(Run& run, const NoticeOptions& options) {
     return print_rows(run, notices,
                       {{"KIND", "kind"}, {"DOCUMENT", "document"}, {"DETAIL", "detail"}});
   const std::string counted = count_text(notices.size(), "notice");
-  if (run.plan) return tell_plan(run, "dismiss " + counted);
+  if (run.plan) return print_plan(run, "dismiss " + counted);
   // Each request dismisses at most `commit_actions_max` notices.
   for (std::size_t done = 0; done < notices.size(); done += integration::commit_actions_max)
     TRY(post_json(run, target + "/dismiss", json::to_text(options.filter)));

@@ -38,8 +38,9 @@ Result<int> run_position(Run& run, const PositionOptions& options) {
   if (!options.sets && !options.resets) return print(run, saved, position_lines(saved));
   const std::string previous = position_words(text_of(saved, "position"));
   if (run.plan)
-    return tell_plan(run, fmt::format("change the read position of adapter {} from {} to {}",
-                                      options.adapter, previous, position_words(options.position)));
+    return print_plan(
+        run, fmt::format("change the read position of adapter {} from {} to {}", options.adapter,
+                         previous, position_words(options.position)));
   Write write{http::Method::post, target};
   write.body =
       json::to_text(options.resets ? json::Value::object({{"reset", json::Value::boolean(true)}})
@@ -48,7 +49,7 @@ Result<int> run_position(Run& run, const PositionOptions& options) {
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(json::Value asked, object_of(reply));
-  return tell_begin(run, std::move(asked), "the previous position was " + previous);
+  return print_when_started(run, std::move(asked), "the previous position was " + previous);
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 
 namespace mainstay::tool {
 
-Result<int> tell_repair_plan(Run& run, const std::string& adapter, const std::string& name,
-                             const std::string& key) {
+Result<int> print_repair_plan(Run& run, const std::string& adapter, const std::string& name,
+                              const std::string& key) {
   std::string target = "/v1/adapters/" + http::percent_encode(adapter) + "/discrepancies";
   if (!name.empty()) target += "?name=" + http::percent_encode(name);
   integration::RepairPlan plan{adapter, key};
@@ -14,7 +14,7 @@ Result<int> tell_repair_plan(Run& run, const std::string& adapter, const std::st
     if (const auto row = integration::discrepancy_row(item)) plan.add(*row);
     return true;
   }));
-  return tell_plan(run, plan.text());
+  return print_plan(run, plan.text());
 }
 
 }  // namespace mainstay::tool

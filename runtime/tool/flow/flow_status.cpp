@@ -22,11 +22,11 @@ std::string left_files_text(const json::Value& path) {
          text_of(files, "since");
 }
 
-void tell_overdue_files(const Run& run, const json::Value& adapter) {
+void print_overdue_files(const Run& run, const json::Value& adapter) {
   for (const json::Value& path : json::items_at(adapter, "paths"))
     if (const json::Value* files = path.find("files");
         files && json::number_at(*files, "overdue") > 0)
-      tell_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + left_files_text(path));
+      print_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + left_files_text(path));
 }
 
 json::Value member_of(const json::Value& object, const char* outer, const char* inner) {
@@ -118,13 +118,13 @@ std::vector<std::string> waiting_lines(const json::Value& adapter) {
 
 // Prints notices about an adapter's problems. The STATE column does not show these problems,
 // because scripts rely on its fixed set of values.
-void tell_adapter_problem(const Run& run, const json::Value& adapter) {
+void print_adapter_problem(const Run& run, const json::Value& adapter) {
   const std::string state = text_of(adapter, "state");
   if (state == "no_node" || state == "not_defined" || state == "failing")
-    tell_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + text_of(adapter, "detail"));
-  tell_overdue_files(run, adapter);
+    print_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + text_of(adapter, "detail"));
+  print_overdue_files(run, adapter);
   for (const std::string& line : waiting_lines(adapter))
-    tell_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + line);
+    print_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + line);
 }
 
 Result<int> show_one_adapter(Run& run, const std::string& wanted_name) {
@@ -151,7 +151,7 @@ Result<int> show_one_adapter(Run& run, const std::string& wanted_name) {
     words += "files of node " + cell_of(mistake.find("node")) +
              " are wrong: " + text_of(mistake, "mistake") + "\n";
   for (const json::Value& path : items_at(adapter, "paths")) words += path_line(path);
-  if (!run.json) tell_overdue_files(run, adapter);
+  if (!run.json) print_overdue_files(run, adapter);
   for (const std::string& line : waiting_lines(adapter)) words += line + "\n";
   words.pop_back();
   return print(run, adapter, words);
@@ -165,7 +165,7 @@ Result<int> show_all_adapters(Run& run) {
   }));
   if (!run.json)
     for (json::Value& adapter : adapters) {
-      tell_adapter_problem(run, adapter);
+      print_adapter_problem(run, adapter);
       adapter = flat(adapter);
     }
   return print_rows(run, adapters,

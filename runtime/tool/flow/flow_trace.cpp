@@ -58,16 +58,16 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
   // The summary also finds a dead letter that has no trace ID. Release 0.5 has no summary.
   if (const auto summary = run.get(target + "/summary");
       summary && (is_held_up(*summary) || (!trace && !json::flag_at(*summary, "complete", true))))
-    tell_notice(run, verdict_line(*summary));
+    print_notice(run, verdict_line(*summary));
   if (!trace) return Failure{trace.error()};
   json::Array events = items_at(*trace, "events");
   if (!run.json) std::transform(events.begin(), events.end(), events.begin(), short_event);
   if (events.empty())
     return fail(Errc::not_found, "no events were found for '" + options.key + "'");
   if (!json::flag_at(*trace, "complete", true))
-    tell_notice(run,
-                "the trace is incomplete, because it has too many events to show or some records "
-                "could not be searched");
+    print_notice(run,
+                 "the trace is incomplete, because it has too many events to show or some records "
+                 "could not be searched");
   return print_rows(run, events,
                     {{"TIME", "time"},
                      {"WHAT", "what"},

@@ -146,8 +146,8 @@ std::string other_mapping(const integration::AdapterDefinition& definition, cons
   return is_other ? at->second->name() : "";
 }
 
-void tell_empty_paths(const Run& run, const FoundPaths& paths) {
-  if (const std::string empty = empty_paths_text(paths); !empty.empty()) tell_notice(run, empty);
+void print_empty_paths(const Run& run, const FoundPaths& paths) {
+  if (const std::string empty = empty_paths_text(paths); !empty.empty()) print_notice(run, empty);
 }
 
 Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping,
@@ -177,7 +177,7 @@ Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping
     outcomes.items().push_back(std::move(trial.outcome));
   }
   print(run, json::Value::object({{"messages", std::move(outcomes)}}), lines);
-  tell_empty_paths(run, paths);
+  print_empty_paths(run, paths);
   return any_tried ? code : refused_code;
 }
 
@@ -218,7 +218,7 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
                    {options.adapter, options.id, options.version, options.time, first_revision},
                    options.strict, paths);
   print(run, trial.outcome, lines_of(trial.outcome));
-  tell_empty_paths(run, paths);
+  print_empty_paths(run, paths);
   return trial.code;
 }
 

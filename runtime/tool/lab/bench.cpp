@@ -204,7 +204,7 @@ Result<int> bench(Run& run, const BenchOptions& options) {
   // Checks that the collection exists, so that the command fails once instead of on every request.
   TRY(run.get(collection_target(options.collection)));
   if (run.plan)
-    return tell_plan(
+    return print_plan(
         run, fmt::format("send load to {0} for {1} and overwrite its records bench-0 to bench-{2}",
                          options.collection, options.duration, options.keys - 1));
   Load load{run, *session, options, wait};

@@ -208,7 +208,7 @@ Result<int> torture(const Run& run, const TortureOptions& options) {
   wanted.length = minutes(options.minutes);
   wanted.plant_lost_write = options.lost_write;
   const auto clusters = clusters_of(wanted, minutes(options.one_cluster_minutes));
-  if (run.plan) return tell_faults(run, clusters);
+  if (run.plan) return print_faults(run, clusters);
   if (clusters.size() == 1) return run_one_cluster(run, wanted);
   TRY(begin_run(run, wanted));
   return torture_several(run, wanted, clusters);
@@ -252,7 +252,7 @@ Result<torture::TortureOptions> torture_of(const Run& run, const OwnCluster& opt
   return wanted;
 }
 
-int tell_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters) {
+int print_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters) {
   const std::uint64_t seed = clusters.front().seed;
   json::Array faults;
   std::string lines = fmt::format("seed {}", seed);

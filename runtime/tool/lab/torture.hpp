@@ -27,7 +27,7 @@ Result<torture::TortureOptions> torture_of(const Run& run, const OwnCluster& opt
 
 // Prints the faults that would be injected into these clusters, without starting them. Returns the
 // exit code.
-int tell_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters);
+int print_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters);
 
 // Runs the test on one cluster, prints the verdict and returns the exit code. Ctrl-C ends the run
 // early. Fails with `already_exists` if the directory exists, or with the error that kept the run
@@ -36,4 +36,9 @@ Result<int> run_one_cluster(const Run& run, const torture::TortureOptions& wante
 
 void add_exercise_command(CLI::App& upgrade, Run& run);
 
+}  // namespace mainstay::tool
+
+// Released names that remain for compatibility.
+namespace mainstay::tool {
+inline constexpr auto& tell_faults = print_faults;
 }  // namespace mainstay::tool

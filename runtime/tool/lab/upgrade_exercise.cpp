@@ -21,7 +21,7 @@ Result<int> exercise(const Run& run, const ExerciseOptions& options) {
   TRY_ASSIGN(wanted.daemon, find_release(run.world.environment, options.to));
   wanted.length = Millis{std::llround(options.minutes * 60'000)};
   wanted.exercise = true;
-  if (run.plan) return tell_faults(run, {wanted});
+  if (run.plan) return print_faults(run, {wanted});
   return run_one_cluster(run, wanted);
 }
 

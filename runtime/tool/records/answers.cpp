@@ -56,7 +56,7 @@ NamesOfCodes names_of_codes(const json::Value& answer) {
 
 // Prints the totals of a recall. They go to standard error, because scripts read the table of
 // shipments from standard output.
-void tell_recall_summary(const Run& run, const json::Value& answer) {
+void print_recall_summary(const Run& run, const json::Value& answer) {
   NamesOfCodes names = names_of_codes(answer);
   const auto named = [&names](const json::Value& row, const char* field) {
     const std::string code = text_of(row, field), &name = names[field][code];
@@ -94,9 +94,9 @@ void add_name_columns(const json::Value& answer, json::Array& rows,
 }
 
 void print_answer_table(const Run& run, const json::Value& answer, const QuestionCommand& asked) {
-  tell_recall_summary(run, answer);
+  print_recall_summary(run, answer);
   json::Array rows = items_at(answer, "rows");
-  if (rows.empty()) return tell_notice(run, "nothing matches");
+  if (rows.empty()) return print_notice(run, "nothing matches");
   std::vector<std::string> fields = asked.fields;
   if (fields.empty())
     for (const auto& field : rows.front().members()) fields.push_back(field.first);
@@ -110,10 +110,10 @@ void print_answer_table(const Run& run, const json::Value& answer, const Questio
   }
   print_rows(run, rows, columns);
   if (answer.find("until") != nullptr)
-    tell_notice(run, "This is the stock before " + text_of(answer, "until") +
-                         ". Entries posted late: " + cell_of(answer.find("late")) +
-                         ". Entries dated by their commit: " + cell_of(answer.find("undated")) +
-                         ".");
+    print_notice(run, "This is the stock before " + text_of(answer, "until") +
+                          ". Entries posted late: " + cell_of(answer.find("late")) +
+                          ". Entries dated by their commit: " + cell_of(answer.find("undated")) +
+                          ".");
 }
 
 Result<json::Value> ask_whole(Run& run, const std::string& target) {
@@ -181,7 +181,7 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   else
     print_answer_table(run, answer, asked);
   for (const json::Value& gap : items_at(answer, "gaps"))
-    tell_notice(run, "The answer is incomplete. " + on_one_line(text_of(gap, "text")));
+    print_notice(run, "The answer is incomplete. " + on_one_line(text_of(gap, "text")));
   return exit_code_of_answer(answer);
 }
 
@@ -229,16 +229,17 @@ bool has_decimal_cell(std::string_view csv) {
   return false;
 }
 
-void tell_decimal_point(const Run& run) {
-  tell_notice(run,
-              "The numbers have a decimal point. If your spreadsheet uses a decimal comma, import "
-              "the file with the language English, or 22.455 becomes 22455.");
+void print_decimal_point_notice(const Run& run) {
+  print_notice(run,
+               "The numbers have a decimal point. If your spreadsheet uses a decimal comma, import "
+               "the file with the language English, or 22.455 becomes 22455.");
 }
 
-std::string tell_page_warning(const Run& run, const http::Reply& reply, const std::string& told) {
+std::string print_page_warning(const Run& run, const http::Reply& reply,
+                               const std::string& printed) {
   std::string warning = header_of(reply, "Mainstay-Warning");
-  if (warning.empty() || warning == told) return told;
-  tell_notice(run, warning.substr(warning.find(' ') + 1));
+  if (warning.empty() || warning == printed) return printed;
+  print_notice(run, warning.substr(warning.find(' ') + 1));
   return warning;
 }
 
@@ -248,10 +249,10 @@ Result<int> print_csv(Run& run, const std::string& target) {
   if (complete.empty())
     return fail(Errc::unsupported, "the node cannot write this list as CSV. Use --json");
   run.world.out << reply.body;
-  tell_page_warning(run, reply);
-  if (has_decimal_cell(reply.body)) tell_decimal_point(run);
+  print_page_warning(run, reply);
+  if (has_decimal_cell(reply.body)) print_decimal_point_notice(run);
   if (complete == "true") return 0;
-  tell_notice(run, "The answer is incomplete. Its last rows give the reasons.");
+  print_notice(run, "The answer is incomplete. Its last rows give the reasons.");
   return 1;
 }
 

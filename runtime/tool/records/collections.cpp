@@ -38,7 +38,7 @@ Result<std::optional<record::Record>> stored_declaration(Run& run, const std::st
 // Warns if `change` removes settings from the stored declaration. It prints nothing if the tool
 // cannot parse a declaration. Validation is left to the node, whose release may support more
 // fields.
-void tell_dropped_settings(Run& run, const record::Record& stored, const std::string& change) {
+void print_dropped_settings(Run& run, const record::Record& stored, const std::string& change) {
   const auto from = record::parse_declaration(stored.value.view());
   const auto to = record::changed_declaration(stored, change);
   if (!from || !to) return;
@@ -54,9 +54,9 @@ void tell_dropped_settings(Run& run, const record::Record& stored, const std::st
     dropped.emplace_back("the minimum balance");
   if (to->history_ms < from->history_ms) dropped.emplace_back("the older history");
   if (dropped.empty()) return;
-  tell_notice(run, fmt::format("this declaration removes {}. To change single fields, use "
-                               "`mainstay collection patch`. The previous declaration is {}",
-                               fmt::join(dropped, ", "), stored.value.view()));
+  print_notice(run, fmt::format("this declaration removes {}. To change single fields, use "
+                                "`mainstay collection patch`. The previous declaration is {}",
+                                fmt::join(dropped, ", "), stored.value.view()));
 }
 
 int print_declared(Run& run, const std::string& what, const json::Value& result) {
@@ -82,7 +82,7 @@ Result<std::string> standard_declaration(const std::string& name) {
 Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   if (run.plan) {
     TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
-    return tell_plan(run, (stored ? "keep the declaration of " : "declare ") + options.name);
+    return print_plan(run, (stored ? "keep the declaration of " : "declare ") + options.name);
   }
   const std::string operation =
       options.operation.empty() ? new_operation_id(run) : options.operation;
@@ -93,9 +93,9 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   if (reply) {
     TRY_ASSIGN(const json::Value result, object_of(*reply));
     if (!run.json && standard_declaration(options.name))
-      tell_notice(run,
-                  "this collection has no schema or indexes. If it is for the hub's canonical "
-                  "records, repeat the command with --standard");
+      print_notice(run,
+                   "this collection has no schema or indexes. If it is for the hub's canonical "
+                   "records, repeat the command with --standard");
     return print_declared(run, "declared " + options.name, result);
   }
   if (reply.error().code != Errc::precondition_failed) return Failure{reply.error()};
@@ -115,17 +115,17 @@ Result<int> declare(Run& run, const CollectionOptions& options) {
                                                 : json_text_of(run, options.value, options.file));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
   if (run.plan) {
-    if (!stored) return tell_plan(run, "declare " + options.name);
-    tell_dropped_settings(run, *stored, declaration);
-    return tell_plan(run, fmt::format("change the declaration of {}, which is now {}", options.name,
-                                      stored->value.view()));
+    if (!stored) return print_plan(run, "declare " + options.name);
+    print_dropped_settings(run, *stored, declaration);
+    return print_plan(run, fmt::format("change the declaration of {}, which is now {}",
+                                       options.name, stored->value.view()));
   }
   TRY_ASSIGN(const http::Reply reply,
              send_write(run, {http::Method::put, collection_target(options.name), declaration,
                               "application/json", options.operation}));
   TRY_ASSIGN(const json::Value result, object_of(reply));
   if (stored && number_at(result, "version") > stored->version)
-    tell_dropped_settings(run, *stored, declaration);
+    print_dropped_settings(run, *stored, declaration);
   return print_declared(run, "declared " + options.name, result);
 }
 
@@ -139,8 +139,8 @@ Result<int> patch_declaration(Run& run, const CollectionOptions& options) {
     return fail(Errc::conflict, "a shorter history period permanently deletes old versions of '" +
                                     options.name + "'. To allow this, add --accept-loss");
   if (run.plan)
-    return tell_plan(run,
-                     "change the declaration of " + options.name + " to " + record::to_json(to));
+    return print_plan(run,
+                      "change the declaration of " + options.name + " to " + record::to_json(to));
   TRY_ASSIGN(const http::Reply reply,
              send_write(run, {http::Method::patch, collection_target(options.name), patch,
                               "application/merge-patch+json", options.operation}));
@@ -200,7 +200,7 @@ Result<int> remove(Run& run, const CollectionOptions& options) {
       return fail(Errc::conflict, "collection '" + options.name + "' still contains " +
                                       count_text(records, "record") +
                                       ". Only an empty collection can be deleted");
-    return tell_plan(run, "delete collection " + options.name + ", which is empty");
+    return print_plan(run, "delete collection " + options.name + ", which is empty");
   }
   TRY_ASSIGN(const http::Reply reply,
              send_write(run, {http::Method::remove, collection_target(options.name), "", "",

@@ -196,28 +196,28 @@ class Export {
       return fail(Errc::io_error,
                   "cannot write the export. Fix the cause, then continue with --resume");
     progress_.finish(count_);
-    if (has_decimals_) tell_decimal_point(run_);
+    if (has_decimals_) print_decimal_point_notice(run_);
     if (!options_.csv && !options_.columns.empty())
-      tell_notice(run_, "--columns has no effect, because the format is not CSV");
+      print_notice(run_, "--columns has no effect, because the format is not CSV");
     // The file does not record when or from which collection it was written. The tool therefore
     // cannot check the resumed part, and warns about it.
     if (held.records != 0)
-      tell_notice(
+      print_notice(
           run_,
           fmt::format("the file keeps {} from an earlier run, and lacks all later changes to keys "
                       "up to '{}'. For a current export, use --replace instead of --resume",
                       count_text(held.records, "record"), on_one_line(held.last_key)));
     for (const auto& [member, key] : left_out_)
-      tell_notice(run_, fmt::format("the field '{}' was not exported, because the CSV file has no "
-                                    "column for it. It first appears in record {}",
-                                    member, key));
+      print_notice(run_, fmt::format("the field '{}' was not exported, because the CSV file has no "
+                                     "column for it. It first appears in record {}",
+                                     member, key));
     for (const std::string& column : options_.columns)
       if (chosen_ && count_ != 0 && !found_.contains(column) && column != options_.time_column)
-        tell_notice(
+        print_notice(
             run_,
             fmt::format("the column '{}' is empty, because no record has such a field", column));
     if (!typed_.empty() && !options_.ledger && !options_.file.empty())
-      tell_notice(
+      print_notice(
           run_, fmt::format("CSV has no types. To import this file{}, add --as-json {}",
                             options_.spreadsheet ? " as new records" : "", fmt::join(typed_, ",")));
     return count_;
@@ -364,9 +364,9 @@ Result<int> export_file(Run& run, ExportOptions options) {
                                           " already exists. Use --resume to continue after its "
                                           "last record, or --replace to overwrite it");
   if (run.plan)
-    return tell_plan(run, std::string{there && options.replace ? "replace " : "write "} +
-                              options.file + ": " + cell_of(collection.find("records")) +
-                              " records");
+    return print_plan(run, std::string{there && options.replace ? "replace " : "write "} +
+                               options.file + ": " + cell_of(collection.find("records")) +
+                               " records");
   Held held;
   if (there && options.resume) {
     TRY_ASSIGN(held, read_held(options));

@@ -70,8 +70,8 @@ class Import {
     save_position();  // Saves the starting revision, in case the import is interrupted.
     const auto written = write_lines();
     if (written) progress_.finish(writer_.tally().written);
-    review_.tell();
-    for (const std::string& notice : source_.notices()) tell_notice(run_, notice);
+    review_.print_notices();
+    for (const std::string& notice : source_.notices()) print_notice(run_, notice);
     if (!written) return Failure{written.error()};
     go_to(source_.position());
     TRY_ASSIGN(reached_.ended, newest_revision(run_));
@@ -165,11 +165,11 @@ class Import {
   void save_position() {
     reached_.refused = refused_before_ + writer_.tally().refused;
     const auto kept = position_file_.write(reached_, options_.source.collection);
-    if (!kept && !std::exchange(told_, true))
-      tell_notice(run_,
-                  "cannot save the import position, so an interrupted import will start from the "
-                  "beginning: " +
-                      kept.error().message);
+    if (!kept && !std::exchange(has_warned_, true))
+      print_notice(run_,
+                   "cannot save the import position, so an interrupted import will start from the "
+                   "beginning: " +
+                       kept.error().message);
   }
 
   Run& run_;
@@ -185,7 +185,7 @@ class Import {
   std::set<std::string> keys_;     // The keys of `items_`.
   std::vector<ImportItem> held_;   // Entries that are posted at the end, in their original order.
   std::size_t bytes_ = 0;
-  bool told_ = false;
+  bool has_warned_ = false;
 };
 
 // Fails if a record differs from the file and has changed since `ended`, the revision at which the
@@ -221,13 +221,13 @@ Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFil
   tally.refused = before.refused;
   tally.unchanged =
       std::min(review.matching(), before.items - std::min(before.items, before.refused + skipped));
-  if (before.refused != 0) tell_notice(run, "to try the refused lines again, use --restart");
+  if (before.refused != 0) print_notice(run, "to try the refused lines again, use --restart");
   if (!options.source.ledger) TRY(reject_changed(run, options, review, before.ended));
-  review.tell();
+  review.print_notices();
   if (options.source.ledger) return print_tally(run, options, tally);  // entries never change
   TRY_ASSIGN(before.ended, newest_revision(run));
   if (const auto kept = position_file.write(before, options.source.collection); !kept)
-    tell_notice(run, kept.error().message);
+    print_notice(run, kept.error().message);
   return print_tally(run, options, tally);
 }
 
@@ -247,13 +247,13 @@ Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource sou
     if (item->fault.empty())
       review.written(*item);
     else
-      tell_problem(run, {Errc::invalid_argument, item->fault});
+      print_problem(run, {Errc::invalid_argument, item->fault});
   }
-  review.tell();
-  for (const std::string& notice : source.notices()) tell_notice(run, notice);
-  return tell_plan(run, "write " + std::to_string(count) + " records into " +
-                            options.source.collection +
-                            (faults == 0 ? "" : ", and refuse " + std::to_string(faults)));
+  review.print_notices();
+  for (const std::string& notice : source.notices()) print_notice(run, notice);
+  return print_plan(run, "write " + std::to_string(count) + " records into " +
+                             options.source.collection +
+                             (faults == 0 ? "" : ", and refuse " + std::to_string(faults)));
 }
 
 Result<void> take_separator(ImportCommand& options) {
@@ -274,9 +274,9 @@ Result<ImportPosition> where_to_begin(Run& run, const ImportCommand& options,
   TRY_ASSIGN(auto kept, position_file.read(options.source.collection));
   if (!kept) return beginning;
   if (!kept->cluster.empty() && kept->cluster != beginning.cluster) {
-    tell_notice(run,
-                "this file was previously imported into another cluster. Starting from the "
-                "beginning of the file");
+    print_notice(run,
+                 "this file was previously imported into another cluster. Starting from the "
+                 "beginning of the file");
     return beginning;
   }
   kept->cluster = beginning.cluster;
@@ -297,8 +297,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
     if (auto parsed = record::parse_declaration(json::to_text(*declaration)))
       options.source.declaration = *std::move(parsed);
     else if (run.plan)
-      tell_notice(run,
-                  "the rows are not checked against the declaration: " + parsed.error().message);
+      print_notice(run,
+                   "the rows are not checked against the declaration: " + parsed.error().message);
   }
   options.source.time_column = entry_time_column(collection);
   PositionFile position_file{options.source.file, run.world.environment, options.source.sheet};
@@ -313,9 +313,9 @@ Result<int> import_file(Run& run, ImportCommand options) {
       return {};
     };
     TRY(source.skip_to(from, pass));
-    tell_notice(run, "resuming after line " + std::to_string(from.lines) + " (" +
-                         count_text(from.items - source.skipped(), "record") +
-                         " already imported)");
+    print_notice(run, "resuming after line " + std::to_string(from.lines) + " (" +
+                          count_text(from.items - source.skipped(), "record") +
+                          " already imported)");
   }
   if (run.plan) return plan_import(run, options, std::move(source), review);
   if (from.ended != 0) {

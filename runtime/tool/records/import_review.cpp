@@ -65,7 +65,7 @@ Result<bool> ImportReview::each_stored(const std::string& query,
   if (more || more.error().code != Errc::internal) return more;
   // A list can nest a value more deeply than the parser allows. That must not stop the import.
   if (!std::exchange(is_incomplete_, true))
-    tell_notice(run_, "some stored values cannot be read, so they are not compared with the file");
+    print_notice(run_, "some stored values cannot be read, so they are not compared with the file");
   return false;
 }
 
@@ -185,7 +185,7 @@ void ImportReview::present(const ImportItem& item) {
 
 // Warns about lines whose entries were already in the ledger but have been reversed since. An entry
 // does not refer to its reversal, so this scans the whole ledger.
-Result<void> ImportReview::tell_reversed() {
+Result<void> ImportReview::print_reversed() {
   if (present_.empty()) return {};
   if (records_ > entries_searched_min + present_.size() * records_per_read)
     return fail(Errc::too_large, "the ledger is too large to search");
@@ -198,13 +198,13 @@ Result<void> ImportReview::tell_reversed() {
     return true;
   }));
   if (!lines.empty())
-    tell_notice(run_, fmt::format("a reversal has undone {} that the ledger already had: {}. To "
-                                  "post such a line again, give it a new ID",
-                                  count_text(lines.size(), "line"), keyed_lines(lines)));
+    print_notice(run_, fmt::format("a reversal has undone {} that the ledger already had: {}. To "
+                                   "post such a line again, give it a new ID",
+                                   count_text(lines.size(), "line"), keyed_lines(lines)));
   return {};
 }
 
-void ImportReview::tell() {
+void ImportReview::print_notices() {
   for (const auto& [topic, replacements] : replaced_) {
     const auto& [field, effect] = topic;
     const std::string records = count_text(replacements.count, "stored record");
@@ -221,14 +221,14 @@ void ImportReview::tell() {
                           field, records);
     for (const auto& one : replacements.newest) notice.append("\n  ").append(one.second);
     if (replacements.count > replacements.newest.size()) notice += "\n  and more";
-    tell_notice(run_, notice);
+    print_notice(run_, notice);
   }
   if (!revived_.empty())
-    tell_notice(run_,
-                fmt::format("the file brings back {}: {}",
-                            count_text(revived_.size(), "deleted record"), keyed_lines(revived_)));
+    print_notice(run_,
+                 fmt::format("the file brings back {}: {}",
+                             count_text(revived_.size(), "deleted record"), keyed_lines(revived_)));
   if (!differing_.empty())
-    tell_notice(
+    print_notice(
         run_,
         fmt::format("the collection does not match {} of an earlier run: {}. The data or the "
                     "options have changed since, or the line was refused. {}",
@@ -236,9 +236,9 @@ void ImportReview::tell() {
                     options_.ledger
                         ? "Reverse each wrong entry and give its line a new ID. Then use --restart"
                         : "Use --restart to write the file's contents"));
-  if (const auto told = tell_reversed(); !told)
-    tell_notice(run_, "the entries that were there already were not checked for reversals: " +
-                          told.error().message);
+  if (const auto checked = print_reversed(); !checked)
+    print_notice(run_, "the entries that were there already were not checked for reversals: " +
+                           checked.error().message);
 }
 
 }  // namespace mainstay::tool

@@ -40,7 +40,7 @@ class ImportReview {
   const std::map<std::string, std::uint64_t>& differing() const { return differing_; }
   std::uint64_t matching() const { return passed_ - differing_.size(); }
   // Prints the findings as notices.
-  void tell();
+  void print_notices();
 
  private:
   // How a line of the file affects one field of a stored record.
@@ -59,7 +59,7 @@ class ImportReview {
   bool matches_stored(const ImportItem& item) const;
   void compare(const ImportItem& item, const std::string& field, const json::Value* before,
                const json::Value* after);
-  Result<void> tell_reversed();
+  Result<void> print_reversed();
 
   Run& run_;
   const ImportOptions& options_;

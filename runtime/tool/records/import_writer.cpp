@@ -244,7 +244,7 @@ Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Er
                               ". Fix this line and run the "
                               "command again, or use --keep-going to skip invalid lines");
   ++tally_.refused;
-  tell_problem(run_, why);
+  print_problem(run_, why);
   return {};
 }
 

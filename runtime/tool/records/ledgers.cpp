@@ -30,7 +30,7 @@ Result<int> post(Run& run, const LedgerOptions& options) {
   if (run.plan) {
     TRY_ASSIGN(const json::Value value, json::parse(body));
     const std::size_t many = items_at(value, "entries").size();
-    return tell_plan(
+    return print_plan(
         run, "post " +
                  (many == 0 ? "entry " + text_of(value, "id") : std::to_string(many) + " entries") +
                  " to " + options.collection);
@@ -61,7 +61,7 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
                     std::min<std::uint64_t>(wanted - items.size(), page_max), filters);
     if (!next.empty()) target += "&after=" + http::percent_encode(next);
     TRY_ASSIGN(const http::Reply reply, run.ask({http::Method::get, target}));
-    warning = tell_page_warning(run, reply, warning);
+    warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& more = items_at(page, member);
     // With the highest limit, a node may return all totals at once. It obeys any lower limit, so
@@ -75,7 +75,7 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
     has_more = !next.empty();
   }
   if (!next.empty())
-    tell_notice(run, "more results are available. Use --after '" + next + "', or --all");
+    print_notice(run, "more results are available. Use --after '" + next + "', or --all");
   return items;
 }
 

@@ -107,7 +107,7 @@ Result<std::string> matching_target(Run& run, ListOptions options) {
     if (!other.starts_with("mismatch")) {
       options = quoted;
       if (options.value.empty())
-        tell_notice(
+        print_notice(
             run, "the index has no numbers, so the range compares text, in which 9 sorts after 10");
     }
   }
@@ -119,7 +119,7 @@ Result<int> list(Run& run, const ListOptions& options) {
   if (options.csv) return print_csv(run, target);
   if (options.count) {
     TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target + "&count=true"));
-    tell_page_warning(run, reply);
+    print_page_warning(run, reply);
     TRY_ASSIGN(const json::Value counted, object_of(reply));
     return print(run, counted, cell_of(counted.find("count")));
   }
@@ -137,9 +137,9 @@ Result<int> list(Run& run, const ListOptions& options) {
   lines.finish();
   if (!more) return Failure{more.error()};
   if (*more)
-    tell_notice(run, "more records are available. Use " +
-                         (options.index.empty() ? "--after '" + last + "'" : "a larger --limit") +
-                         ", or --all");
+    print_notice(run, "more records are available. Use " +
+                          (options.index.empty() ? "--after '" + last + "'" : "a larger --limit") +
+                          ", or --all");
   return 0;
 }
 

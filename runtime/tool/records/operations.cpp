@@ -22,8 +22,8 @@ int print_operation(const Run& run, const json::Value& operation) {
   if (number_at(operation, "revision") != 0)
     text += (results.empty() ? ": revision " : ", revision ") + cell_of(operation.find("revision"));
   if (const std::string region = text_of(operation, "only_in_region"); !region.empty())
-    tell_notice(run, "this outcome holds only in region " + region +
-                         ". If the write was sent to the other region, fence it there too");
+    print_notice(run, "this outcome holds only in region " + region +
+                          ". If the write was sent to the other region, fence it there too");
   return print(run, operation, text);
 }
 
@@ -36,10 +36,10 @@ Result<int> fence(Run& run, const std::string& id) {
   if (run.plan) {
     auto known = run.get(target_of(id));
     if (known)
-      return tell_plan(
+      return print_plan(
           run, "change nothing, because the operation is already " + text_of(*known, "state"));
     if (known.error().code != Errc::not_found) return Failure{known.error()};
-    return tell_plan(run, "fence operation " + id + ", so that it can never be applied");
+    return print_plan(run, "fence operation " + id + ", so that it can never be applied");
   }
   const http::Call call{http::Method::post, target_of(id) + "/fence"};
   TRY_ASSIGN(const http::Reply reply, run.ask(call));

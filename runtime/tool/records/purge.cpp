@@ -123,14 +123,14 @@ struct PurgeTotals {
     timers += number_at(page, "timers");
     for (const json::Value& one : items_at(page, "refused"))
       if (++refused <= refusals_shown_max)
-        tell_notice(run, on_one_line(fmt::format("{} stays, because {}", text_of(one, "key"),
-                                                 text_of(one, "reason"))));
+        print_notice(run, on_one_line(fmt::format("{} stays, because {}", text_of(one, "key"),
+                                                  text_of(one, "reason"))));
   }
 
   void show(const Run& run) const {
     if (timers != 0)
-      tell_notice(run, "the purge also deletes " + count_text(timers, "pending timer") +
-                           ". The archive has no timers");
+      print_notice(run, "the purge also deletes " + count_text(timers, "pending timer") +
+                            ". The archive has no timers");
     json::Value counts = json::Value::object();
     std::string line =
         (run.plan ? "would purge " : "archived and purged ") + count_text(records, "record");
@@ -174,13 +174,13 @@ Result<bool> hears_from_peer(Run& run) {
 
 // Warns that purged records stay readable if the collection has a long history period. A purge
 // keeps that history, because the archive does not contain old versions.
-Result<void> tell_kept_history(Run& run, const std::string& name) {
+Result<void> print_kept_history(Run& run, const std::string& name) {
   constexpr std::uint64_t window_hours = 48;
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(name)));
   const json::Value* retention = json::find(collection, "/declaration/retention");
   const std::uint64_t hours = retention != nullptr ? number_at(*retention, "history_hours") : 0;
   if (hours > window_hours)
-    tell_notice(
+    print_notice(
         run,
         fmt::format(
             "purged records of {} stay readable in its history, and use disk space, for another {} "
@@ -204,9 +204,9 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
     const auto page = until_unchanged([&] { return purge_one_page(run, options, request); });
     if (!page) {
       if (!run.plan && totals.records != 0)
-        tell_notice(run,
-                    "the archive has all records that were purged so far. To continue, repeat "
-                    "the command");
+        print_notice(run,
+                     "the archive has all records that were purged so far. To continue, repeat "
+                     "the command");
       return Failure{page.error()};
     }
     totals.add(run, *page);
@@ -215,7 +215,7 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
   }
   progress.finish(totals.records);
   totals.show(run);
-  for (const auto& part : totals.collections) TRY(tell_kept_history(run, part.first));
+  for (const auto& part : totals.collections) TRY(print_kept_history(run, part.first));
   if (totals.records != 0 && !hears_from_peer(run).value_or(false))
     return fail(Errc::unavailable,
                 "the other region has not confirmed the purge, so a write there can bring a record "
@@ -292,7 +292,7 @@ Result<int> run_shrink(Run& run, const std::string& adapter, const std::string& 
       seconds % 86'400 == 0 ? count_text(seconds / 86'400, "day") : count_text(seconds, "second");
   const std::string rule = fmt::format("the acknowledged operations of adapter {} {}", adapter,
                                        seconds == 0 ? "stay complete" : "shrink after " + period);
-  if (run.plan) return tell_plan(run, "let " + rule);
+  if (run.plan) return print_plan(run, "let " + rule);
   if (!after.empty())
     TRY(send_write(run, {http::Method::post, target, json::to_text(setting), "application/json"}));
   return print(run, setting, rule);

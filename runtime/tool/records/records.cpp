@@ -31,8 +31,8 @@ Result<int> plan_write(Run& run, http::Method method, const RecordOptions& optio
                            : method == http::Method::patch ? "change "
                            : absent                        ? "create "
                                                            : "replace ";
-  return tell_plan(run, verb + name_of(options) +
-                            (absent ? "" : ", which is at version " + header_of(*reply, "ETag")));
+  return print_plan(run, verb + name_of(options) +
+                             (absent ? "" : ", which is at version " + header_of(*reply, "ETag")));
 }
 
 // Guards against replacing a record by accident. By RFC 7396, a patch that is not an object
@@ -48,7 +48,7 @@ Result<void> check_merge_patch(Run& run, const std::string& body) {
     return fail(Errc::invalid_argument,
                 "the patch is quoted JSON or a list of operations, and would replace the whole "
                 "record. Give an object with the fields to change");
-  tell_notice(run, "the patch is not an object, so it replaces the whole record");
+  print_notice(run, "the patch is not an object, so it replaces the whole record");
   return {};
 }
 

@@ -14,7 +14,7 @@ Result<int> transact(Run& run, const TransactionOptions& options) {
   TRY_ASSIGN(std::string body, json_text_of(run, options.value, options.file));
   if (run.plan) {
     TRY_ASSIGN(const json::Value transaction, json::parse(body));
-    return tell_plan(
+    return print_plan(
         run, "run " + count_text(items_at(transaction, "operations").size(), "operation") +
                  " with " + count_text(items_at(transaction, "conditions").size(), "condition") +
                  " in one atomic transaction");

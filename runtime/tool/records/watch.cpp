@@ -72,7 +72,7 @@ Result<json::Value> oldest_page(Run& run, WatchOptions& options) {
     options.after = std::to_string(floor);
     page = next_page(run, options);
     if (page)
-      tell_notice(
+      print_notice(
           run,
           fmt::format("the changes up to revision {} have expired, so they are not shown", floor));
   }
@@ -80,13 +80,13 @@ Result<json::Value> oldest_page(Run& run, WatchOptions& options) {
 }
 
 // Warns if --count stopped the output in the middle of a commit.
-void tell_cut_commit(const Run& run, const json::Value& last) {
+void warn_of_cut_commit(const Run& run, const json::Value& last) {
   const std::uint64_t shown = number_at(last, "position") + 1, all = number_at(last, "of");
   if (shown < all)
-    tell_notice(run,
-                fmt::format("--count stopped after {} of the {} changes of the last commit. To get "
-                            "the rest, continue with --after {}, which repeats the whole commit",
-                            shown, all, number_at(last, "revision") - 1));
+    print_notice(
+        run, fmt::format("--count stopped after {} of the {} changes of the last commit. To get "
+                         "the rest, continue with --after {}, which repeats the whole commit",
+                         shown, all, number_at(last, "revision") - 1));
 }
 
 Result<int> watch(Run& run, WatchOptions options) {
@@ -101,7 +101,7 @@ Result<int> watch(Run& run, WatchOptions options) {
     for (const json::Value& change : items_at(page, "changes")) {
       print_change(run, change, options.authors);
       if (++shown != options.count) continue;
-      tell_cut_commit(run, change);
+      warn_of_cut_commit(run, change);
       return 0;
     }
     run.world.out << std::flush;

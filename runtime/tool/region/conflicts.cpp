@@ -40,8 +40,8 @@ Result<int> list_conflicts(Run& run, const ConflictOptions& options) {
   };
   TRY_ASSIGN(const bool more, each_item(run, target, "conflicts", options.after, take));
   if (more)
-    tell_notice(run, "more conflicts are available. Use --after '" + text_of(rows.back(), "id") +
-                         "', or --all");
+    print_notice(run, "more conflicts are available. Use --after '" + text_of(rows.back(), "id") +
+                          "', or --all");
   return print_rows(run, rows,
                     {{"ID", "id"},
                      {"COLLECTION", "collection"},
@@ -117,8 +117,8 @@ Result<int> settle_conflict(Run& run, const ConflictOptions& options, const char
       if (!dropped && dropped.error().code != Errc::not_found) return Failure{dropped.error()};
     }
   if (options.whole_record)
-    tell_notice(run, (run.plan ? "would drop " : "dropped ") +
-                         count_text(others.size(), "other conflict") + " of the same record");
+    print_notice(run, (run.plan ? "would drop " : "dropped ") +
+                          count_text(others.size(), "other conflict") + " of the same record");
   return 0;
 }
 

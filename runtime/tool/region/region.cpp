@@ -33,7 +33,7 @@ Result<int> show_region(Run& run) {
   if (!is_current) {
     const std::string why = document.error().message;
     TRY_ASSIGN(document, get_region(run, "?level=local"));
-    tell_notice(run, "this status may be out of date: " + why);
+    print_notice(run, "this status may be out of date: " + why);
   }
   TRY(document);
   print(run, *document, region_screen(*document));
@@ -134,21 +134,21 @@ Result<int> export_unsent(Run& run, const RegionOptions& options) {
     ++count;
     return true;
   }));
-  tell_notice(run, "exported " + count_text(count, "record") +
-                       " that the other region has not acknowledged");
+  print_notice(run, "exported " + count_text(count, "record") +
+                        " that the other region has not acknowledged");
   TRY_ASSIGN(const json::Value page, run.get(target));
   if (flag_at(page, "may_lack_deletions"))
-    tell_notice(run,
-                "the export may be incomplete, because older deletions and token revocations have "
-                "expired. Compare the keys of both regions with `mainstay list` and `mainstay "
-                "token list` before you discard this region's data");
+    print_notice(run,
+                 "the export may be incomplete, because older deletions and token revocations have "
+                 "expired. Compare the keys of both regions with `mainstay list` and `mainstay "
+                 "token list` before you discard this region's data");
   if (declarations != 0)
-    tell_notice(run, "the export includes " + count_text(declarations, "declaration") +
-                         ", in the lines of the collection _collections");
+    print_notice(run, "the export includes " + count_text(declarations, "declaration") +
+                          ", in the lines of the collection _collections");
   for (const std::string& id : revoked)
-    tell_notice(run, fmt::format("token {0} was revoked here, but may still work in the other "
-                                 "region. Run `mainstay token revoke {0}` there",
-                                 id));
+    print_notice(run, fmt::format("token {0} was revoked here, but may still work in the other "
+                                  "region. Run `mainstay token revoke {0}` there",
+                                  id));
   return 0;
 }
 

@@ -385,9 +385,9 @@ Result<int> run_region_compare(Run& run, const RegionCompareOptions& options) {
                              {"unchecked", number(result.unchecked)}}),
         region_comparison_text(pair, result));
   if (result.differences.empty()) return same ? 0 : exit_code_of(Errc::busy);
-  tell_notice(run,
-              "to repair a record, write or delete it again in the region that has the right "
-              "version. If many items differ, run `mainstay region remove` and join again");
+  print_notice(run,
+               "to repair a record, write or delete it again in the region that has the right "
+               "version. If many items differ, run `mainstay region remove` and join again");
   return 1;
 }
 

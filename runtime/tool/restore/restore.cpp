@@ -43,9 +43,9 @@ struct RestoreOptions {
 Result<config::Config> configuration_of(const Run& run, const std::string& file) {
   TRY_ASSIGN(config::Config config, read_configuration(file, run.world.environment));
   if (!config.cluster_peers.empty()) return config;
-  tell_notice(run,
-              "the setting 'cluster.peers' is empty, so the new cluster has only this node. To "
-              "restore a cluster of several nodes, list them all in that setting");
+  print_notice(run,
+               "the setting 'cluster.peers' is empty, so the new cluster has only this node. To "
+               "restore a cluster of several nodes, list them all in that setting");
   config.cluster_peers.push_back(
       {NodeId{config.node_id}, config.peer_address(), config.api_address()});
   return config;
@@ -68,7 +68,7 @@ void warn_of_little_room(const Run& run, const config::Config& config,
   constexpr std::uint64_t new_log_bytes = 64 * limits::mib;
   const std::uint64_t ample = 2 * manifest.row_bytes + new_log_bytes + config.storage_free_min;
   if (const auto room = room_for_restore(config.data_directory); room && *room < ample)
-    tell_notice(
+    print_notice(
         run, "'" + config.data_directory + "' has only " + size_text(*room) +
                  " of free disk space. Depending on the sizes of the records, the node may need " +
                  size_text(ample));
@@ -150,9 +150,10 @@ Result<void> make_data_directory(const Run& run, const fs::path& directory,
   TRY(sys::make_directory(directory));
   const auto user = user_of_node(above, configuration);
   if (!user) {
-    tell_notice(run, "created '" + directory.string() +
-                         "' for root. If the node runs as another user, give the directory to that "
-                         "user with `chown -R`");
+    print_notice(run,
+                 "created '" + directory.string() +
+                     "' for root. If the node runs as another user, give the directory to that "
+                     "user with `chown -R`");
     return {};
   }
   for (const fs::path& made : missing)
@@ -196,10 +197,10 @@ std::vector<record::Action> pause_actions(const Run& run, const config::Config& 
                                           const RestorePlan* plan) {
   if (plan == nullptr) return rest_everything(view, defined_on_host(config));
   for (const std::string& name : left_running(view, plan->defined, defined_on_host(config)))
-    tell_notice(run, "'" + name +
-                         "' is not paused, because neither the backup nor the plan knows this "
-                         "adapter or service. Move its definition file away before you start the "
-                         "node, and put it back after `mainstay restore resume`");
+    print_notice(run, "'" + name +
+                          "' is not paused, because neither the backup nor the plan knows this "
+                          "adapter or service. Move its definition file away before you start the "
+                          "node, and put it back after `mainstay restore resume`");
   if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined);
   return rest_everything(view, plan->defined);
 }
@@ -232,24 +233,24 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   // A plan does not fix where the later clusters' logs end, so its nodes could read different rows.
   if (!is_alone && !later.empty()) {
     later.clear();
-    tell_notice(run,
-                "the hub cannot list what the adapters have sent since the earlier restore. "
-                "Compare the external systems with the records yourself");
+    print_notice(run,
+                 "the hub cannot list what the adapters have sent since the earlier restore. "
+                 "Compare the external systems with the records yourself");
   }
   backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
                                                   source.moment, last, later);
   // All nodes of a plan must read the same log, so a temporary error fails the restore.
   if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};
   if (log.error)
-    tell_notice(
+    print_notice(
         run, "the log after the restore point was not read in full: " + log.error->message +
                  ". Check which tokens were revoked since then, and what the adapters have sent");
   if (!log.peer_loss.empty()) loss += (loss.empty() ? "" : ". Also, ") + log.peer_loss;
-  if (!log.peer_notice.empty()) tell_notice(run, log.peer_notice);
+  if (!log.peer_notice.empty()) print_notice(run, log.peer_notice);
   if (log.has_erasure)
-    tell_notice(run,
-                "personal data was erased after the restore point, and the restored records may "
-                "contain it. When the cluster has started, repeat those erasures");
+    print_notice(run,
+                 "personal data was erased after the restore point, and the restored records may "
+                 "contain it. When the cluster has started, repeat those erasures");
   // Expired tokens, such as those of ended sessions, need no warning. The cluster removes them.
   std::erase_if(log.tokens, [&](const std::string& id) {
     const auto token = record::find_value(restored, record::system_collection::tokens, id);
@@ -257,7 +258,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
     return expires && *expires <= run.world.clock.wall();
   });
   for (const std::string& id : log.tokens)
-    tell_notice(
+    print_notice(
         run, fmt::format(
                  "token {0} was revoked after the restore point, and works again. When the cluster "
                  "has started, run `mainstay token revoke {0}`",
@@ -268,7 +269,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   if (source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
   else if (!log.operations.empty())
-    tell_notice(
+    print_notice(
         run,
         "the adapters have sent operations after the restore point. The backup is from before "
         "cluster version 5, so compare the external systems with the records yourself");
@@ -324,7 +325,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   TRY_ASSIGN(const record::Counters restored,
              rebuilt.import->finish(formed.cluster, rest, first_membership));
   for (const std::string& notice : {loss, end_text(source)})
-    if (!notice.empty()) tell_notice(run, notice);
+    if (!notice.empty()) print_notice(run, notice);
   return RestoredCluster{formed.cluster, rebuilt.counters,  restored.revision, std::move(loss),
                          user_records,   pairing.self_name, pairing.peer_name, joins};
 }
@@ -362,22 +363,23 @@ void preview_restore(const Run& run, const config::Config& config, const OpenedS
         "would " + plan);
 }
 
-void tell_next_steps(const Run& run, const RestoredCluster& restored) {
+void print_next_steps(const Run& run, const RestoredCluster& restored) {
   if (restored.has_joined)
-    return tell_notice(run,
-                       "this cluster is region " + restored.source_peer +
-                           ". Replication starts when the nodes of both regions have a "
-                           "service of the kind `region` that names the other region. Check it "
-                           "with `mainstay region status`");
+    return print_notice(run,
+                        "this cluster is region " + restored.source_peer +
+                            ". Replication starts when the nodes of both regions have a "
+                            "service of the kind `region` that names the other region. Check it "
+                            "with `mainstay region status`");
   if (!restored.source_region.empty())
-    tell_notice(run, "the backup is of region " + restored.source_region +
-                         ", but the new cluster is not paired with region " + restored.source_peer +
-                         ". If that region still runs, do not resume this cluster. Instead, pair "
-                         "that region again and restore its backup with --as-region. To take both "
-                         "regions back in time, stop that region, and let it join this cluster");
-  tell_notice(run,
-              "adapters and services are paused. Make sure that the old site is shut down, then "
-              "run `mainstay restore resume`");
+    print_notice(run, "the backup is of region " + restored.source_region +
+                          ", but the new cluster is not paired with region " +
+                          restored.source_peer +
+                          ". If that region still runs, do not resume this cluster. Instead, pair "
+                          "that region again and restore its backup with --as-region. To take both "
+                          "regions back in time, stop that region, and let it join this cluster");
+  print_notice(run,
+               "adapters and services are paused. Make sure that the old site is shut down, then "
+               "run `mainstay restore resume`");
 }
 
 json::Value with_region(json::Value result, const RestoredCluster& restored) {
@@ -390,9 +392,9 @@ Result<int> report_restored(const Run& run, const config::Config& config,
                             const OpenedSource& source, const RestoredCluster& restored,
                             bool is_planned) {
   const std::string old_cluster = to_string(source.rebuild.plan().set.cluster);
-  tell_notice(run, "your own collections contain " + count_text(restored.user_records, "record") +
-                       ". The other records belong to Mainstay itself");
-  tell_next_steps(run, restored);
+  print_notice(run, "your own collections contain " + count_text(restored.user_records, "record") +
+                        ". The other records belong to Mainstay itself");
+  print_next_steps(run, restored);
   const record::Counters& moment = restored.moment;
   const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
   const json::Value result = json::Value::object({{"cluster", text(to_string(restored.cluster))},
@@ -470,7 +472,7 @@ Result<int> write_restore_plan(const Run& run, const RestoreOptions& options) {
   const std::string loss = cluster_loss(source, source.rebuild.plan().hole);
   TRY(check_loss(options.source, loss));
   for (const std::string& notice : {loss, end_text(source)})
-    if (!notice.empty()) tell_notice(run, notice);
+    if (!notice.empty()) print_notice(run, notice);
   const RestorePlan plan = plan_restore(run, config, options.source, source, loss);
   const json::Value document = to_json(plan);
   const std::string content = json::to_text(document);
@@ -539,17 +541,17 @@ Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& co
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
   TRY(check_target(config, source.rebuild.manifest()));
-  tell_notice(run, "restoring " + work_text(source));
+  print_notice(run, "restoring " + work_text(source));
   auto restored = write_directory(run, config, source, options, plan);
   // Even a failed restore leaves a lock file, which the node must be able to open.
   const auto given = give_to_owner(config.data_directory);
   if (restored) TRY(given);
   if (restored && options != nullptr && !restored->has_joined &&
       (plan != nullptr ? !plan->is_latest : !moment_text(source.moment).empty()))
-    tell_notice(run,
-                "when they resume, adapters read everything again that arrived after the restore "
-                "point. If a bad file or row caused the restore, first move the file out of the "
-                "adapter's archive directory, or correct the row");
+    print_notice(run,
+                 "when they resume, adapters read everything again that arrived after the restore "
+                 "point. If a bad file or row caused the restore, first move the file out of the "
+                 "adapter's archive directory, or correct the row");
   return restored;
 }
 

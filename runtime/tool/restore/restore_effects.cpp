@@ -55,7 +55,7 @@ void RestoreEffects::add(const std::string& key, const json::Value& now, const j
   for (const json::Value& factor : items_at(now, "conversions"))
     if (const json::Value* quantity = json::find(factor, "/quantity");
         quantity != nullptr && std::ranges::count(items_at(then, "conversions"), factor) == 0)
-      tell_notice(
+      print_notice(
           run_,
           fmt::format("a factor that the restore replaces still applies to the moves of its time. "
                       "If it was wrong, run `mainstay flow factors {} --drop {}` after the restore",
@@ -81,7 +81,7 @@ void RestoreEffects::add_created(const std::vector<std::string>& keys) {
         keys;
 }
 
-void RestoreEffects::tell_of_followers() const {
+void RestoreEffects::warn_of_followers() const {
   std::set<std::string> kinds;
   const auto take = [&](const json::Value& row) {
     if (const json::Value* position = row.find("value"))
@@ -94,15 +94,16 @@ void RestoreEffects::tell_of_followers() const {
     if (const auto read =
             each_item(run_, collection_target(rows) + "/records", "records", "", take);
         !read && read.error().code != Errc::not_found)
-      return tell_notice(run_,
-                         "the command cannot tell whether actors follow this collection, and would "
-                         "repeat their postings: " +
-                             read.error().message);
+      return print_notice(
+          run_,
+          "the command cannot tell whether actors follow this collection, and would "
+          "repeat their postings: " +
+              read.error().message);
   for (const std::string& kind : kinds)
-    tell_notice(run_,
-                fmt::format("the actor kind '{}' gets each restored record as a new change, and "
-                            "may repeat its postings. Check its results after the restore",
-                            kind));
+    print_notice(run_,
+                 fmt::format("the actor kind '{}' gets each restored record as a new change, and "
+                             "may repeat its postings. Check its results after the restore",
+                             kind));
 }
 
 bool RestoreEffects::is_calculated(const std::string& key, const json::Value& now,
@@ -114,7 +115,7 @@ bool RestoreEffects::is_calculated(const std::string& key, const json::Value& no
   return true;
 }
 
-void RestoreEffects::tell_of_erasure(std::uint64_t revision) const {
+void RestoreEffects::warn_of_erasure(std::uint64_t revision) const {
   // Only the newest erasure matters, and it is listed first. Errors are ignored, so that a token
   // without access to the audit log can still restore.
   static_cast<void>(each_item(
@@ -125,7 +126,7 @@ void RestoreEffects::tell_of_erasure(std::uint64_t revision) const {
                                                                  text_of(entry, "id"))});
         if (!row ||
             config::parse_integer(header_of(*row, "Mainstay-Revision")).value_or(0) > revision)
-          tell_notice(
+          print_notice(
               run_, fmt::format(
                         "personal data was erased at {}, and the restored records may contain it. "
                         "Repeat the erasures since the restore point",
@@ -134,9 +135,9 @@ void RestoreEffects::tell_of_erasure(std::uint64_t revision) const {
       }));
 }
 
-void RestoreEffects::tell() const {
+void RestoreEffects::print_notices() const {
   for (const auto& [notice, keys] : keys_)
-    tell_notice(run_, fmt::format("{}. Keys: {}", notice, fmt::join(keys, ", ")));
+    print_notice(run_, fmt::format("{}. Keys: {}", notice, fmt::join(keys, ", ")));
 }
 
 }  // namespace mainstay::tool

@@ -27,13 +27,13 @@ class RestoreEffects {
   void add_created(const std::vector<std::string>& keys);
   // Warns if durable actors follow this collection, because they receive each restored record as a
   // change.
-  void tell_of_followers() const;
+  void warn_of_followers() const;
   // Returns true if the two values differ only in fields that the hub derives from other records.
   bool is_calculated(const std::string& key, const json::Value& now, const json::Value& then);
   // Warns if the audit log shows an erasure after `revision`.
-  void tell_of_erasure(std::uint64_t revision) const;
+  void warn_of_erasure(std::uint64_t revision) const;
   // Prints the collected warnings.
-  void tell() const;
+  void print_notices() const;
 
  private:
   Run& run_;

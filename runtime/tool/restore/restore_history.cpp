@@ -151,16 +151,16 @@ Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& c
   return Failure{reply.error()};
 }
 
-void tell_of_silent_peer(Run& run, WallTime at) {
+void warn_of_silent_peer(Run& run, WallTime at) {
   const json::Value region = run.get("/v1/region").value_or(json::Value::object());
   const json::Value *link = region.find("link"), *lease = region.find("lease");
   if (link == nullptr || lease == nullptr) return;
   const std::uint64_t lag = number_at(*link, "lag_ms");
   const WallTime until = run.world.clock.wall() - Millis{lag};
   if (lag > number_at(*lease, "duration_ms") && until < at)
-    tell_notice(run, "the other region's writes since about " + mainstay::time_text(until) +
-                         " have not arrived, and the restore may overwrite them. When the link "
-                         "works again, repeat the restore");
+    print_notice(run, "the other region's writes since about " + mainstay::time_text(until) +
+                          " have not arrived, and the restore may overwrite them. When the link "
+                          "works again, repeat the restore");
 }
 
 WallTime time_of_side(const json::Value& conflict, const char* side) {
@@ -184,7 +184,7 @@ Result<OverwrittenWrites> OverwrittenWrites::find(Run& run, const std::string& c
     if (!undone) return found;
     found.at_ = *undone - Millis{1};
   }
-  tell_of_silent_peer(run, found.at_);
+  warn_of_silent_peer(run, found.at_);
   const auto read = each_item(
       run, "/v1/conflicts?limit=1000&collection=" + http::percent_encode(collection), "conflicts",
       "", [&](const json::Value& conflict) {
@@ -218,12 +218,12 @@ Result<std::optional<json::Value>> OverwrittenWrites::correct(
       fmt::format("the other region wrote {}/{} at {}, and that write lost in conflict {}",
                   collection_, key, mainstay::time_text(loser.written), loser.conflict);
   if (is_by_time_) {
-    tell_notice(run, fact + ". The restore uses it");
+    print_notice(run, fact + ". The restore uses it");
     return value;
   }
-  tell_notice(run, fmt::format("{}. If it was right, run `mainstay conflict take {}` after the "
-                               "restore",
-                               fact, loser.conflict));
+  print_notice(run, fmt::format("{}. If it was right, run `mainstay conflict take {}` after the "
+                                "restore",
+                                fact, loser.conflict));
   return in_history;
 }
 

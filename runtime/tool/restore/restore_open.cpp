@@ -199,7 +199,7 @@ Result<int> restore_open(const Run& run, const OpenOptions& options) {
   if (run.plan) {
     TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
     TRY(check_loss(options.source, loss_text(source, source.rebuild.plan().hole)));
-    return tell_plan(run, "show " + work_text(source));
+    return print_plan(run, "show " + work_text(source));
   }
   TRY(open_backup(run, options.source, options.scratch, [&](store::NodeStore& node) {
     return answer_reads(run, node, listen, token,

@@ -141,9 +141,9 @@ void mark_founder_restored(const Run& run, backup::Storage& repository, const st
       sys::write_file_durably(marker, to_string(plan.new_cluster) + "\n"))
     return;
   if (shared) return;
-  tell_notice(run, "cannot write to the repository or to '" + marker.string() +
-                       "' to mark the plan as used. Do not restore this node with it again: for "
-                       "another attempt, create a new plan with `mainstay restore plan`");
+  print_notice(run, "cannot write to the repository or to '" + marker.string() +
+                        "' to mark the plan as used. Do not restore this node with it again: for "
+                        "another attempt, create a new plan with `mainstay restore plan`");
 }
 
 }  // namespace mainstay::tool

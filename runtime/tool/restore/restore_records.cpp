@@ -132,9 +132,10 @@ Result<T> read_past(const Run& run, const RecordsOptions& options,
   if (!is_later) return from_backup();
   Result<T> past = from_history();
   if (!past && past.error().code == Errc::compacted) return from_backup();
-  tell_notice(run,
-              "the restore point is after the last archived write, so the cluster's own history is "
-              "used instead of the backup");
+  print_notice(
+      run,
+      "the restore point is after the last archived write, so the cluster's own history is "
+      "used instead of the backup");
   return past;
 }
 
@@ -198,13 +199,13 @@ Result<json::Value> undone_value(Run& run, const RecordsOptions& options, const 
 }
 
 // Warns if writes of the other region may be missing. A backup orders them by their arrival time.
-void tell_of_late_peer(const Run& run, const RecordsOptions& options,
+void warn_of_late_peer(const Run& run, const RecordsOptions& options,
                        const record::StateReader& view) {
   const record::Pairing pairing = record::read_pairing(view);
   const auto at = moment_of(run, options.source).value_or(backup::Moment{}).at;
   const WallTime expected{Millis{pairing.position_millis + pairing.times.lease_ms}};
   if (pairing.is_paired() && at.value_or(backup::last_write_of(view.counters())) > expected)
-    tell_notice(run, backup::unheard_peer_text(pairing));
+    print_notice(run, backup::unheard_peer_text(pairing));
 }
 
 // --- Restoring one record ---
@@ -212,7 +213,7 @@ void tell_of_late_peer(const Run& run, const RecordsOptions& options,
 Result<std::optional<json::Value>> value_in_backup(const Run& run, const RecordsOptions& options) {
   std::optional<std::string> value;
   TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
-    tell_of_late_peer(run, options, view);
+    warn_of_late_peer(run, options, view);
     const auto record = view.find_record(options.collection, options.key);
     if (record && !record->tombstone) value = std::string{record->value.view()};
   }));
@@ -274,15 +275,15 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
   RestoreEffects effects{run, options.collection};
   TRY_ASSIGN(const json::Value undone, undone_value(run, options, *returning, check));
   effects.add(options.key, undone, *then);
-  effects.tell_of_followers();
-  effects.tell();
-  effects.tell_of_erasure(revision);
+  effects.warn_of_followers();
+  effects.print_notices();
+  effects.warn_of_erasure(revision);
   if (run.plan)
-    return tell_plan(run, (returning->version == 0 ? "create " + name + " as "
-                                                   : "replace " + name + ", which is at version " +
-                                                         std::to_string(returning->version) + ", " +
-                                                         shown(returning->now) + ", by ") +
-                              shown(returning->then) + " as of " + when);
+    return print_plan(run, (returning->version == 0 ? "create " + name + " as "
+                                                    : "replace " + name + ", which is at version " +
+                                                          std::to_string(returning->version) +
+                                                          ", " + shown(returning->now) + ", by ") +
+                               shown(returning->then) + " as of " + when);
   TRY_ASSIGN(const std::uint64_t version, write_back(run, options, *returning));
   result.set("changed", json::Value::boolean(true));
   result.set("version", number(version));
@@ -336,7 +337,7 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
     return true;
   };
   TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
-    tell_of_late_peer(run, options, view);
+    warn_of_late_peer(run, options, view);
     view.scan_records(options.collection, "", "", visit);
     // A named cluster may be the other region, which has its own revisions.
     if (options.source.selection.cluster.empty()) past.revision = view.counters().revision;
@@ -435,7 +436,7 @@ class WriteBack {
                                 " before this error. Run it again to restore the rest");
     if (records.size() == 1) {
       ++rejected_;
-      tell_notice(run_, records.front().key + " was not restored: " + why.message);
+      print_notice(run_, records.front().key + " was not restored: " + why.message);
       return {};
     }
     TRY(write(records.first(records.size() / 2)));
@@ -491,9 +492,9 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   }
   for (const std::string& key : past.vanished) TRY(effects.add_vanished(key, past.revision));
   if (run.plan) effects.add_created(past.created);
-  effects.tell();
-  if (count != 0) effects.tell_of_followers();
-  if (count != 0) effects.tell_of_erasure(past.revision);
+  effects.print_notices();
+  if (count != 0) effects.warn_of_followers();
+  if (count != 0) effects.warn_of_erasure(past.revision);
   for (Returning& record : returning) TRY(back.add(std::move(record)));
   const std::string tally = std::to_string(count) + " records of " + options.collection +
                             " as of " + moment_text(moment) + "; " +
@@ -501,7 +502,7 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
                             " that were created since then stay";
   if (run.plan) {
     if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
-    return tell_plan(run, "restore " + tally);
+    return print_plan(run, "restore " + tally);
   }
   TRY(back.finish());
   return print(

@@ -17,7 +17,7 @@ Result<void> read_and_look(const Run& run, const RestoreSource& source, OpenedSo
   const std::string loss = loss_text(opened, rebuilt.hole);
   TRY(check_loss(source, loss));
   for (const std::string& notice : {loss, end_text(opened)})
-    if (!notice.empty()) tell_notice(run, notice);
+    if (!notice.empty()) print_notice(run, notice);
   consensus::Member self;
   self.id = options.node;
   self.incarnation = rebuilt.import->incarnation();
@@ -38,8 +38,8 @@ Result<void> in_scratch(const Run& run, const RestoreSource& source, const std::
   const HeldSignals signals;
   TRY_ASSIGN(std::filesystem::path path, make_own_directory(directory));
   const Scratch scratch{std::move(path)};
-  tell_notice(run, "reading " + work_text(opened) + ". The temporary directory is '" +
-                       scratch.path().string() + "'");
+  print_notice(run, "reading " + work_text(opened) + ". The temporary directory is '" +
+                        scratch.path().string() + "'");
   store::StoreOptions options;
   options.directory = scratch.path();
   options.node = NodeId{1};

@@ -137,7 +137,7 @@ backup::Watcher watcher_of(const Run& run, const std::function<void()>& look) {
           },
           [&run, bars](const Error& error) {
             bars->end();
-            tell_notice(run, "skipped a backup file that cannot be used: " + error.message);
+            print_notice(run, "skipped a backup file that cannot be used: " + error.message);
           }};
 }
 
@@ -251,11 +251,11 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(std::vector<backup::SecretKey> keys, backup::read_key_file(source.selection.identity));
   TRY_ASSIGN(auto repository, backup::open_storage(source.selection.repository));
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
-  if (!chosen.notice.empty()) tell_notice(run, chosen.notice);
+  if (!chosen.notice.empty()) print_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
   const auto common =
       backup::read_refusal(*repository, sets.front().cluster).value_or(std::nullopt);
-  if (common) tell_notice(run, refused_cluster_text(*common));
+  if (common) print_notice(run, refused_cluster_text(*common));
   if (!source.max_age.empty()) {
     TRY_ASSIGN(const auto archive, backup::read_archive(*repository, sets.front().cluster, sets));
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
@@ -270,13 +270,13 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   const auto last_entry = moment.entry;
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, look);
-  watcher.damaged = [damage, tell = std::move(watcher.damaged)](const Error& error) {
+  watcher.damaged = [damage, pass_on = std::move(watcher.damaged)](const Error& error) {
     if (damage->empty())
       *damage = error.message +
                 (error.code == Errc::unauthorized
                      ? ". If the recovery key was replaced, give the new key with --identity"
                      : "");
-    tell(error);
+    pass_on(error);
   };
   TRY_ASSIGN(backup::Rebuild rebuild,
              backup::Rebuild::prepare(*repository, std::move(keys), std::move(sets),

@@ -40,8 +40,9 @@ Result<Names> resting(Run& run, const placement::Tables& tables) {
         if (text_of(item, "paused_by") == placement::by_restore)
           names.push_back(text_of(item, tables.one));
         else if (json::flag_at(item, "paused"))
-          tell_notice(run, fmt::format("{} '{}' stays paused, because the restore did not pause it",
-                                       tables.one, text_of(item, tables.one)));
+          print_notice(run,
+                       fmt::format("{} '{}' stays paused, because the restore did not pause it",
+                                   tables.one, text_of(item, tables.one)));
         return true;
       }));
   return names;
@@ -81,10 +82,10 @@ Result<int> take_over(Run& run, const Names& wanted) {
       json::Value::object({{"adapters", list_of(adapters)}, {"services", list_of(services)}});
   if (adapters.empty() && services.empty()) {
     const std::string why = "no adapter or service is paused because of a restore";
-    return run.plan ? tell_plan(run, "resume nothing: " + why)
+    return run.plan ? print_plan(run, "resume nothing: " + why)
                     : print(run, resumed, "nothing to resume: " + why);
   }
-  if (run.plan) return tell_plan(run, "resume " + what);
+  if (run.plan) return print_plan(run, "resume " + what);
   TRY(resume(run, placement::services, services));
   TRY(resume(run, placement::adapters, adapters));
   const char* verifying =

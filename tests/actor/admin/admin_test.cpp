@@ -40,7 +40,7 @@ class AdminTest : public testing::ActorTest {
     request.done = [this](Result<std::string> result) {
       ended.push_back(result ? *result : std::string{to_string(result.error().code)});
     };
-    tell(actor, std::move(request));
+    send_to(actor, std::move(request));
     settle();
   }
 
@@ -48,7 +48,7 @@ class AdminTest : public testing::ActorTest {
     wire::Frame frame;
     frame.from = NodeId{2};
     frame.body = reply;
-    tell(actor, peer_link::FrameReceived{frame});
+    send_to(actor, peer_link::FrameReceived{frame});
     settle();
   }
 
@@ -68,7 +68,7 @@ TEST_F(AdminTest, ALeaderAsksItsOwnReplica) {
   ask();
   ASSERT_EQ(local.size(), 1u);
   EXPECT_TRUE(remote.empty());
-  tell(actor, replica::AdministerReply{{local[0].id, true, Errc::not_leader, ""}});
+  send_to(actor, replica::AdministerReply{{local[0].id, true, Errc::not_leader, ""}});
   settle();
   EXPECT_EQ(ended, std::vector<std::string>{"node 3 is not a member"});
 }
@@ -78,11 +78,11 @@ TEST_F(AdminTest, TheEndOfADrainGoesOnlyToALinkedNodeThatUnderstandsIt) {
   lead(0);
   ask(10s, wire::AdminRequest::Kind::end_drain);
   peer_link::PeerUp up{NodeId{3}, Incarnation{33}, BootId{1}, {}, {}};
-  tell(actor, up);
+  send_to(actor, up);
   ask(10s, wire::AdminRequest::Kind::end_drain);
   EXPECT_EQ(ended, (std::vector<std::string>{"not_ready", "conflict"}));
   up.hello.shares_status = true;
-  tell(actor, up);
+  send_to(actor, up);
   ask(10s, wire::AdminRequest::Kind::end_drain);
   ASSERT_EQ(remote.size(), 1U);
   EXPECT_EQ(remote[0].first, NodeId{3});
@@ -96,7 +96,7 @@ TEST_F(AdminTest, ARunningVoterGetsOnlyTheAddressesThatItAdvertises) {
   peer_link::PeerUp up{NodeId{3}, Incarnation{33}, BootId{1}, {}, {}};
   up.hello.peer_address = "new:1";
   up.hello.api_address = "new:2";
-  tell(actor, up);
+  send_to(actor, up);
   const auto add = [this, &stored](const char* peer, std::uint64_t incarnation) {
     RunAdminRequest request{{0, wire::AdminRequest::Kind::add_member, stored}, now() + 10s, {}};
     request.request.member.peer_address = peer;
@@ -105,14 +105,14 @@ TEST_F(AdminTest, ARunningVoterGetsOnlyTheAddressesThatItAdvertises) {
     request.done = [this](Result<std::string> result) {
       ended.push_back(result ? *result : std::string{to_string(result.error().code)});
     };
-    tell(actor, std::move(request));
+    send_to(actor, std::move(request));
     settle();
   };
   add("typo:1", 33);
   add("new:1", 44);
   EXPECT_TRUE(local.empty());
   add("new:1", 33);
-  tell(actor, replica::AdministerReply{{local.at(0).id, true, Errc::not_leader, ""}});
+  send_to(actor, replica::AdministerReply{{local.at(0).id, true, Errc::not_leader, ""}});
   settle();
   EXPECT_EQ(ended,
             (std::vector<std::string>{"conflict", "conflict",

@@ -31,14 +31,14 @@ class ReporterTest : public testing::ActorTest {
   void link(std::uint64_t node, bool shares_status, BootId boot = {}) {
     peer_link::PeerUp up{NodeId{node}, Incarnation{node}, boot, {}, {}};
     up.hello.shares_status = shares_status;
-    tell(actor, up);
+    send_to(actor, up);
     settle();
   }
   void receive(const std::string& json) {
     wire::Frame frame;
     frame.from = NodeId{2};
     frame.body = wire::StatusReport{Bytes{json}};
-    tell(actor, peer_link::FrameReceived{frame});
+    send_to(actor, peer_link::FrameReceived{frame});
     settle();
   }
   void receive_term(std::uint64_t term) {
@@ -86,7 +86,7 @@ TEST_F(ReporterTest, IgnoresInvalidReportsAndForgetsThoseOfAnEarlierRun) {
   receive(encode(doctor::healthy_report(3)));
   EXPECT_EQ(heard().latest, nullptr);
   receive_term(1);
-  tell(actor, peer_link::PeerDown{NodeId{2}, {}, {}, ""});
+  send_to(actor, peer_link::PeerDown{NodeId{2}, {}, {}, ""});
   settle();
   EXPECT_FALSE(heard().linked);
   EXPECT_NE(heard().latest, nullptr);

@@ -15,7 +15,7 @@ class AccidentTest : public PlantTest {
   AccidentTest() {
     start();
     save(5);
-    EXPECT_TRUE(is_healthy()) << told("problem");
+    EXPECT_TRUE(is_healthy()) << reported("problem");
   }
   void save(int writes) {
     for (int i = 0; i < writes; ++i) {
@@ -32,10 +32,10 @@ TEST_F(AccidentTest, NewKeysGetAFullBackupBeforeAnythingIsPromised) {
   restart();
   save(5);
   EXPECT_FALSE(is_healthy());
-  EXPECT_EQ(told("restorable_until"), "");
+  EXPECT_EQ(reported("restorable_until"), "");
   repository.refused.clear();
   wait(130);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(1)));
   const auto with_old_key = restore(key(0));
   ASSERT_TRUE(with_old_key) << to_string(with_old_key.error());
@@ -51,7 +51,7 @@ TEST_F(AccidentTest, ReturningToTheOldKeysDoesNotMakeTheLogInBetweenReadable) {
   repository.refused.clear();
   restart();
   save(6);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -60,19 +60,19 @@ TEST_F(AccidentTest, AServiceThatMovesToANodeWithOtherKeysKeepsTheKeysAndSaysSo)
   publish_definitions();
   restart();
   save(6);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   move_service();
   save(6);
   restart();
   save(6);
-  EXPECT_THAT(told("problem"), HasSubstr("Copy the correct vault.toml to every node"));
+  EXPECT_THAT(reported("problem"), HasSubstr("Copy the correct vault.toml to every node"));
   EXPECT_THAT(registry.text(), HasSubstr(R"(backup_problem{service="vault"} 1)"));
   EXPECT_TRUE(restores_everything(key(1)));
   // The operator chooses the second node's keys, and gives them to both nodes.
   standby_keys = keys;
   publish_definitions();
   save(8);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -86,7 +86,7 @@ TEST_F(AccidentTest, TheKeysCanBeChangedWhileTheFormerNodeIsDown) {
   publish_definitions();
   restart();
   save(8);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(2)));
 }
 
@@ -99,11 +99,11 @@ TEST_F(AccidentTest, AnUploadThatTheRepositoryHasNotKeptIsNeverPromised) {
     repository.is_write_once = is_write_once;
     write();
     wait(1);
-    EXPECT_THAT(told("problem"), HasSubstr("accepted the file"));
-    EXPECT_LE(time_of(told("restorable_until")).value(), before);
+    EXPECT_THAT(reported("problem"), HasSubstr("accepted the file"));
+    EXPECT_LE(time_of(reported("restorable_until")).value(), before);
     repository.log_uploads = Uploads::kept;
     save(10);
-    ASSERT_TRUE(is_healthy()) << told("problem");
+    ASSERT_TRUE(is_healthy()) << reported("problem");
     EXPECT_TRUE(restores_everything(key(0)));
   }
 }
@@ -113,10 +113,10 @@ TEST_F(AccidentTest, ASecondServiceWithOtherKeysWaitsUntilTheFirstIsForgotten) {
       "backup", "second",
       {{"recipients", json::Value::array({json::Value::string(key(1).recipient().text())})}});
   save(6);
-  EXPECT_THAT(told_in(cluster::backups::states, "second", "problem"),
+  EXPECT_THAT(reported_in(cluster::backups::states, "second", "problem"),
               HasSubstr("service vault writes to the same repository"));
   EXPECT_THAT(repository.names("claim-second"), IsEmpty());
-  EXPECT_EQ(told("problem"), "");
+  EXPECT_EQ(reported("problem"), "");
   EXPECT_FALSE(restore(key(0)).value().has_loss);
   stop(service);
   ASSERT_FALSE(
@@ -124,7 +124,7 @@ TEST_F(AccidentTest, ASecondServiceWithOtherKeysWaitsUntilTheFirstIsForgotten) {
           .run(record::single({record::ActionKind::remove, cluster::backups::states, "vault", {}}))
           .refused);
   wait(70);
-  EXPECT_EQ(told_in(cluster::backups::states, "second", "problem"), "");
+  EXPECT_EQ(reported_in(cluster::backups::states, "second", "problem"), "");
   EXPECT_TRUE(restores_everything(key(1)));
 }
 
@@ -141,22 +141,22 @@ TEST_F(AccidentTest, TheLogThatAnOlderReleaseArchivedIsNotTrusted) {
   repository.trouble.reset();
   restart();
   save(15);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_GE(restore(key(0)).value().from_set, upgraded);
 }
 
 TEST_F(AccidentTest, NothingIsWrittenBelowAMountPoint) {
   auto share = std::exchange(repository.files, {});
   save(3);
-  EXPECT_THAT(told("problem"), HasSubstr("unmounted, emptied or replaced"));
+  EXPECT_THAT(reported("problem"), HasSubstr("unmounted, emptied or replaced"));
   restart();
   save(3);
-  EXPECT_THAT(told("problem"), HasSubstr("--new-repository"));
+  EXPECT_THAT(reported("problem"), HasSubstr("--new-repository"));
   EXPECT_THAT(repository.files, IsEmpty());
   EXPECT_THAT(registry.text(), HasSubstr(R"(backup_problem{service="vault"} 1)"));
   repository.files = std::move(share);
   wait(30);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
   EXPECT_EQ(repository.names("manifest").size(), 1U);
 }
@@ -166,8 +166,8 @@ TEST_F(AccidentTest, AnEmptiedRepositoryIsUsedWhenTheOperatorSaysSo) {
   save(3);
   request("full", true);
   save(5);
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -179,13 +179,13 @@ TEST_F(AccidentTest, LostFilesAreNoticedWithinAMinuteAndReplaced) {
     repository.refused = "/full-";
     wait(40);
     EXPECT_FALSE(is_healthy()) << part;
-    EXPECT_NE(told("problem"), "") << part;
+    EXPECT_NE(reported("problem"), "") << part;
     repository.refused.clear();
     wait(130);
-    ASSERT_TRUE(is_healthy()) << told("problem");
+    ASSERT_TRUE(is_healthy()) << reported("problem");
     EXPECT_TRUE(restores_everything(key(0))) << part;
   }
-  EXPECT_THAT(told("last_gap"), HasSubstr("\"first\":"));
+  EXPECT_THAT(reported("last_gap"), HasSubstr("\"first\":"));
 }
 
 TEST_F(AccidentTest, ATruncatedSegmentIsNoticedEvenByTheNextInstance) {
@@ -194,7 +194,7 @@ TEST_F(AccidentTest, ATruncatedSegmentIsNoticedEvenByTheNextInstance) {
     repository.files[repository.names("/log/").back()].pop_back();
     if (restarts) restart();
     wait(40);
-    ASSERT_TRUE(is_healthy()) << told("problem");
+    ASSERT_TRUE(is_healthy()) << reported("problem");
     EXPECT_TRUE(restores_everything(key(0))) << restarts;
   }
 }
@@ -211,7 +211,7 @@ TEST_F(AccidentTest, EveryPromiseHasAReceiptUnderContinuousWrites) {
     write();
     wait(1);
     ASSERT_GE(backup::read_head(storage, cluster.id()).value().value().end.entry,
-              std::stoull(told("archived_entry")));
+              std::stoull(reported("archived_entry")));
   }
 }
 
@@ -226,14 +226,14 @@ TEST_F(AccidentTest, AHostThatResumesFromAMemorySnapshotNoticesItsLostLog) {
   ASSERT_TRUE(
       backup::write_receipt(storage, lost, {}, backup::Mark{cluster.revision() + 1, "lost", 0}));
   save(35);
-  EXPECT_THAT(told("problem_cause"), HasSubstr("repository_diverged"));
+  EXPECT_THAT(reported("problem_cause"), HasSubstr("repository_diverged"));
   EXPECT_LT(backup::read_fork(storage, cluster.id()).value().value(), next);
 }
 
 TEST_F(AccidentTest, ARunningOriginalShutsItsCopyOut) {
   EXPECT_THAT(run_copy(8), HasSubstr("a copy of this cluster"));
   save(3);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -242,13 +242,13 @@ TEST_F(AccidentTest, ACopyThatTookOverDuringAnOutageIsAFork) {
   EXPECT_EQ(run_copy(8), "");
   repository.trouble.reset();
   save(30);
-  EXPECT_THAT(told("problem"), HasSubstr("a copy of this cluster"));
+  EXPECT_THAT(reported("problem"), HasSubstr("a copy of this cluster"));
   const auto refused = restore(key(0));
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("--history 2"));
   erase_files(to_string(store::test_cluster));
   wait(70);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -262,7 +262,7 @@ TEST_F(AccidentTest, TheLogOfACopyIsNoticedWithoutItsClaim) {
   cluster.append(store::noop(cluster.past.size() + 1, ++cluster.term));
   start();
   save(70);
-  EXPECT_THAT(told("problem"), HasSubstr("the repository has log entry"));
+  EXPECT_THAT(reported("problem"), HasSubstr("the repository has log entry"));
 }
 
 TEST_F(AccidentTest, ADowngradeEndsWithABackupThatTheOlderReleaseCanRestore) {
@@ -273,10 +273,10 @@ TEST_F(AccidentTest, ADowngradeEndsWithABackupThatTheOlderReleaseCanRestore) {
   EXPECT_LE(holds.first(0), lowered) << "the downgrade waits";
   repository.refused.clear();
   wait(130);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_GE(restore(key(0)).value().from_set, lowered);
   EXPECT_GT(holds.first(0), lowered) << "although nobody has written";
-  EXPECT_GE(std::stoull(told("entry")), lowered) << "the other nodes keep their log from there";
+  EXPECT_GE(std::stoull(reported("entry")), lowered) << "the other nodes keep their log from there";
 }
 
 TEST_F(AccidentTest, ARepositoryOfAnOlderReleaseIsAdoptedUnlessItIsUnmounted) {
@@ -288,10 +288,10 @@ TEST_F(AccidentTest, ARepositoryOfAnOlderReleaseIsAdoptedUnlessItIsUnmounted) {
   const auto share = std::exchange(repository.files, {});
   start();
   wait(3);
-  EXPECT_THAT(told("problem"), HasSubstr("unmounted"));
+  EXPECT_THAT(reported("problem"), HasSubstr("unmounted"));
   repository.files = share;
   save(15);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
   for (const auto& [name, content] : share) EXPECT_EQ(repository.files[name], content) << name;
 }
@@ -306,7 +306,7 @@ TEST_F(AccidentTest, ARepositoryThatAnOlderReleaseHasMovedToIsAdopted) {
   put(cluster::backups::states, "vault", row);
   start();
   save(15);
-  ASSERT_TRUE(is_healthy()) << told("problem");
+  ASSERT_TRUE(is_healthy()) << reported("problem");
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
@@ -332,11 +332,11 @@ TEST_F(AccidentTest, ABackupThatIsListedLateIsAProblemOnlyUntilThen) {
   request("full");
   wait(3);
   repository.during_call = nullptr;
-  EXPECT_THAT(told("problem"), HasSubstr("does not list it"));
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"failed")"));
+  EXPECT_THAT(reported("problem"), HasSubstr("does not list it"));
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"failed")"));
   repository.files.merge(hidden);
   wait(40);
-  EXPECT_TRUE(is_healthy()) << told("problem");
+  EXPECT_TRUE(is_healthy()) << reported("problem");
 }
 
 TEST_F(AccidentTest, TheMetricIsThereBeforeTheRepositoryAnswers) {
@@ -356,11 +356,11 @@ TEST_F(AccidentTest, ACallThatHangsBecomesAProblem) {
   std::string meanwhile;
   repository.during_call = [this, &meanwhile] {
     wait(50);
-    meanwhile = told("problem");
+    meanwhile = reported("problem");
   };
   wait(3);
   EXPECT_THAT(meanwhile, HasSubstr("has not answered a request"));
-  EXPECT_TRUE(is_healthy()) << told("problem");
+  EXPECT_TRUE(is_healthy()) << reported("problem");
 }
 
 }  // namespace

@@ -20,9 +20,11 @@ class BackupTest : public ServiceTest {
         "backup", "vault",
         {{"recipients", json::Value::array({json::Value::string(key.recipient().text())})}});
   }
-  std::string told(const std::string& member) { return told_in(backups::states, "vault", member); }
+  std::string reported(const std::string& member) {
+    return reported_in(backups::states, "vault", member);
+  }
   Millis behind() {
-    return std::chrono::floor<Millis>(clock.wall() - time_of(told("restorable_until")).value());
+    return std::chrono::floor<Millis>(clock.wall() - time_of(reported("restorable_until")).value());
   }
   std::size_t fulls() { return count("/full-"); }
   std::size_t parts() { return count("/part-"); }
@@ -66,7 +68,7 @@ TEST_F(BackupTest, AnIdleClusterStaysIdle) {
   EXPECT_EQ(cluster.node->log().last_index(), entries);
   EXPECT_EQ(repository.files.size(), files);
   const auto view = cluster.view().value();
-  EXPECT_TRUE(backups::is_idle_since(*view, std::stoull(told("revision"))));
+  EXPECT_TRUE(backups::is_idle_since(*view, std::stoull(reported("revision"))));
 }
 
 // The time `restorable_until` may advance only after every write that was acknowledged before that
@@ -78,17 +80,17 @@ TEST_F(BackupTest, WhatHasNotArrivedIsNotPromised) {
   const WallTime from = clock.wall();
   order("A");
   pass(Millis{30'000});
-  EXPECT_LE(time_of(told("restorable_until")).value(), from);
-  EXPECT_THAT(told("problem"), HasSubstr("planted"));
-  EXPECT_LE(time_of(told("problem_since")).value(), from + Millis{1'100});
+  EXPECT_LE(time_of(reported("restorable_until")).value(), from);
+  EXPECT_THAT(reported("problem"), HasSubstr("planted"));
+  EXPECT_LE(time_of(reported("problem_since")).value(), from + Millis{1'100});
   const std::uint64_t needed = holds.first(0);
   order("B");
   pass(Millis{10'000});
   EXPECT_EQ(holds.first(0), needed) << "the node keeps what is not saved";
   repository.refused.clear();
   pass(Millis{61'000});
-  EXPECT_EQ(told("problem"), "");
-  EXPECT_GT(time_of(told("restorable_until")).value(), from + Millis{40'000});
+  EXPECT_EQ(reported("problem"), "");
+  EXPECT_GT(time_of(reported("restorable_until")).value(), from + Millis{40'000});
 }
 
 TEST_F(BackupTest, WhatWasWrittenWhileTheReadPointWasAwaitedIsNotPromised) {
@@ -102,14 +104,14 @@ TEST_F(BackupTest, WhatWasWrittenWhileTheReadPointWasAwaitedIsNotPromised) {
   order("A");
   cluster.answer();
   pass(Millis{1'100});
-  EXPECT_LE(time_of(told("restorable_until")).value(), asked_before);
+  EXPECT_LE(time_of(reported("restorable_until")).value(), asked_before);
 }
 
 TEST_F(BackupTest, ARepositoryThatIsAwayIsAskedRarelyAndThenGoesOn) {
   repository.trouble = Error{Errc::unavailable, "nobody there"};
   start();
   pass(Millis{600'000});
-  EXPECT_THAT(told("problem"), HasSubstr("nobody there"));
+  EXPECT_THAT(reported("problem"), HasSubstr("nobody there"));
   const std::string text = registry.text();
   const auto at = text.find("mainstay_service_backup_failures_total{");
   ASSERT_NE(at, std::string::npos);
@@ -119,7 +121,7 @@ TEST_F(BackupTest, ARepositoryThatIsAwayIsAskedRarelyAndThenGoesOn) {
   repository.trouble.reset();
   pass(Millis{65'000});
   EXPECT_EQ(fulls(), 1U);
-  EXPECT_EQ(told("problem"), "");
+  EXPECT_EQ(reported("problem"), "");
 }
 
 TEST_F(BackupTest, AHoleIsClosedByAFullSetAtOnce) {
@@ -130,19 +132,19 @@ TEST_F(BackupTest, AHoleIsClosedByAFullSetAtOnce) {
   for (int i = 0; i < 5; ++i) order("A");
   ASSERT_TRUE(cluster.node->records().sync());
   ASSERT_TRUE(cluster.node->log().compact(cluster.node->log().last_index() - 1));
-  const std::string before = told("restorable_until");
+  const std::string before = reported("restorable_until");
   repository.refused = "/full-";
   start();
   pass(Millis{5'000});
-  EXPECT_THAT(told("hole"), HasSubstr("\"last\":"));
-  EXPECT_EQ(told("restorable_until"), before);
-  EXPECT_EQ(told("revision"), "");
+  EXPECT_THAT(reported("hole"), HasSubstr("\"last\":"));
+  EXPECT_EQ(reported("restorable_until"), before);
+  EXPECT_EQ(reported("revision"), "");
   repository.refused.clear();
   pass(Millis{125'000});
   EXPECT_EQ(fulls(), 2U);
-  EXPECT_EQ(told("hole"), "");
+  EXPECT_EQ(reported("hole"), "");
   EXPECT_LE(behind(), Millis{125'000});
-  EXPECT_NE(told("revision"), "");
+  EXPECT_NE(reported("revision"), "");
 }
 
 // Every node that could take over the backup service must keep the log entries that are not
@@ -179,15 +181,15 @@ TEST_F(BackupTest, SetsAreMadeOnScheduleAndOnRequest) {
   pass(Millis{5'000});
   ask("op-1", "increment");
   pass(Millis{3'000});
-  EXPECT_THAT(told("request"),
+  EXPECT_THAT(reported("request"),
               HasSubstr(R"("operation":"op-1","what":"increment","state":"done")"));
   EXPECT_EQ(parts(), 1U);
   pass(Millis{5'000});
   EXPECT_EQ(parts(), 1U) << "once";
   // The clock starts on Tuesday, 2023-11-14, at 22:13. The next differential backup is due at
   // 02:00, and the next full backup on Monday.
-  EXPECT_EQ(told("next_increment"), "2023-11-15T02:00:00.000Z");
-  EXPECT_EQ(told("next_full"), "2023-11-20T02:00:00.000Z");
+  EXPECT_EQ(reported("next_increment"), "2023-11-15T02:00:00.000Z");
+  EXPECT_EQ(reported("next_full"), "2023-11-20T02:00:00.000Z");
   clock.passed += std::chrono::hours{4};
   pass(Millis{2'000});
   EXPECT_EQ(parts(), 2U);
@@ -262,18 +264,18 @@ TEST_F(BackupTest, ARequestThatFailsSaysWhy) {
   repository.refused = "/full-";
   ask("op-1", "full");
   pass(Millis{2'000});
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"failed")"));
-  EXPECT_THAT(told("request"), HasSubstr("planted"));
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"failed")"));
+  EXPECT_THAT(reported("request"), HasSubstr("planted"));
   repository.refused.clear();
   pass(Millis{125'000});
   EXPECT_EQ(fulls(), 2U) << "the service repeats it";
-  EXPECT_EQ(told("problem"), "");
+  EXPECT_EQ(reported("problem"), "");
   repository.trouble = Error{Errc::unavailable, "nobody there"};
   order("A");
   pass(Millis{2'000});
   ask("op-2", "full");
   pass(Millis{2'000});
-  EXPECT_THAT(told("request"), HasSubstr("nobody there"));
+  EXPECT_THAT(reported("request"), HasSubstr("nobody there"));
 }
 
 TEST_F(BackupTest, ASetIsMadeWhenTheOneOfAFormerLifeHasEnded) {
@@ -283,11 +285,12 @@ TEST_F(BackupTest, ASetIsMadeWhenTheOneOfAFormerLifeHasEnded) {
   start();
   pass(Millis{5'000});
   EXPECT_EQ(fulls(), 0U);
-  EXPECT_THAT(told("problem"), HasSubstr("the previous instance of this service is still running"));
+  EXPECT_THAT(reported("problem"),
+              HasSubstr("the previous instance of this service is still running"));
   former.reset();
   pass(Millis{61'000});
   EXPECT_EQ(fulls(), 1U);
-  EXPECT_EQ(told("problem"), "");
+  EXPECT_EQ(reported("problem"), "");
 }
 
 TEST_F(BackupTest, ARequestThatAnotherInstanceLeftHalfDoneIsCarriedOut) {
@@ -297,7 +300,7 @@ TEST_F(BackupTest, ARequestThatAnotherInstanceLeftHalfDoneIsCarriedOut) {
   ask("op-1", "full");
   start();
   pass(Millis{5'000});
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
 }
 
 TEST_F(BackupTest, ASetOfAnotherInstanceCounts) {
@@ -307,7 +310,7 @@ TEST_F(BackupTest, ASetOfAnotherInstanceCounts) {
   start();
   pass(Millis{5'000});
   EXPECT_EQ(fulls(), 1U);
-  EXPECT_THAT(told("full"), HasSubstr("\"records\":"));
+  EXPECT_THAT(reported("full"), HasSubstr("\"records\":"));
 }
 
 }  // namespace

@@ -16,11 +16,12 @@ class DifferentialTest : public PlantTest {
     write();
     request(what);
     wait(5);
-    EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+    EXPECT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
     const auto restored = restore(key(0));
     EXPECT_TRUE(is_everything(restored));
-    EXPECT_THAT(told(what), HasSubstr(fmt::format(R"("entry":{},)", restored.value().from_set)));
-    return told(what);
+    EXPECT_THAT(reported(what),
+                HasSubstr(fmt::format(R"("entry":{},)", restored.value().from_set)));
+    return reported(what);
   }
 };
 
@@ -29,14 +30,14 @@ TEST_F(DifferentialTest, ASecondBackupWaitsUntilItsNameCanDiffer) {
   wait(3);
   request("full");
   run_for(Millis{1'000});  // This does not advance the wall clock.
-  ASSERT_THAT(told("request"), HasSubstr(R"("state":"done")"));
-  const std::string first = told("full");
+  ASSERT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
+  const std::string first = reported("full");
   request("full");
   run_for(Millis{1'000});
-  EXPECT_EQ(told("full"), first);
+  EXPECT_EQ(reported("full"), first);
   wait(2);
-  EXPECT_NE(told("full"), first);
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+  EXPECT_NE(reported("full"), first);
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
 }
 
 TEST_F(DifferentialTest, OnlyChangedRowsAreReadUntilTheServiceRestarts) {
@@ -73,7 +74,7 @@ TEST_F(DifferentialTest, ARequestDoesNotWaitForTheNextRoundOfTheLog) {
   pass(Millis{3'100});
   request("increment");
   pass(Millis{400});
-  EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+  EXPECT_THAT(reported("request"), HasSubstr(R"("state":"done")"));
 }
 
 }  // namespace

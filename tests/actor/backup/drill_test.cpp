@@ -34,7 +34,7 @@ class DrillTest : public ServiceTest {
     drill = run_service<Drill>("drill", "night", {{"identity", json::Value::string(key_file)}});
   }
   json::Value last() {
-    const std::string text = told_in(backups::drills, "night", "last");
+    const std::string text = reported_in(backups::drills, "night", "last");
     return text.empty() ? json::Value::object() : json::parse(text).value();
   }
   // Corrupts every file whose name contains `part`, by removing its last byte.
@@ -57,7 +57,7 @@ TEST_F(DrillTest, WhatIsSavedIsRestoredAsATestAtOnceAndEveryNight) {
   EXPECT_GE(json::number_at(*first.find("newest"), "records"), 30U);
   EXPECT_LT(json::number_at(*first.find("moment"), "entry"),
             json::number_at(*first.find("newest"), "entry"));
-  EXPECT_EQ(told_in(backups::drills, "night", "history"), "[" + json::to_text(first) + "]");
+  EXPECT_EQ(reported_in(backups::drills, "night", "history"), "[" + json::to_text(first) + "]");
   const auto evidence = repository.names("/evidence/");
   ASSERT_EQ(evidence.size(), 2U);
   EXPECT_THAT(repository.files.at(evidence[0]), HasSubstr("\"passed\":true"));
@@ -66,7 +66,7 @@ TEST_F(DrillTest, WhatIsSavedIsRestoredAsATestAtOnceAndEveryNight) {
   EXPECT_FALSE(std::filesystem::exists(cluster.directory.path() / "node/backups/night.scratch"));
   pass(Millis{120'000});
   EXPECT_EQ(last(), first) << "until the next night";
-  EXPECT_EQ(told_in(backups::drills, "night", "next"), "2023-11-15T04:00:00.000Z");
+  EXPECT_EQ(reported_in(backups::drills, "night", "next"), "2023-11-15T04:00:00.000Z");
   clock.passed += std::chrono::hours{6};
   pass(Millis{11'000});
   EXPECT_NE(last(), first);
@@ -162,7 +162,7 @@ TEST_F(DrillTest, NothingIsWrongBeforeThereIsASet) {
   pass(Millis{5'000});
   start();
   pass(Millis{130'000});
-  EXPECT_NE(told_in(backups::drills, "night", "next"), "");
+  EXPECT_NE(reported_in(backups::drills, "night", "next"), "");
   EXPECT_EQ(json::to_text(last()), "{}");
   stop(vault);
   repository.refused.clear();

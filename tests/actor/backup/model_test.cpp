@@ -138,16 +138,16 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
     }
   }
 
-  std::string told(const Vault& vault, const std::string& member) {
-    return told_in(cluster::backups::states, vault.name, member);
+  std::string reported(const Vault& vault, const std::string& member) {
+    return reported_in(cluster::backups::states, vault.name, member);
   }
   // Returns the last entry that the service reports as restorable, or 0 if there is none yet.
   Index promised(const Vault& vault) {
-    const std::string entry = told(vault, "entry");
+    const std::string entry = reported(vault, "entry");
     return entry.empty() ? 0 : std::stoull(entry);
   }
   WallTime promised_until(const Vault& vault) {
-    return time_of(told(vault, "restorable_until")).value_or(WallTime{});
+    return time_of(reported(vault, "restorable_until")).value_or(WallTime{});
   }
   // Checks that every write that was acknowledged before `restorable_until` is among the restorable
   // entries.
@@ -203,7 +203,7 @@ TEST_P(BackupModelTest, WhatIsPromisedCanBeRestored) {
   const WallTime end = clock.wall();
   for (Vault& vault : vaults) {
     for (int minute = 0; minute < 90 && promised_until(vault) < end; ++minute) pass(Millis{60'000});
-    ASSERT_GE(promised_until(vault), end) << vault.name << ": " << told(vault, "problem");
+    ASSERT_GE(promised_until(vault), end) << vault.name << ": " << reported(vault, "problem");
     ASSERT_NO_FATAL_FAILURE(check_promise(vault));
     ASSERT_NO_FATAL_FAILURE(check_restores(vault));
   }

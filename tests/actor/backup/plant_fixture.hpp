@@ -104,13 +104,13 @@ class PlantTest : public ServiceTest {
   }
 
   // Returns a field of the backup service's status row.
-  std::string told(const std::string& member) {
-    return told_in(cluster::backups::states, "vault", member);
+  std::string reported(const std::string& member) {
+    return reported_in(cluster::backups::states, "vault", member);
   }
   // Returns whether the backup is healthy, by the same rule as GET /v1/backups.
   bool is_healthy() {
-    const std::string revision = told("revision");
-    return told("problem").empty() && !revision.empty() &&
+    const std::string revision = reported("revision");
+    return reported("problem").empty() && !revision.empty() &&
            cluster::backups::is_idle_since(*cluster.view().value(), std::stoull(revision));
   }
 

@@ -40,11 +40,11 @@ class RepositoriesTest : public ServiceTest {
       pass(Millis{1'000});
     }
   }
-  std::string told(const std::string& service, const std::string& member) {
-    return told_in(backups::states, service, member);
+  std::string reported(const std::string& service, const std::string& member) {
+    return reported_in(backups::states, service, member);
   }
   WallTime until(const std::string& service) {
-    return time_of(told(service, "restorable_until")).value();
+    return time_of(reported(service, "restorable_until")).value();
   }
   std::uint64_t held_for(const std::string& service) const {
     for (const auto& [name, from] : holds.all())
@@ -66,26 +66,26 @@ TEST_F(RepositoriesTest, EachHasAPositionAHoldAndAnAlarm) {
   write(5);
   EXPECT_LE(until("far"), gone);
   EXPECT_GE(until("near"), clock.wall() - Millis{3'100});
-  EXPECT_THAT(told("far", "problem"), HasSubstr("nobody there"));
-  EXPECT_EQ(told("near", "problem"), "");
+  EXPECT_THAT(reported("far", "problem"), HasSubstr("nobody there"));
+  EXPECT_EQ(reported("near", "problem"), "");
   EXPECT_LT(held_for("far"), held_for("near"));
   EXPECT_EQ(holds.first(0), held_for("far"));
   far.trouble.reset();
   pass(Millis{61'000});
-  EXPECT_EQ(told("far", "problem"), "");
+  EXPECT_EQ(reported("far", "problem"), "");
   EXPECT_GE(until("far"), clock.wall() - Millis{61'000});
 }
 
 TEST_F(RepositoriesTest, ADrillHoldsItsRepositoryToWhatWasPromisedThere) {
   far.refused = "/log/";
   write(5);
-  ASSERT_NE(told("far", "revision"), told("near", "revision"));
+  ASSERT_NE(reported("far", "revision"), reported("near", "revision"));
   for (const std::string name : {"near", "far"}) {
     json::Object settings = bucket_at(name);
     settings.emplace_back("identity", Value::string(key_file));
     run_service<Drill>("drill", "night-" + name, std::move(settings));
     pass(Millis{5'000});
-    const auto last = json::parse(told_in(backups::drills, "night-" + name, "last"));
+    const auto last = json::parse(reported_in(backups::drills, "night-" + name, "last"));
     ASSERT_TRUE(last);
     EXPECT_TRUE(json::flag_at(*last, "passed")) << json::to_text(*last);
   }

@@ -37,16 +37,17 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     move_service();
   }
   void take_differential() {
-    const std::string before = told("increment");
+    const std::string before = reported("increment");
     const bool was_healthy = is_healthy();
     write();
     request("increment");
     wait(2);
-    if (!was_healthy || !is_healthy() || told("increment") == before) return;
+    if (!was_healthy || !is_healthy() || reported("increment") == before) return;
     // A restore would silently skip a bad differential backup, so also check which backup it used.
     const auto restored = restore(current_keys.front());
     ASSERT_TRUE(is_everything(restored));
-    ASSERT_EQ(restored->from_set, json::number_at(json::parse(told("increment")).value(), "entry"));
+    ASSERT_EQ(restored->from_set,
+              json::number_at(json::parse(reported("increment")).value(), "entry"));
   }
   // Simulates the loss of the site. A restored cluster then continues with the same repository.
   void take_over() {
@@ -197,7 +198,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     repository.trouble.reset();
     repository.refused.clear();
     repository.log_uploads = Repository::Uploads::kept;
-    const std::string problem = told("problem");
+    const std::string problem = reported("problem");
     if (problem.find("--new-repository") != std::string::npos) request("full", true);
     if (problem.starts_with("cannot create a backup")) request("full");
     if (problem.find("out of the repository") != std::string::npos)
@@ -320,7 +321,7 @@ TEST_P(RestoreModelTest, HealthyMeansRestorable) {
     repair();
     wait(10);
   }
-  ASSERT_TRUE(is_healthy()) << "the service does not recover: " << told("problem");
+  ASSERT_TRUE(is_healthy()) << "the service does not recover: " << reported("problem");
   check();
 }
 

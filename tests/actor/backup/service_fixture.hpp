@@ -110,8 +110,8 @@ class ServiceTest : public testing::ActorTest {
   }
   // Returns the field `member` of the service's row in `collection`. A string is returned as it is,
   // and any other value as JSON. The result is empty if the field is missing.
-  std::string told_in(const char* collection, const std::string& service,
-                      const std::string& member) {
+  std::string reported_in(const char* collection, const std::string& service,
+                          const std::string& member) {
     const auto row = record::find_value(*cluster.view().value(), collection, service);
     const json::Value* found = row ? row->find(member) : nullptr;
     if (found == nullptr) return "";

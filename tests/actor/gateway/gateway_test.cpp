@@ -23,7 +23,7 @@ class GatewayTest : public testing::ActorTest {
     };
     inbox = std::make_shared<Inbox>([this] {
       ++woken;
-      tell(gateway, InboxFilled{});
+      send_to(gateway, InboxFilled{});
     });
     gateway = spawn<Gateway>(GatewayOptions{NodeId{1}, BootId{7}, 10ms}, inbox, admission, view,
                              storage, metrics, ports);
@@ -68,12 +68,12 @@ class GatewayTest : public testing::ActorTest {
   // event.
   void show(record::Revision revision) {
     storage->revision = revision;
-    tell(gateway, storage::OwnOutcomes{revision, 3, {}, false});
+    send_to(gateway, storage::OwnOutcomes{revision, 3, {}, false});
     settle();
   }
 
   void lead(std::uint64_t node, std::uint64_t term) {
-    tell(gateway, replica::LeaderChanged{NodeId{node}, Incarnation{9}, term});
+    send_to(gateway, replica::LeaderChanged{NodeId{node}, Incarnation{9}, term});
     settle();
   }
 
@@ -90,7 +90,7 @@ class GatewayTest : public testing::ActorTest {
     record::BatchOutcome outcome;
     outcome.sequence = sequence;
     outcome.outcomes.resize(1);
-    tell(gateway, storage::OwnOutcomes{index, term, {outcome}, false});
+    send_to(gateway, storage::OwnOutcomes{index, term, {outcome}, false});
     settle();
   }
 
@@ -151,7 +151,7 @@ TEST_F(GatewayTest, ALeaderOfWhichNoMessageToldIsSeenWhenItWakesUp) {
   write("a");
   EXPECT_TRUE(sent.empty());
   show_leader(2, 3);
-  tell(gateway, InboxFilled{});  // The node sends this message after it has started the gateway.
+  send_to(gateway, InboxFilled{});  // The node sends this message after it has started the gateway.
   settle();
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].first, NodeId{2});
@@ -165,7 +165,7 @@ TEST_F(GatewayTest, ARefusalMakesItLookWhoLeads) {
   wire::Frame frame;
   frame.from = NodeId{2};
   frame.body = wire::ProposeReply{sent[0].second.id, false, Errc::not_leader};
-  tell(gateway, peer_link::FrameReceived{frame});
+  send_to(gateway, peer_link::FrameReceived{frame});
   settle();
   run_for(20ms);
   ASSERT_EQ(sent.size(), 2u);
@@ -181,7 +181,7 @@ TEST_F(GatewayTest, WhileAReadPointIsAskedForRequestsWaitInTheInbox) {
   write("b");
   write("c");
   EXPECT_EQ(woken, 0);
-  tell(gateway, replica::ReadPoints{{{asked.at(0), 7}}});
+  send_to(gateway, replica::ReadPoints{{{asked.at(0), 7}}});
   settle();
   EXPECT_EQ(asked.size(), 2U);
   ASSERT_EQ(sent.size(), 2U);
@@ -232,7 +232,7 @@ TEST_F(GatewayTest, ReadsWaitForAReadPointAndForTheApply) {
   lead(2, 3);
   read();
   ASSERT_EQ(asked.size(), 1u);
-  tell(gateway, replica::ReadPoints{{{asked[0], 7}}});
+  send_to(gateway, replica::ReadPoints{{{asked[0], 7}}});
   settle();
   EXPECT_TRUE(outcomes.empty());
   apply(7, 3, 0);
@@ -247,7 +247,7 @@ TEST_F(GatewayTest, ReadsNeedNoNewEntryAfterAStart) {
   read();
   ASSERT_EQ(asked.size(), 1u);
   storage->applied = 7;
-  tell(gateway, replica::ReadPoints{{{asked[0], 7}}});
+  send_to(gateway, replica::ReadPoints{{{asked[0], 7}}});
   run_for(50ms);
   EXPECT_EQ(outcomes, std::vector<std::string>{"done"});
 }
@@ -329,7 +329,7 @@ TEST_F(GatewayTest, TheReplicaHearsOfAFeedOnlyWhileChangesArrive) {
 
 TEST_F(GatewayTest, ANodeThatStopsSendsItsFeedsElsewhere) {
   wait(4, true);
-  tell(gateway, EndFeeds{});
+  send_to(gateway, EndFeeds{});
   settle();
   EXPECT_EQ(outcomes, std::vector<std::string>{"not_ready"});
   EXPECT_EQ(admission->feeds(), 0u);

@@ -5,7 +5,7 @@
 //   TEST_F(GatewayTest, answers_busy_at_the_bound) {
 //     Inbox<PeerUp, PeerDown> inbox{*this};
 //     auto gateway = spawn<Gateway>(config, inbox.handle());
-//     tell(gateway, SendFrame{...});
+//     send_to(gateway, SendFrame{...});
 //     run_for(50ms);
 //     EXPECT_EQ(inbox.take<PeerUp>().size(), 1u);
 //     const auto status = ask<LinkStatus>(gateway, GetLinkStatus{});
@@ -49,7 +49,7 @@ class ActorTest : public ::testing::Test {
   }
 
   template <class Handle, class Message>
-  void tell(const Handle& to, Message message) {
+  void send_to(const Handle& to, Message message) {
     caf::anon_send(to, std::move(message));
   }
 

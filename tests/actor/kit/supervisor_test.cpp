@@ -93,7 +93,7 @@ class SupervisorTest : public mainstay::testing::ActorTest {
   }
   template <class What>
   void do_to(const caf::actor& supervisor, const std::string& name, What what) {
-    tell(child(supervisor, name), what);
+    send_to(child(supervisor, name), what);
     settle();
   }
   std::vector<std::string> take_events() { return std::exchange(*events_, {}); }

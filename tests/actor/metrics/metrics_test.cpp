@@ -46,7 +46,8 @@ class MetricsActorTest : public testing::ActorTest {
 
   std::string text() {
     std::string given;
-    tell(actor, GetMetricsText{[&given](Result<std::string> answer) { given = answer.value(); }});
+    send_to(actor,
+            GetMetricsText{[&given](Result<std::string> answer) { given = answer.value(); }});
     settle();
     return given;
   }

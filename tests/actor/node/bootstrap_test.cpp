@@ -104,7 +104,7 @@ class BootstrapTest : public testing::ActorTest {
     wire::Frame frame;
     frame.from = NodeId{1};
     frame.body = made;
-    tell(bootstrap, peer_link::FrameReceived{frame});
+    send_to(bootstrap, peer_link::FrameReceived{frame});
     settle();
   }
 
@@ -134,10 +134,10 @@ TEST_F(BootstrapTest, ANodeAloneFormsAtOnce) {
 TEST_F(BootstrapTest, TheSmallestNodeFormsWhenAllAreThereAndOffersIt) {
   start(1, 3);
   EXPECT_EQ(linked.size(), 2u);
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   settle();
   EXPECT_TRUE(formed.empty());
-  tell(bootstrap, up(3, 33));
+  send_to(bootstrap, up(3, 33));
   settle();
   ASSERT_EQ(formed.size(), 1u);
   EXPECT_EQ(receivers_of<wire::FormationOffer>(), (std::vector<NodeId>{NodeId{2}, NodeId{3}}));
@@ -155,7 +155,7 @@ TEST_F(BootstrapTest, AnOfferForThisLifeIsAdopted) {
 
 TEST_F(BootstrapTest, AnEmptyNodeJoinsAClusterThatExists) {
   start(2, 2);
-  tell(bootstrap, up(1, 11, cluster));
+  send_to(bootstrap, up(1, 11, cluster));
   run_for(1900ms);
   EXPECT_TRUE(formed.empty()) << "it waits for an offer first";
   run_for(600ms);
@@ -174,15 +174,15 @@ TEST_F(BootstrapTest, AnEmptyNodeJoinsAClusterThatExists) {
 
 TEST_F(BootstrapTest, AFormedNodeRepeatsItsOfferToTheSameLifeOnly) {
   start(1, 2);
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   settle();
   sent.clear();
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   settle();
   EXPECT_EQ(receivers_of<wire::FormationOffer>().size(), 1u);
   sent.clear();
   // Node 2 reconnects with another incarnation, because it has lost its disk.
-  tell(bootstrap, up(2, 77));
+  send_to(bootstrap, up(2, 77));
   run_for(1s);
   EXPECT_TRUE(receivers_of<wire::FormationOffer>().empty());
 }
@@ -201,8 +201,8 @@ TEST_F(BootstrapTest, ARestartedNodeKnowsItsCluster) {
 TEST_F(BootstrapTest, LinksFollowTheMembership) {
   start(1, 3);
   ASSERT_EQ(linked.size(), 2u);
-  tell(bootstrap, up(2, 22));
-  tell(bootstrap, up(3, 33));
+  send_to(bootstrap, up(2, 22));
+  send_to(bootstrap, up(3, 33));
   settle();
   show({listed(1), listed(4)}, 4);
   ASSERT_EQ(linked.size(), 1u);
@@ -214,15 +214,15 @@ TEST_F(BootstrapTest, LinksFollowTheMembership) {
 // through the log only from node 4 itself, so it uses the membership that its peers report.
 TEST_F(BootstrapTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow) {
   start(1, 3);
-  tell(bootstrap, up(2, 22));
-  tell(bootstrap, up(3, 33));
+  send_to(bootstrap, up(2, 22));
+  send_to(bootstrap, up(3, 33));
   settle();
   const std::vector<consensus::Member> known{listed(1), listed(2), listed(3)};
   show(known, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3}));
-  peer_link::PeerUp told = up(2, 22, store->identity().cluster);
-  told.hello.membership.members = {listed(1), listed(2), listed(3), listed(4)};
-  tell(bootstrap, told);
+  peer_link::PeerUp peer_up = up(2, 22, store->identity().cluster);
+  peer_up.hello.membership.members = {listed(1), listed(2), listed(3), listed(4)};
+  send_to(bootstrap, peer_up);
   show(known, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3, 4}));
   show(known, 4);
@@ -233,8 +233,8 @@ TEST_F(BootstrapTest, WithoutALeaderAmongItsMembersItLinksToThoseThatOthersKnow)
 
 TEST_F(BootstrapTest, WithoutALeaderItLinksToTheConfiguredNodesToo) {
   start(1, 3);
-  tell(bootstrap, up(2, 22));
-  tell(bootstrap, up(3, 33));
+  send_to(bootstrap, up(2, 22));
+  send_to(bootstrap, up(3, 33));
   settle();
   show({listed(1), listed(4)}, 0);
   EXPECT_EQ(linked_ids(), (std::vector<std::uint64_t>{2, 3, 4}));
@@ -242,20 +242,20 @@ TEST_F(BootstrapTest, WithoutALeaderItLinksToTheConfiguredNodesToo) {
 
 TEST_F(BootstrapTest, ItTriesAConfiguredAddressAndHasItStoredOnceThePeerAgrees) {
   start(1, 2);
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   consensus::Member stored = listed(2);
   stored.incarnation = Incarnation{22};
   stored.peer_address = "old:1";
   show({listed(1), stored}, 1);
   EXPECT_EQ(linked.at(0).address, "old:1");
   EXPECT_EQ(linked.at(0).other_addresses, std::vector<std::string>{"node2:1"});
-  peer_link::PeerUp told = up(2, 22, store->identity().cluster);
-  told.hello.peer_address = "typo:1";
-  tell(bootstrap, told);
+  peer_link::PeerUp peer_up = up(2, 22, store->identity().cluster);
+  peer_up.hello.peer_address = "typo:1";
+  send_to(bootstrap, peer_up);
   run_for(1s);
   EXPECT_TRUE(changes.empty());
-  told.hello.peer_address = "node2:1";
-  tell(bootstrap, told);
+  peer_up.hello.peer_address = "node2:1";
+  send_to(bootstrap, peer_up);
   run_for(1s);
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(changes[0].peer_address, "node2:1");
@@ -263,15 +263,15 @@ TEST_F(BootstrapTest, ItTriesAConfiguredAddressAndHasItStoredOnceThePeerAgrees) 
 
 TEST_F(BootstrapTest, ADataDirectoryThatWasReplacedAsksToRejoin) {
   start(1, 2);
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   settle();
-  peer_link::PeerUp told = up(2, 22, store->identity().cluster);
-  told.hello.membership = store->initial_state().membership;
-  tell(bootstrap, told);
-  show(told.hello.membership.members, 0);
+  peer_link::PeerUp peer_up = up(2, 22, store->identity().cluster);
+  peer_up.hello.membership = store->initial_state().membership;
+  send_to(bootstrap, peer_up);
+  show(peer_up.hello.membership.members, 0);
   EXPECT_TRUE(receivers_of<wire::JoinRequest>().empty());
-  told.hello.membership.members[0].incarnation = Incarnation{999};
-  tell(bootstrap, told);
+  peer_up.hello.membership.members[0].incarnation = Incarnation{999};
+  send_to(bootstrap, peer_up);
   run_for(300ms);
   EXPECT_EQ(std::get<wire::JoinRequest>(sent.back().second).member.incarnation,
             store->identity().incarnation);
@@ -279,13 +279,13 @@ TEST_F(BootstrapTest, ADataDirectoryThatWasReplacedAsksToRejoin) {
 
 TEST_F(BootstrapTest, ANodeThatHasRejoinedDoesNotAskAgainDuringAnElection) {
   start(1, 2);
-  tell(bootstrap, up(2, 22));
+  send_to(bootstrap, up(2, 22));
   settle();
   const consensus::Membership current = store->initial_state().membership;
-  peer_link::PeerUp told = up(2, 22, store->identity().cluster);
-  told.hello.membership = current;
-  told.hello.membership.members[0].incarnation = Incarnation{999};
-  tell(bootstrap, told);
+  peer_link::PeerUp peer_up = up(2, 22, store->identity().cluster);
+  peer_up.hello.membership = current;
+  peer_up.hello.membership.members[0].incarnation = Incarnation{999};
+  send_to(bootstrap, peer_up);
   show(current.members, 2);
   sent.clear();
   show(current.members, 0);
@@ -295,7 +295,7 @@ TEST_F(BootstrapTest, ANodeThatHasRejoinedDoesNotAskAgainDuringAnElection) {
 TEST_F(BootstrapTest, ANodeWithLostWritesMarksItsDataAndKeepsIt) {
   start(1, 1);
   const Incarnation before = store->identity().incarnation;
-  tell(bootstrap, replica::Quarantined{"lost", true});
+  send_to(bootstrap, replica::Quarantined{"lost", true});
   settle();
   EXPECT_TRUE(restarts.empty());
   stop(bootstrap);
@@ -308,7 +308,7 @@ TEST_F(BootstrapTest, ANodeWithLostWritesMarksItsDataAndKeepsIt) {
 TEST_F(BootstrapTest, AQuarantinedNodeStartsOver) {
   start(1, 1);
   const Incarnation before = store->identity().incarnation;
-  tell(bootstrap, replica::Quarantined{"differs"});
+  send_to(bootstrap, replica::Quarantined{"differs"});
   settle();
   EXPECT_EQ(restarts, std::vector<std::string>{"differs"});
   stop(bootstrap);
@@ -321,7 +321,7 @@ TEST_F(BootstrapTest, WithoutItsMarkAQuarantinedNodeStaysAsItIs) {
   start(1, 1);
   // Without the directory, the quarantine marker cannot be written.
   std::filesystem::remove_all(directory);
-  tell(bootstrap, replica::Quarantined{"differs"});
+  send_to(bootstrap, replica::Quarantined{"differs"});
   settle();
   EXPECT_TRUE(restarts.empty());
 }

@@ -30,11 +30,11 @@ TEST(Flow, ignores_totals_that_cannot_be) {
 TEST(Flow, tells_the_sender_after_an_eighth_of_the_credit) {
   Flow flow{800};
   flow.received = 99;
-  EXPECT_FALSE(flow.must_tell());
+  EXPECT_FALSE(flow.must_report());
   flow.received = 100;
-  EXPECT_TRUE(flow.must_tell());
-  flow.told = 100;
-  EXPECT_FALSE(flow.must_tell());
+  EXPECT_TRUE(flow.must_report());
+  flow.reported = 100;
+  EXPECT_FALSE(flow.must_report());
 }
 
 TEST(Flow, a_new_connection_begins_at_nothing) {

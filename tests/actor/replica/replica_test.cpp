@@ -31,10 +31,10 @@ class ReplicaTest : public testing::ActorTest {
     ports->log_writer = [this](storage::WritePersist request) {
       ++persists;
       log.write(request.persist);
-      tell(replica, storage::PersistDone{request.persist.mark.sequence});
+      send_to(replica, storage::PersistDone{request.persist.mark.sequence});
     };
     ports->applier = [this](storage::ApplyEntries request) {
-      tell(replica, storage::AppliedUpTo{request.entries.back().index, {}});
+      send_to(replica, storage::AppliedUpTo{request.entries.back().index, {}});
     };
     ports->send = [this](NodeId to, Incarnation, wire::Body body) {
       ASSERT(!wrong);
@@ -58,7 +58,7 @@ class ReplicaTest : public testing::ActorTest {
     options.initial.membership.members.push_back(self);
     replica = spawn<Replica>(options, log, random, clock, metrics, view, storage, ports);
     for (int i = 0; i < 60; ++i) {
-      tell(replica, kit::Tick{});
+      send_to(replica, kit::Tick{});
       settle();
     }
   }
@@ -119,7 +119,7 @@ TEST_F(TickingReplicaTest, OnlyTicksBeyondAPlannedSleepAreLate) {
 
 TEST_F(TickingReplicaTest, AnnouncesAChangedStandingOnce) {
   announced.clear();
-  tell(replica, SetDraining{true});
+  send_to(replica, SetDraining{true});
   run_for(Millis{500});
   EXPECT_EQ(announced, std::vector<bool>{true});
 }
@@ -128,7 +128,7 @@ TEST_F(ReplicaTest, SaysThatTheProcessorIsShortWhenTicksAreLateForSeconds) {
   const auto is_short_after = [this](int ticks, Micros lateness) {
     kit::Tick tick;
     tick.due = clock.now - lateness;
-    for (int i = 0; i < ticks; ++i) tell(replica, tick);
+    for (int i = 0; i < ticks; ++i) send_to(replica, tick);
     settle();
     return storage->processor_short.load();
   };
@@ -141,14 +141,14 @@ TEST_F(ReplicaTest, SaysThatTheProcessorIsShortWhenTicksAreLateForSeconds) {
 
 TEST_F(ReplicaTest, WhatComesAtOnceGoesIntoOnePersist) {
   const int before = persists;
-  for (std::uint64_t id = 1; id <= 10; ++id) tell(replica, ProposeBatch{id, batch_of(1)});
+  for (std::uint64_t id = 1; id <= 10; ++id) send_to(replica, ProposeBatch{id, batch_of(1)});
   settle();
   EXPECT_EQ(answers.size(), 10u);
   EXPECT_EQ(persists, before + 1);
 }
 
 TEST_F(ReplicaTest, APeersBatchIsAnsweredToIt) {
-  tell(replica, frame(2, wire::ProposeRequest{7, batch_of(2)}));
+  send_to(replica, frame(2, wire::ProposeRequest{7, batch_of(2)}));
   settle();
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].first, NodeId{2});
@@ -156,9 +156,9 @@ TEST_F(ReplicaTest, APeersBatchIsAnsweredToIt) {
 }
 
 TEST_F(ReplicaTest, WhatIsNoBatchNeverEntersTheLog) {
-  tell(replica, frame(2, wire::ProposeRequest{7, Bytes{std::string("nonsense")}}));
+  send_to(replica, frame(2, wire::ProposeRequest{7, Bytes{std::string("nonsense")}}));
   // The batch's origin is not the sending node.
-  tell(replica, frame(2, wire::ProposeRequest{8, batch_of(3)}));
+  send_to(replica, frame(2, wire::ProposeRequest{8, batch_of(3)}));
   settle();
   ASSERT_EQ(sent.size(), 2u);
   for (const auto& [to, body] : sent)
@@ -167,10 +167,10 @@ TEST_F(ReplicaTest, WhatIsNoBatchNeverEntersTheLog) {
 
 TEST_F(ReplicaTest, ALeaderWithoutDiskSpaceTakesNoInserts) {
   storage->disk_low = true;
-  tell(replica, kit::Tick{});
-  tell(replica, ProposeBatch{1, batch_of(1)});
-  tell(replica, ProposeBatch{2, batch_of(1, record::ActionKind::remove)});
-  tell(replica, frame(2, wire::ProposeRequest{3, batch_of(2)}));  // This batch contains a put.
+  send_to(replica, kit::Tick{});
+  send_to(replica, ProposeBatch{1, batch_of(1)});
+  send_to(replica, ProposeBatch{2, batch_of(1, record::ActionKind::remove)});
+  send_to(replica, frame(2, wire::ProposeRequest{3, batch_of(2)}));  // This batch contains a put.
   settle();
   ASSERT_EQ(answers.size(), 2u);
   EXPECT_EQ(answers[0].refused, Errc::storage_full);
@@ -180,7 +180,7 @@ TEST_F(ReplicaTest, ALeaderWithoutDiskSpaceTakesNoInserts) {
 
 TEST_F(ReplicaTest, AnExceptionLeavesTheLastInputsForTheSimulator) {
   failing = true;
-  tell(replica, frame(2, wire::ProposeRequest{7, batch_of(3)}));
+  send_to(replica, frame(2, wire::ProposeRequest{7, batch_of(3)}));
   settle();
   EXPECT_FALSE(alive(replica));
   const auto bytes = sys::read_file(crash_dump, 1 << 20);
@@ -192,7 +192,7 @@ TEST_F(ReplicaTest, AnExceptionLeavesTheLastInputsForTheSimulator) {
 TEST_F(ReplicaTest, AFailedAssertLeavesTheLastInputsForTheSimulator) {
   wrong = true;
   const auto propose = [this] {
-    tell(replica, frame(2, wire::ProposeRequest{7, batch_of(2)}));
+    send_to(replica, frame(2, wire::ProposeRequest{7, batch_of(2)}));
     settle();
   };
   EXPECT_EXIT(propose(), ::testing::KilledBySignal(SIGABRT), "!wrong");
@@ -214,12 +214,12 @@ TEST_F(ReplicaTest, AFailedAssertLeavesTheLastInputsForTheSimulator) {
 TEST_F(ReplicaTest, WhoeverAsksTheNodeDrains) {
   wire::AdminRequest request;
   request.kind = wire::AdminRequest::Kind::drain;
-  tell(replica, frame(2, request));
+  send_to(replica, frame(2, request));
   settle();
   EXPECT_EQ(drains, 1);
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_TRUE(std::get<wire::AdminReply>(sent[0].second).done);
-  tell(replica, Administer{request});
+  send_to(replica, Administer{request});
   settle();
   EXPECT_EQ(drains, 2);
   EXPECT_EQ(done, 1);
@@ -227,9 +227,9 @@ TEST_F(ReplicaTest, WhoeverAsksTheNodeDrains) {
 
 TEST_F(ReplicaTest, EachTimeThatAnotherReplicaDiffersIsCountedOnce) {
   const auto compare = [this](consensus::Index index, const Hash128& other) {
-    tell(replica, storage::AppliedUpTo{0, {{index, Hash128{1, 1}}}});
-    tell(replica, frame(2, wire::StateHashReport{index, other}));
-    for (int i = 0; i < 10; ++i) tell(replica, kit::Tick{});
+    send_to(replica, storage::AppliedUpTo{0, {{index, Hash128{1, 1}}}});
+    send_to(replica, frame(2, wire::StateHashReport{index, other}));
+    for (int i = 0; i < 10; ++i) send_to(replica, kit::Tick{});
     settle();
     return metrics.replicas_differed.value();
   };
@@ -241,7 +241,7 @@ TEST_F(ReplicaTest, EachTimeThatAnotherReplicaDiffersIsCountedOnce) {
 }
 
 TEST_F(ReplicaTest, AReadPointIsAnswered) {
-  tell(replica, AskReadPoint{5});
+  send_to(replica, AskReadPoint{5});
   settle();
   EXPECT_EQ(reads, 1u);
 }

@@ -48,8 +48,8 @@ class ApplierTest : public StorageTest {
                      std::uint64_t boot = 7) {
     for (consensus::Index i = from; i <= to; ++i) {
       const consensus::Entry entry = put_entry(i, NodeId{origin}, BootId{boot});
-      tell(writer, persist_of(i, {entry}));
-      tell(applier, ApplyEntries{{entry}});
+      send_to(writer, persist_of(i, {entry}));
+      send_to(applier, ApplyEntries{{entry}});
     }
     settle();
   }
@@ -68,7 +68,7 @@ class ApplierTest : public StorageTest {
     WritePersist install;
     install.persist.mark = {1, 1, 40};
     install.persist.snapshot = made;
-    tell(writer, std::move(install));
+    send_to(writer, std::move(install));
     settle();
     return made;
   }
@@ -77,7 +77,7 @@ class ApplierTest : public StorageTest {
   void make_the_copy(testing::Inbox<CopySnapshot, PruneSnapshots>& copies) {
     run_for(200ms);
     ASSERT_EQ(copies.take<CopySnapshot>().size(), 1u);
-    tell(applier, SnapshotCopied{store->records().copy_snapshot()});
+    send_to(applier, SnapshotCopied{store->records().copy_snapshot()});
     settle();
   }
 
@@ -85,8 +85,8 @@ class ApplierTest : public StorageTest {
     consensus::Entry entry = put_entry(index, NodeId{1}, BootId{7});
     entry.kind = kind;
     entry.payload = Bytes{std::move(payload)};
-    tell(writer, persist_of(index, {entry}));
-    tell(applier, ApplyEntries{{entry}});
+    send_to(writer, persist_of(index, {entry}));
+    send_to(applier, ApplyEntries{{entry}});
     run_for(500ms);
   }
 
@@ -143,7 +143,7 @@ TEST_F(ApplierTest, AWriteWakesTheWatchesOfItsCollectionAndASnapshotWakesAll) {
   log_and_apply(1, 1);
   EXPECT_FALSE(own->is_armed);
   EXPECT_TRUE(other->is_armed);
-  tell(applier, InstallSnapshot{stage_another_nodes()});
+  send_to(applier, InstallSnapshot{stage_another_nodes()});
   settle();
   EXPECT_FALSE(other->is_armed);
 }
@@ -192,7 +192,7 @@ TEST_F(ApplierTest, ACheckEntryGivesTheStateHash) {
   check.index = 2;
   check.term = 1;
   check.kind = consensus::EntryKind::check;
-  tell(applier, ApplyEntries{{check}});
+  send_to(applier, ApplyEntries{{check}});
   settle();
   ASSERT_EQ(applied.back().checks.size(), 1u);
   EXPECT_EQ(applied.back().checks[0].index, 2u);
@@ -382,15 +382,15 @@ TEST_F(ApplierTest, ApplyingGoesOnDuringACopyAndTheSnapshotHasTheMembershipOfIts
   second.id = NodeId{2};
   next.members.push_back(second);
   change.membership = std::make_shared<const consensus::Membership>(next);
-  tell(writer, persist_of(151, {change}));
-  tell(applier, ApplyEntries{{change}});
+  send_to(writer, persist_of(151, {change}));
+  send_to(applier, ApplyEntries{{change}});
   log_and_apply(152, 400);
   run_for(500ms);
   EXPECT_EQ(shared->applied, 400u);
   EXPECT_TRUE(slow.take<CopySnapshot>().empty()) << "one copy at a time";
   EXPECT_EQ(metrics.snapshots_made.value(), 0);
 
-  tell(applier, SnapshotCopied{std::move(copied)});
+  send_to(applier, SnapshotCopied{std::move(copied)});
   settle();
   EXPECT_EQ(failures, std::vector<std::string>{});
   EXPECT_EQ(store->log().snapshot().index, 150u);
@@ -407,7 +407,7 @@ TEST_F(ApplierTest, ACopyThatFailedIsTriedAgainLater) {
   for (const Errc why : {Errc::busy, Errc::storage_full}) {
     run_for(200ms);
     EXPECT_EQ(slow.take<CopySnapshot>().size(), 1u);
-    tell(applier, SnapshotCopied{fail(why, "no copy")});
+    send_to(applier, SnapshotCopied{fail(why, "no copy")});
     run_for(29s);
     EXPECT_TRUE(slow.take<CopySnapshot>().empty());
     run_for(1s);
@@ -426,10 +426,10 @@ TEST_F(ApplierTest, ASnapshotThatIsLostIsMadeAgainWhenSomebodyNeedsIt) {
   shared->snapshot_wanted = false;
   const consensus::SnapshotMeta lost = store->log().snapshot();
   ASSERT_EQ(lost.index, 150u);
-  tell(applier, SnapshotLost{"another"});
+  send_to(applier, SnapshotLost{"another"});
   run_for(500ms);
   EXPECT_EQ(store->log().snapshot(), lost);
-  tell(applier, SnapshotLost{lost.id});
+  send_to(applier, SnapshotLost{lost.id});
   run_for(500ms);
   EXPECT_EQ(store->log().snapshot().index, 0u) << "nobody is offered it";
   log_and_apply(151, 160);
@@ -442,7 +442,7 @@ TEST_F(ApplierTest, ASnapshotThatIsLostIsMadeAgainWhenSomebodyNeedsIt) {
 // the snapshot's file.
 TEST_F(ApplierTest, ALeaderMakesTheSnapshotThatAMemberCannotDoWithout) {
   start();
-  tell(applier, InstallSnapshot{stage_another_nodes()});
+  send_to(applier, InstallSnapshot{stage_another_nodes()});
   run_for(500ms);
   ASSERT_EQ(failures, std::vector<std::string>{});
   ASSERT_EQ(store->log().first_index(), 41u);
@@ -471,7 +471,7 @@ TEST_F(ApplierTest, AReaderWhoStaysDelaysAnInstallationAndDoesNotEndTheProcess) 
     }
     view->reset();
   }};
-  tell(applier, InstallSnapshot{made});
+  send_to(applier, InstallSnapshot{made});
   settle();
   reader.join();
   EXPECT_EQ(failures, std::vector<std::string>{});
@@ -510,7 +510,7 @@ TEST_F(ApplierTest, AStoreThatCannotApplyIsFatal) {
   start();
   consensus::Entry damaged = put_entry(1, NodeId{1}, BootId{7});
   damaged.payload = Bytes{std::string("nonsense")};
-  tell(applier, ApplyEntries{{damaged}});
+  send_to(applier, ApplyEntries{{damaged}});
   settle();
   EXPECT_EQ(failures.size(), 1u);
   EXPECT_TRUE(applied.empty());

@@ -32,7 +32,7 @@ class SnapshotsTest : public StorageTest {
     from_source->scrubbed = listeners->scrubbed;
     from_source->lost = [this](SnapshotLost event) { lost.push_back(event.id); };
     scrubber = spawn<Scrubber>(Millis{24 * 3'600'000}, *store, metrics, shared, from_source);
-    from_source->check = [this](CheckSnapshot request) { tell(scrubber, std::move(request)); };
+    from_source->check = [this](CheckSnapshot request) { send_to(scrubber, std::move(request)); };
     source = spawn<Snapshots>(*store, metrics, shared, from_source, fatal(), limits::mib);
     listeners->send = [this](NodeId, wire::Body body) { carry(2, source, std::move(body)); };
     start_target(1024 * limits::mib);
@@ -49,7 +49,7 @@ class SnapshotsTest : public StorageTest {
     settle();
   }
 
-  void connect() { tell(target, peer_link::PeerUp{NodeId{1}, {}, {}, {}, {}}); }
+  void connect() { send_to(target, peer_link::PeerUp{NodeId{1}, {}, {}, {}, {}}); }
 
   void carry(std::uint64_t from, const caf::actor& to, wire::Body body) {
     ++frames;
@@ -57,7 +57,7 @@ class SnapshotsTest : public StorageTest {
     wire::Frame frame;
     frame.from = NodeId{from};
     frame.body = std::move(body);
-    tell(to, peer_link::FrameReceived{std::move(frame)});
+    send_to(to, peer_link::FrameReceived{std::move(frame)});
   }
 
   // Makes node 2 fetch a stream of rows that are at least as recent as entry 100.
@@ -69,7 +69,7 @@ class SnapshotsTest : public StorageTest {
     persist.entries = std::move(entries);
     ASSERT_TRUE(store->log().write({&persist}));
     ASSERT_TRUE(store->log().settle());
-    tell(target, PullSnapshot{{100, 1, {}, "rows-1-1", 0, {}}, NodeId{1}});
+    send_to(target, PullSnapshot{{100, 1, {}, "rows-1-1", 0, {}}, NodeId{1}});
   }
 
   TestStore other{2};
@@ -83,7 +83,7 @@ class SnapshotsTest : public StorageTest {
 };
 
 TEST_F(SnapshotsTest, FetchesStagesAndVerifies) {
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_TRUE(pulled[0].ok);
@@ -102,23 +102,23 @@ TEST_F(SnapshotsTest, OldOnesMakeRoomForTheOneThatIsFetched) {
     ASSERT_TRUE(other->log().set_snapshot(*made));
   }
   lose = [](int) { return true; };
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   EXPECT_EQ(other.snapshots().size(), 3u) << "the disk has room";
   const std::uint64_t one = std::filesystem::file_size(other.snapshots().at(0));
   other.disk_bytes = snapshot.bytes + one;
-  tell(target, PullSnapshot{snapshot, NodeId{3}});
+  send_to(target, PullSnapshot{snapshot, NodeId{3}});
   settle();
   EXPECT_EQ(other.snapshots().size(), 1u);
   other.disk_bytes = snapshot.bytes;
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   EXPECT_EQ(other.snapshots().size(), 0u);
 }
 
 TEST_F(SnapshotsTest, WhatTheLogHasLedPastIsFetchedNoFurtherAndLeavesNothing) {
   lose = [](int frame) { return frame > 6; };
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   run_for(2s);
   ASSERT_GT(other->records().staged_bytes(snapshot.id), 0u);
   ASSERT_TRUE(pulled.empty());
@@ -135,12 +135,12 @@ TEST_F(SnapshotsTest, ADamagedFileIsNotOfferedForEver) {
   std::fstream file{store.snapshots().at(0), std::ios::binary | std::ios::in | std::ios::out};
   file.seekp(static_cast<std::streamoff>(snapshot.bytes / 2));
   file << "damage" << std::flush;
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
   EXPECT_TRUE(lost.empty());
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   EXPECT_EQ(lost, std::vector<std::string>{snapshot.id});
 }
@@ -149,7 +149,7 @@ TEST_F(SnapshotsTest, ADamagedFileIsNotOfferedForEver) {
 // or its own disk may be faulty.
 TEST_F(SnapshotsTest, AWholeFileStaysOfferedToWhoeverFetchesItAgain) {
   for (int times = 0; times < 2; ++times) {
-    tell(target, PullSnapshot{snapshot, NodeId{1}});
+    send_to(target, PullSnapshot{snapshot, NodeId{1}});
     settle();
     std::filesystem::remove_all(other.path() / "records.next");
   }
@@ -159,7 +159,7 @@ TEST_F(SnapshotsTest, AWholeFileStaysOfferedToWhoeverFetchesItAgain) {
 
 TEST_F(SnapshotsTest, AFileThatIsGoneIsNotOfferedForEver) {
   std::filesystem::remove(store.snapshots().at(0));
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
@@ -169,7 +169,7 @@ TEST_F(SnapshotsTest, AFileThatIsGoneIsNotOfferedForEver) {
 
 TEST_F(SnapshotsTest, FetchesNoFasterThanAllowed) {
   start_target(limits::mib);
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   const auto seconds = static_cast<int>(snapshot.bytes / limits::mib);
   run_for(std::chrono::seconds{seconds} - 500ms);
   EXPECT_TRUE(pulled.empty());
@@ -180,7 +180,7 @@ TEST_F(SnapshotsTest, FetchesNoFasterThanAllowed) {
 
 TEST_F(SnapshotsTest, WhatIsBeingFetchedIsShown) {
   lose = [](int frame) { return frame > 6; };
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   run_for(10s);
   EXPECT_TRUE(shared->served.holds(snapshot.index));
   run_for(40s);
@@ -189,7 +189,7 @@ TEST_F(SnapshotsTest, WhatIsBeingFetchedIsShown) {
 
 TEST_F(SnapshotsTest, LostChunksAreAskedForAgain) {
   lose = [](int frame) { return frame % 7 == 5; };
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   run_for(30s);
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_TRUE(pulled[0].ok);
@@ -197,7 +197,7 @@ TEST_F(SnapshotsTest, LostChunksAreAskedForAgain) {
 
 TEST_F(SnapshotsTest, ASourceThatIsGoneIsGivenUp) {
   lose = [](int frame) { return frame > 6; };
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   run_for(14s);
   EXPECT_TRUE(pulled.empty());
   run_for(3s);
@@ -209,7 +209,7 @@ TEST_F(SnapshotsTest, ASourceThatIsGoneIsGivenUp) {
   EXPECT_GT(staged, 0u);
   lose = nullptr;
   frames = 0;
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_EQ(pulled.size(), 2u);
   EXPECT_TRUE(pulled[1].ok);
@@ -217,7 +217,7 @@ TEST_F(SnapshotsTest, ASourceThatIsGoneIsGivenUp) {
 
 TEST_F(SnapshotsTest, AnUnknownSnapshotIsRefused) {
   snapshot.id = "0000000000000001-00000001-00000000000000000000000000000000";
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
@@ -226,7 +226,7 @@ TEST_F(SnapshotsTest, AnUnknownSnapshotIsRefused) {
 TEST_F(SnapshotsTest, ADiskThatFailsIsFatal) {
   // A directory with the name of the target file makes open() fail, even for root.
   std::filesystem::create_directory(other.path() / "snapshots" / (snapshot.id + ".part"));
-  tell(target, PullSnapshot{snapshot, NodeId{1}});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
   settle();
   ASSERT_FALSE(failures.empty());
   EXPECT_TRUE(pulled.empty());
@@ -256,7 +256,7 @@ TEST_F(SnapshotsTest, ANodeThatDoubtsItsRecordsStreamsNothing) {
 
 TEST_F(SnapshotsTest, FailedTransfersAreRetriedLessAndLessOften) {
   const auto offer = [this] {
-    tell(target, PullSnapshot{{100, 1, {}, "rows-1-1", 0, {}}, NodeId{1}});
+    send_to(target, PullSnapshot{{100, 1, {}, "rows-1-1", 0, {}}, NodeId{1}});
   };
   shared->records_doubted = true;
   pull_rows();
@@ -284,7 +284,7 @@ TEST_F(SnapshotsTest, ALackOfSpaceIsShownUntilATransferSucceeds) {
   run_for(5s);
   EXPECT_NE(shown->find("does not fit on this node's disk"), std::string::npos) << *shown;
   other.disk_bytes = disk_bytes;
-  tell(target, PullSnapshot{{100, 1, {}, "rows-1-2", 0, {}}, NodeId{1}});
+  send_to(target, PullSnapshot{{100, 1, {}, "rows-1-2", 0, {}}, NodeId{1}});
   run_for(30s);
   EXPECT_EQ(*shown, "");
 }
@@ -294,7 +294,7 @@ TEST_F(SnapshotsTest, AStreamEndsWithItsConnectionAndLeavesNothing) {
   pull_rows();
   settle();
   ASSERT_TRUE(std::filesystem::exists(other.path() / "records.next"));
-  tell(target, peer_link::PeerDown{NodeId{1}, {}, {}, "gone"});
+  send_to(target, peer_link::PeerDown{NodeId{1}, {}, {}, "gone"});
   settle();
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
@@ -312,7 +312,7 @@ TEST_F(SnapshotsTest, ASourceThatNeverConnectedIsGivenUpQuickly) {
 TEST_F(SnapshotsTest, ASourceThatDisconnectedBeforeTheOfferIsGivenUpQuickly) {
   lose = [](int) { return true; };
   connect();
-  tell(target, peer_link::PeerDown{NodeId{1}, {}, {}, "gone"});
+  send_to(target, peer_link::PeerDown{NodeId{1}, {}, {}, "gone"});
   pull_rows();
   run_for(3s);
   ASSERT_EQ(pulled.size(), 1u);

@@ -114,8 +114,8 @@ class StorageTest : public testing::ActorTest {
     listeners->persisted = [this](PersistDone event) { persisted.push_back(event.sequence); };
     listeners->applied = [this](AppliedUpTo event) { applied.push_back(std::move(event)); };
     listeners->outcomes = [this](OwnOutcomes event) { outcomes.push_back(std::move(event)); };
-    listeners->copied = [this](SnapshotCopied event) { tell(applier, std::move(event)); };
-    listeners->lost = [this](SnapshotLost event) { tell(applier, std::move(event)); };
+    listeners->copied = [this](SnapshotCopied event) { send_to(applier, std::move(event)); };
+    listeners->lost = [this](SnapshotLost event) { send_to(applier, std::move(event)); };
     listeners->check = [this](CheckSnapshot request) { checks.push_back(std::move(request.id)); };
     listeners->scrubbed = [this](Scrubbed event) { scrubs.push_back(event.whole); };
     listeners->pulled = [this](SnapshotPulled event) { pulled.push_back(std::move(event)); };

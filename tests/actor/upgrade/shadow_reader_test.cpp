@@ -47,9 +47,9 @@ class ShadowReaderTest : public ::testing::Test {
   }
   void answer_wrongly() {
     ASSERT_TRUE(moved.answer(plan));
-    json::Value told = row("shadow/2");
-    told.find("answers")->find("history")->set("/versions/time", json::Value::string("0"));
-    put(upgrade::rows, "shadow/2", told);
+    json::Value answer_row = row("shadow/2");
+    answer_row.find("answers")->find("history")->set("/versions/time", json::Value::string("0"));
+    put(upgrade::rows, "shadow/2", answer_row);
   }
 
   const std::string key = "A/1 ä?&";

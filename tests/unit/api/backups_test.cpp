@@ -20,7 +20,7 @@ class BackupsTest : public testing::Test, protected ApiFixture {
     fill_services(backend);
   }
   // Returns the only entry of the response to GET /v1/backups.
-  boost::json::object told(const std::string& query = "") {
+  boost::json::object backup_status(const std::string& query = "") {
     return items_of(ask(Method::get, "/v1/backups" + query), "backups").at(0).as_object();
   }
   void save_all(const std::string& problem = "") {
@@ -42,38 +42,39 @@ TEST_F(BackupsTest, EachServiceThatMakesThemIsShownWithWhatItTells) {
 }
 
 TEST_F(BackupsTest, DefinitionsThatDifferBetweenNodesAreReported) {
-  EXPECT_FALSE(told().contains("definitions_differ"));
+  EXPECT_FALSE(backup_status().contains("definitions_differ"));
   const placement::Node row{2, "b2", false, {{"backup", "backup", "other", false, "", ""}}, {}};
   put_row(backend, placement::services.nodes, "2", to_value(placement::services, row));
   backend.cluster_view.members.resize(2);
   backend.cluster_view.members[0].id = NodeId{3};
   backend.cluster_view.members[1].id = NodeId{2};
-  EXPECT_EQ(told().at("definitions_differ"), true);
+  EXPECT_EQ(backup_status().at("definitions_differ"), true);
   backend.cluster_view.members.pop_back();
-  EXPECT_FALSE(told().contains("definitions_differ")) << "node 2 was removed";
+  EXPECT_FALSE(backup_status().contains("definitions_differ")) << "node 2 was removed";
 }
 
 // The backup service does not update its status while the cluster has no writes.
 TEST_F(BackupsTest, WhatIsSavedWhileNobodyWritesIsRestorableUntilNow) {
   save_all();
   clock.passed += Millis{3'600'000};
-  EXPECT_EQ(told().at("behind"), false);
-  EXPECT_EQ(told().at("restorable_until"), "2023-11-14T23:13:20.000Z");
-  EXPECT_EQ(told("?level=local").at("restorable_until"), saved_at) << "the view may be an old one";
+  EXPECT_EQ(backup_status().at("behind"), false);
+  EXPECT_EQ(backup_status().at("restorable_until"), "2023-11-14T23:13:20.000Z");
+  EXPECT_EQ(backup_status("?level=local").at("restorable_until"), saved_at)
+      << "the view may be an old one";
   put_row(backend, "orders", "A-1", json::Value::object());
-  EXPECT_EQ(told().at("behind"), true);
-  EXPECT_EQ(told().at("restorable_until"), saved_at);
+  EXPECT_EQ(backup_status().at("behind"), true);
+  EXPECT_EQ(backup_status().at("restorable_until"), saved_at);
 }
 
 TEST_F(BackupsTest, AServiceThatCannotSaveDoesNotPromiseThePresent) {
   save_all("the repository is gone");
-  EXPECT_EQ(told().at("behind"), false);
-  EXPECT_EQ(told().at("restorable_until"), saved_at);
+  EXPECT_EQ(backup_status().at("behind"), false);
+  EXPECT_EQ(backup_status().at("restorable_until"), saved_at);
   EXPECT_EQ(ask(Method::post, "/v1/services/backup/pause").status, 200);
   save_all();
-  EXPECT_EQ(told().at("state"), "paused");
-  EXPECT_EQ(told().at("behind"), false);
-  EXPECT_EQ(told().at("restorable_until"), saved_at);
+  EXPECT_EQ(backup_status().at("state"), "paused");
+  EXPECT_EQ(backup_status().at("behind"), false);
+  EXPECT_EQ(backup_status().at("restorable_until"), saved_at);
 }
 
 TEST_F(BackupsTest, DrillsAreShownWithWhatCameOfTheLastOne) {
@@ -88,8 +89,8 @@ TEST_F(BackupsTest, TheBackupsOfTheClusterBeforeARestoreAreNotShown) {
   json::Value row = row_of(backend, backups::states, "backup");
   row.set("cluster", json::Value::string(to_string(ClusterId{{8, 9}})));
   put_row(backend, backups::states, "backup", row);
-  EXPECT_FALSE(told().contains("full"));
-  EXPECT_EQ(told().at("behind"), true);
+  EXPECT_FALSE(backup_status().contains("full"));
+  EXPECT_EQ(backup_status().at("behind"), true);
 }
 
 TEST_F(BackupsTest, OnlyAServiceThatIsGoneCanBeForgotten) {

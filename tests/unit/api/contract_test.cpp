@@ -325,10 +325,10 @@ class ContractTest : public testing::Test {
   // Mainstay-specific headers.
   static void check_answer(const Operation& operation, const http::Response& answer) {
     const Value& responses = member(*operation.value, "responses");
-    const Value* told = responses.find(std::to_string(answer.status));
-    if (told == nullptr) told = responses.find("default");
-    ASSERT_NE(told, nullptr) << answer.status;
-    const Value& response = resolved(*told);
+    const Value* documented = responses.find(std::to_string(answer.status));
+    if (documented == nullptr) documented = responses.find("default");
+    ASSERT_NE(documented, nullptr) << answer.status;
+    const Value& response = resolved(*documented);
     for (const auto& [name, value] : answer.headers) {
       if (!name.starts_with("Mainstay-") && name != "ETag") continue;
       const Value* headers = response.find("headers");
@@ -401,8 +401,8 @@ TEST_F(ContractTest, PlansAreAsToldAndChangeNothing) {
   std::size_t asked = 0;
   for (const Operation& operation : operations()) {
     // A dry run for a group needs an existing group, and dry runs for nodes have their own tests.
-    const std::string told = json::to_text(*operation.value);
-    if (told.find("parameters/dry_run") == std::string::npos ||
+    const std::string documented = json::to_text(*operation.value);
+    if (documented.find("parameters/dry_run") == std::string::npos ||
         operation.path.find("{group}") != std::string::npos)
       continue;
     for (const Example& example : examples_of(operation)) {
@@ -475,11 +475,11 @@ TEST_F(ContractTest, QueryParametersAreAsTold) {
         list.erase(0, list.find_first_not_of(", ", comma));
       }
     }
-    std::set<std::string> told = operation.names_in("query");
+    std::set<std::string> documented = operation.names_in("query");
     // The document describes ?key= under the path parameter of the same name, because client
     // generators need unique parameter names.
-    if (operation.path.starts_with("/v1/actors/{kind}/{key}")) told.insert("key");
-    EXPECT_EQ(known, told) << operation.text() << ": " << detail;
+    if (operation.path.starts_with("/v1/actors/{kind}/{key}")) documented.insert("key");
+    EXPECT_EQ(known, documented) << operation.text() << ": " << detail;
   }
 }
 

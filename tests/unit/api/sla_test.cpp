@@ -27,18 +27,18 @@ class SlaRouteTest : public testing::Test, protected ApiFixture {
 TEST_F(SlaRouteTest, OutagesUseUpTheBudgetOfTheWholeMonth) {
   served("01T00:00:00", "01T12:00:00");
   served("01T12:00:30", "02T00:00:35");
-  auto told = report("?level=local");
+  auto sla = report("?level=local");
   EXPECT_EQ(levels(), std::vector{ReadLevel::local});
-  EXPECT_EQ(told.at("measured"), true);
-  EXPECT_DOUBLE_EQ(told.at("availability_percent").as_double(), 99.9652);
-  EXPECT_DOUBLE_EQ(told.at("budget_seconds").as_double(), 259.2);
-  EXPECT_DOUBLE_EQ(told.at("budget_remaining_seconds").as_double(), 229.2);
-  EXPECT_EQ(told.at("budget_exceeded"), false);
-  EXPECT_EQ(told.at("outages").at(0).at("from"), "2023-11-01T12:00:00.000Z");
+  EXPECT_EQ(sla.at("measured"), true);
+  EXPECT_DOUBLE_EQ(sla.at("availability_percent").as_double(), 99.9652);
+  EXPECT_DOUBLE_EQ(sla.at("budget_seconds").as_double(), 259.2);
+  EXPECT_DOUBLE_EQ(sla.at("budget_remaining_seconds").as_double(), 229.2);
+  EXPECT_EQ(sla.at("budget_exceeded"), false);
+  EXPECT_EQ(sla.at("outages").at(0).at("from"), "2023-11-01T12:00:00.000Z");
   served("02T01:00:00", "03T00:00:00");
-  told = report();
-  EXPECT_EQ(told.at("budget_remaining_seconds"), 0.0);
-  EXPECT_EQ(told.at("budget_exceeded"), true);
+  sla = report();
+  EXPECT_EQ(sla.at("budget_remaining_seconds"), 0.0);
+  EXPECT_EQ(sla.at("budget_exceeded"), true);
 }
 
 TEST_F(SlaRouteTest, TheFiguresAreStaleWhileNothingIsMeasured) {

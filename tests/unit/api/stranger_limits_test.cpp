@@ -20,14 +20,14 @@ TEST(StrangerLimits, LooksAreBounded) {
 TEST(StrangerLimits, DenialsAreToldAFewAtOnceThenOneAMinuteWithTheNumberOfTheOthers) {
   StrangerLimits strangers;
   for (std::size_t i = 0; i < limits::denial_entries_max; ++i)
-    EXPECT_EQ(strangers.tell_denial(start), 0u);
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(strangers.tell_denial(start + one / 2), std::nullopt);
-  EXPECT_EQ(strangers.tell_denial(start + one), 5u);
-  EXPECT_EQ(strangers.tell_denial(start + one), std::nullopt);
+    EXPECT_EQ(strangers.admit_denial(start), 0u);
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(strangers.admit_denial(start + one / 2), std::nullopt);
+  EXPECT_EQ(strangers.admit_denial(start + one), 5u);
+  EXPECT_EQ(strangers.admit_denial(start + one), std::nullopt);
   // Even after a long quiet period, only `denial_entries_max` denials are recorded in one burst.
   for (std::size_t i = 0; i < limits::denial_entries_max; ++i)
-    EXPECT_TRUE(strangers.tell_denial(start + 1000 * one).has_value());
-  EXPECT_EQ(strangers.tell_denial(start + 1000 * one), std::nullopt);
+    EXPECT_TRUE(strangers.admit_denial(start + 1000 * one).has_value());
+  EXPECT_EQ(strangers.admit_denial(start + 1000 * one), std::nullopt);
 }
 
 }  // namespace

@@ -48,8 +48,8 @@ TEST_F(TraceTest, TellsOfEffectsUnderWayAndOfRecordsAlone) {
   EXPECT_THAT(whats("A-2"), ElementsAre("intended", "sent"));
   ask(Method::put, "/v1/collections/orders/records/lonely", "1");
   ask(Method::remove, "/v1/collections/orders/records/lonely");
-  const auto told = whats("lonely");
-  EXPECT_EQ(told.size(), 2U);
+  const auto steps = whats("lonely");
+  EXPECT_EQ(steps.size(), 2U);
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/trace/nothing")), "not_found");
 }
 
@@ -93,7 +93,7 @@ class WholeTraceTest : public TraceTest {
     put_row(backend, integration::hub::inbox, integration::inbox_key("wms", id, "1"),
             to_value(row));
   }
-  std::set<std::string> told(const std::string& number) {
+  std::set<std::string> traced_keys(const std::string& number) {
     std::set<std::string> all;
     for (const auto& event : items_of(ask(Method::get, "/v1/trace/" + number), "events"))
       all.emplace(event.at(event.as_object().contains("id") ? "id" : "key").as_string());
@@ -103,27 +103,28 @@ class WholeTraceTest : public TraceTest {
 
 TEST_F(WholeTraceTest, IsTheSameByEveryNumberOfIt) {
   const std::set<std::string> trace = {"erp/7", "erp/3", "wms/5", "job-3", "shipped-5"};
-  EXPECT_EQ(told("3"), trace);
-  EXPECT_EQ(told("5"), trace);
+  EXPECT_EQ(traced_keys("3"), trace);
+  EXPECT_EQ(traced_keys("5"), trace);
 }
 
 TEST_F(WholeTraceTest, ALotAlsoLeadsToTheShipmentsOfOtherOrders) {
-  EXPECT_EQ(told("L3"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3", "shipped-5",
-                                               "wms/7", "shipped-7"}));
+  EXPECT_EQ(traced_keys("L3"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3",
+                                                      "shipped-5", "wms/7", "shipped-7"}));
 }
 
 TEST_F(WholeTraceTest, AnAnswerIsAPartOfItsOrder) {
   put("order_responses", "wms/7/1", R"({"order":"7","revision":1,"answer":"accepted"})");
-  EXPECT_TRUE(told("3").contains("wms/7/1"));
+  EXPECT_TRUE(traced_keys("3").contains("wms/7/1"));
 }
 
 TEST_F(WholeTraceTest, TellsWhereGoodsCameFromAndNotWhereElseTheyWent) {
-  EXPECT_EQ(told("9"), (std::set<std::string>{"erp/9", "wms/7", "shipped-7", "erp/3", "job-3"}));
+  EXPECT_EQ(traced_keys("9"),
+            (std::set<std::string>{"erp/9", "wms/7", "shipped-7", "erp/3", "job-3"}));
 }
 
 TEST_F(WholeTraceTest, ANumberThatTwoThingsHaveTellsOfBoth) {
-  EXPECT_EQ(told("7"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3", "shipped-5",
-                                              "erp/9", "wms/7", "shipped-7"}));
+  EXPECT_EQ(traced_keys("7"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3",
+                                                     "shipped-5", "erp/9", "wms/7", "shipped-7"}));
 }
 
 TEST_F(WholeTraceTest, SaysThatItIsTooLongToBeToldWhole) {
@@ -140,7 +141,7 @@ TEST_F(WholeTraceTest, SaysThatItIsTooLongToBeToldWhole) {
   const auto trace = body_of(ask(Method::get, "/v1/trace/3"));
   EXPECT_EQ(trace.at("complete"), false);
   EXPECT_LE(trace.at("events").as_array().size(), 5000U);
-  EXPECT_EQ(told("3").size(), 5U + 60U) << "of each record something is told";
+  EXPECT_EQ(traced_keys("3").size(), 5U + 60U) << "of each record something is told";
 }
 
 TEST_F(WholeTraceTest, GivesUpWhenTooMuchHasToBeReadForIt) {

@@ -6,7 +6,7 @@ namespace mainstay::cluster {
 namespace {
 
 // Users depend on these field names and formats, so none of them may change.
-constexpr const char* told =
+constexpr const char* view_json =
     R"({"cluster":"00000000000000010000000000000002","formed":true,"node":1,)"
     R"("incarnation":"18446744073709551615","role":"leader","leader":1,"term":7,"commit":12,)"
     R"("applied":11,"revision":9,"cluster_version":2,"cluster_version_stored":3,)"
@@ -30,7 +30,7 @@ ClusterView view_of_text(const std::string& text) {
 }
 
 TEST(ClusterViewTest, EveryFieldIsReadAsItWasWritten) {
-  const ClusterView view = view_of_text(told);
+  const ClusterView view = view_of_text(view_json);
   EXPECT_EQ(view.cluster.words, (std::array<std::uint64_t, 2>{1, 2}));
   EXPECT_EQ(view.incarnation.value, ~0ULL);
   EXPECT_EQ(view.fsync_ms, 2);
@@ -39,7 +39,7 @@ TEST(ClusterViewTest, EveryFieldIsReadAsItWasWritten) {
   EXPECT_FALSE(view.members[0].voter);
   EXPECT_EQ(view.members[0].clock_offset_ms, -250);
   EXPECT_EQ(view.members[0].cluster_version_max, 3U);
-  EXPECT_EQ(json::to_text(to_json(view)), told);
+  EXPECT_EQ(json::to_text(to_json(view)), view_json);
 }
 
 TEST(ClusterViewTest, WhatIsNotKnownIsNull) {

@@ -229,9 +229,9 @@ TEST(History, PositionsWithinWhatARestoreLostAreCompacted) {
   counters.revision = restored_revisions;
   replica.state.set_counters(counters);
   const auto is_held = [&replica](Revision after) {
-    const auto told = scan_changes(replica.state, after, 0, [](const auto&) { return true; });
-    EXPECT_TRUE(told || told.error().code == Errc::compacted);
-    return told.has_value();
+    const auto scanned = scan_changes(replica.state, after, 0, [](const auto&) { return true; });
+    EXPECT_TRUE(scanned || scanned.error().code == Errc::compacted);
+    return scanned.has_value();
   };
   for (const char* operation : {"c", "d"}) {
     for (const Revision known : {Revision{0}, last - 1, last, restored_revisions})

@@ -66,14 +66,14 @@ class TestNode final : public Effects {
 
   // Completes all pending log writes, and reports all pending entries as applied.
   void catch_up() {
-    while (!persists.empty() || (applies && told_applied < applied.size())) {
+    while (!persists.empty() || (applies && reported_applied < applied.size())) {
       for (; !persists.empty(); persists.pop_front()) {
         log.write(persists.front());
         driver->stored(persists.front().mark.sequence);
       }
-      if (applies && told_applied < applied.size()) {
-        for (; told_applied < applied.size(); ++told_applied)
-          if (const auto& entry = applied[told_applied];
+      if (applies && reported_applied < applied.size()) {
+        for (; reported_applied < applied.size(); ++reported_applied)
+          if (const auto& entry = applied[reported_applied];
               entry.kind == consensus::EntryKind::version && follows_versions)
             if (const auto change = wire::decode_version_change(entry.payload.view()))
               driver->set_version(change->to);
@@ -122,7 +122,7 @@ class TestNode final : public Effects {
   SeededRandom random;
   std::deque<consensus::Persist> persists;
   std::vector<consensus::Entry> applied;
-  std::size_t told_applied = 0;
+  std::size_t reported_applied = 0;
   bool work_left = false;
   bool follows_versions = true;
   bool applies = true;  // Set this to false to simulate an applier that hangs.

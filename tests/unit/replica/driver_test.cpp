@@ -48,7 +48,7 @@ TEST(DriverTest, BatchesGatherWhileTheDiskIsBusy) {
   EXPECT_EQ(node.persists.size(), 2u);
   EXPECT_EQ(node.driver->proposals_waiting(), 3u);
   node.applied.clear();
-  node.told_applied = 0;
+  node.reported_applied = 0;
   node.catch_up();
   ASSERT_EQ(node.applied.size(), 3u);
   EXPECT_EQ(node.batches_in(node.applied[2]), (std::vector<std::uint64_t>{3, 4, 5}));

@@ -15,7 +15,7 @@ using Late = RevisionWaiters::Late;
 class RevisionWaitersTest : public ::testing::Test {
  protected:
   void add(const std::string& name, record::Revision after, int deadline = 1000,
-           Late late = Late::told) {
+           Late late = Late::answered) {
     waiters->add(after, at(deadline), late, handler(name));
   }
   RevisionHandler handler(const std::string& name) {
@@ -62,7 +62,7 @@ TEST_F(RevisionWaitersTest, AtItsDeadlineAFeedIsToldTheNewestAndAReadFails) {
 }
 
 TEST_F(RevisionWaitersTest, WhoeverWaitsAgainFromWithinIsCalledOnceForARevision) {
-  waiters->add(0, at(1000), Late::told, [this](Result<record::Revision> revision) {
+  waiters->add(0, at(1000), Late::answered, [this](Result<record::Revision> revision) {
     ended.push_back("first=" + std::to_string(*revision));
     add("second", *revision);
   });

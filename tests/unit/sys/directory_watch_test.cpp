@@ -21,7 +21,7 @@ class DirectoryWatchTest : public ::testing::Test {
 
   void write(const char* name) const { std::ofstream{root_ / "in" / name} << "x"; }
   // Returns whether the watch has a pending event for the file "wanted", without waiting.
-  bool told(const DirectoryWatch& watch) const {
+  bool has_event(const DirectoryWatch& watch) const {
     return watch.wait([](std::string_view name) { return name == "wanted"; }, Millis{0});
   }
 
@@ -33,12 +33,12 @@ TEST_F(DirectoryWatchTest, TellsOfFilesThatAreWholeUnderAWantedName) {
   ASSERT_TRUE(watch.watch(root_ / "in"));
   std::ofstream open{root_ / "in/wanted"};
   write("other");
-  EXPECT_FALSE(told(watch)) << "nobody has closed it";
+  EXPECT_FALSE(has_event(watch)) << "nobody has closed it";
   open.close();
-  EXPECT_TRUE(told(watch));
-  EXPECT_FALSE(told(watch)) << "once";
+  EXPECT_TRUE(has_event(watch));
+  EXPECT_FALSE(has_event(watch)) << "once";
   std::filesystem::rename(root_ / "in/other", root_ / "in/wanted");
-  EXPECT_TRUE(told(watch));
+  EXPECT_TRUE(has_event(watch));
 }
 
 TEST_F(DirectoryWatchTest, ForgetsWhatWasBeforeAndFollowsThePath) {
@@ -46,15 +46,15 @@ TEST_F(DirectoryWatchTest, ForgetsWhatWasBeforeAndFollowsThePath) {
   ASSERT_TRUE(watch.watch(root_ / "in"));
   write("wanted");
   ASSERT_TRUE(watch.watch(root_ / "in"));
-  EXPECT_FALSE(told(watch));
+  EXPECT_FALSE(has_event(watch));
   std::filesystem::rename(root_ / "in", root_ / "away");
   EXPECT_EQ(watch.watch(root_ / "in").error().code, Errc::not_found);
   std::filesystem::create_directory(root_ / "in");
   ASSERT_TRUE(watch.watch(root_ / "in"));
   std::ofstream{root_ / "away/wanted"} << "x";
-  EXPECT_FALSE(told(watch)) << "another directory now";
+  EXPECT_FALSE(has_event(watch)) << "another directory now";
   write("wanted");
-  EXPECT_TRUE(told(watch));
+  EXPECT_TRUE(has_event(watch));
 }
 
 TEST_F(DirectoryWatchTest, LeavesNoDescriptorBehind) {

@@ -132,7 +132,7 @@ TEST(Decoder, PiecesOfAnySizeGiveTheSameText) {
 }
 
 TEST(Decoder, GoesOnBehindAWrongByteAndTellsItsLine) {
-  Decoder decoder{{}, Decoder::Wrong::is_told};
+  Decoder decoder{{}, Decoder::Wrong::is_reported};
   std::string out;
   ASSERT_TRUE(
       decoder.take("Größe\r\nGr\xF6\xDF"

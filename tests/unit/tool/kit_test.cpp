@@ -68,8 +68,8 @@ TEST_F(KitTest, ThePageHasEverythingButSecrets) {
   EXPECT_THAT(ran.out, Not(HasSubstr("AGE-SECRET-KEY")));
   EXPECT_EQ(ok(kit({"--out", path("page")})), "wrote " + path("page") + "\n");
   EXPECT_THAT(read_file(path("page")), HasSubstr("RECOVERY KIT"));
-  const json::Value told = json::parse(ok(kit({"--json"}))).value();
-  EXPECT_EQ(text_of(told, "cluster_name"), "plant");
+  const json::Value printed = json::parse(ok(kit({"--json"}))).value();
+  EXPECT_EQ(text_of(printed, "cluster_name"), "plant");
 }
 
 TEST_F(KitTest, ANodeWithoutBackupsIsToldSo) {

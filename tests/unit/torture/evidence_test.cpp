@@ -24,7 +24,7 @@ TEST(EvidenceTest, FindingsAreCountedAndTheFirstOnesTold) {
   evidence.expect("one", "rows");
   for (int i = 0; i < 1000; ++i) evidence.wrong("one", std::to_string(i));
   EXPECT_EQ(evidence.checks()[0].wrong, 1000U);
-  EXPECT_EQ(evidence.checks()[0].findings.size(), findings_told_max);
+  EXPECT_EQ(evidence.checks()[0].findings.size(), findings_kept_max);
 }
 
 TEST(EvidenceTest, ACheckThatLookedAtNothingPassesOnlyWhenThereWasNothing) {

@@ -29,7 +29,7 @@ TEST_F(InstallationTest, ATrialIsKeptUntilItIsSettled) {
   ASSERT_TRUE(installation->choose_for_trial("0.5.2", 7));
   EXPECT_EQ(installation->choice().trial, "0.5.2");
   EXPECT_EQ(installation->choice().settled, "0.5.1");
-  ASSERT_TRUE(installation->tell_ready());
+  ASSERT_TRUE(installation->record_ready());
   // The report came from 0.5.1, not from the trial release.
   EXPECT_FALSE(installation->choice().ready);
   ASSERT_TRUE(installation->choose("0.5.2"));
@@ -41,7 +41,7 @@ TEST_F(InstallationTest, WhatATrialAppliedIsComputedAnewOnTheWayBack) {
   ASSERT_TRUE(write_choice(scratch.path() / choice_file, tried));
   ASSERT_TRUE(installation->choose("0.5.0"));
   EXPECT_EQ(installation->choice(), (Choice{.settled = "0.5.0", .recompute = 7}));
-  ASSERT_TRUE(installation->tell_recomputed());
+  ASSERT_TRUE(installation->record_recomputed());
   EXPECT_EQ(installation->choice(), Choice{.settled = "0.5.0"});
   ASSERT_TRUE(write_choice(scratch.path() / choice_file, tried));
   ASSERT_TRUE(installation->choose("0.5.1"));
@@ -49,15 +49,15 @@ TEST_F(InstallationTest, WhatATrialAppliedIsComputedAnewOnTheWayBack) {
 }
 
 TEST_F(InstallationTest, TheReleaseThatRunsIsTheOneThatStarts) {
-  ASSERT_TRUE(installation->tell_ready());
+  ASSERT_TRUE(installation->record_ready());
   EXPECT_EQ(installation->choice().settled, "0.5.1");
 }
 
 TEST_F(InstallationTest, AStartThatWasEndedOnPurposeDoesNotCount) {
   ASSERT_TRUE(write_choice(scratch.path() / choice_file,
                            {.settled = "0.5.0", .trial = "0.5.1", .starts = 2}));
-  ASSERT_TRUE(installation->tell_ready());
-  ASSERT_TRUE(installation->tell_clean_end());
+  ASSERT_TRUE(installation->record_ready());
+  ASSERT_TRUE(installation->record_clean_end());
   EXPECT_EQ(installation->choice().starts, 1U);
   EXPECT_TRUE(installation->choice().ready);
   EXPECT_EQ(installation->choice().settled, "0.5.0");

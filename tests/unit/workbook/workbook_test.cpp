@@ -117,19 +117,19 @@ TEST(Workbook, NeverGuessesBetweenTwoTables) {
 }
 
 TEST(Workbook, SaysWhatIsWrongWithAFile) {
-  const auto told = [](std::string bytes) { return lines_of(std::move(bytes)).back(); };
+  const auto error_for = [](std::string bytes) { return lines_of(std::move(bytes)).back(); };
   const std::string good = TestBook{{parts_sheet}}.bytes();
-  EXPECT_THAT(told(""), HasSubstr("empty"));
-  EXPECT_THAT(told("sku,qty\n"), HasSubstr("not an Excel workbook"));
-  EXPECT_THAT(told("\xD0\xCF\x11\xE0"), HasSubstr("password-protected"));
-  EXPECT_THAT(told(zip_of({{"content.xml", "<a/>"}})), HasSubstr(".ods"));
-  EXPECT_THAT(told(good.substr(0, good.size() / 2)), HasSubstr("damaged or incomplete"));
-  EXPECT_THAT(told(std::string{good}.replace(good.find("Bolt"), 1, "C")), HasSubstr("CRC"));
-  EXPECT_THAT(told(TestBook{{{{{"a"}, {"<c t='s'><v>9</v></c>"}}}}}.bytes()),
+  EXPECT_THAT(error_for(""), HasSubstr("empty"));
+  EXPECT_THAT(error_for("sku,qty\n"), HasSubstr("not an Excel workbook"));
+  EXPECT_THAT(error_for("\xD0\xCF\x11\xE0"), HasSubstr("password-protected"));
+  EXPECT_THAT(error_for(zip_of({{"content.xml", "<a/>"}})), HasSubstr(".ods"));
+  EXPECT_THAT(error_for(good.substr(0, good.size() / 2)), HasSubstr("damaged or incomplete"));
+  EXPECT_THAT(error_for(std::string{good}.replace(good.find("Bolt"), 1, "C")), HasSubstr("CRC"));
+  EXPECT_THAT(error_for(TestBook{{{{{"a"}, {"<c t='s'><v>9</v></c>"}}}}}.bytes()),
               HasSubstr("a text that is missing"));
   auto parts = TestBook{{parts_sheet}}.parts();
   parts["xl/strings.xml"] = "<!DOCTYPE a [<!ENTITY b 'c'>]><sst/>";
-  EXPECT_THAT(told(zip_of(parts)), HasSubstr("document type declaration"));
+  EXPECT_THAT(error_for(zip_of(parts)), HasSubstr("document type declaration"));
 }
 
 TEST(Workbook, LimitsTheUnpackedSize) {

@@ -42,7 +42,7 @@ std::uint8_t bits_of(const Value& value) {
 }
 
 // Returns only the bits that indicate a real type, without those for null, false and `twin_bit`.
-std::uint8_t told(std::uint8_t types) {
+std::uint8_t significant_types(std::uint8_t types) {
   return types & static_cast<std::uint8_t>(~(bit_of(Type::null) | false_bit | twin_bit));
 }
 
@@ -170,9 +170,9 @@ class FingerprintUpdate {
     }
     Field& field = at->second;
     if ((field.types & twin_bit) != 0) compared_.added.push_back(pointer);
-    const std::uint8_t before = told(field.types), now = told(seen.types);
+    const std::uint8_t before = significant_types(field.types), now = significant_types(seen.types);
     const auto mixes_false = [](std::uint8_t types) {
-      return is_never_true(types) && told(types) != 0;
+      return is_never_true(types) && significant_types(types) != 0;
     };
     const std::uint8_t both = field.types | seen.types;
     const bool is_retyped = before != 0 && (now & ~before) != 0;
@@ -182,7 +182,7 @@ class FingerprintUpdate {
            "is of type " + names_of(now) + ", but was previously of type " + names_of(before));
     else if (mixes_false(both) && !mixes_false(field.types))
       note(Drift::grew, pointer,
-           "is false in some messages and of type " + names_of(told(both)) +
+           "is false in some messages and of type " + names_of(significant_types(both)) +
                " in others. If false means empty, the mapping must handle it, or set "
                "false_is_null = true in the HTTP adapter");
     else if (before == 0 && now != 0 && (field.types & false_bit) == 0)

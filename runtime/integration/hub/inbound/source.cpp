@@ -176,7 +176,7 @@ Result<Step> Source::step() {
     if (looked != Step::idle) return looked;
     next_look_ = port_.monotonic() + look_every;
   }
-  if (trouble_.empty() != path_.trouble.empty()) return tell_trouble();
+  if (trouble_.empty() != path_.trouble.empty()) return report_trouble();
   if (files_ != nullptr && memory_.has_gaps && !memory_.knows_archive) return learn_archive();
   if (port_.monotonic() >= next_trim_) {
     TRY_ASSIGN(const Step trimmed, trim());
@@ -249,12 +249,12 @@ Step Source::wait_for_news() {
 
 // Stores the current read error, so that every node can report it. This is done only when reading
 // starts or stops failing, since the error text may vary.
-Result<Step> Source::tell_trouble() {
+Result<Step> Source::report_trouble() {
   path_.trouble = trouble_;
   return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
-Result<void> Source::tell_truncated() {
+Result<void> Source::pass_on_truncated() {
   auto* keeper = dynamic_cast<KeepsTruncated*>(&adapter_);
   if (keeper == nullptr) return {};
   TRY_ASSIGN(const auto view, port_.view());
@@ -266,7 +266,7 @@ Result<void> Source::tell_truncated() {
 // Acknowledges the position to the external system. A failure blocks nothing, because the next
 // acknowledgement covers this one.
 void Source::acknowledge() {
-  auto done = tell_truncated();
+  auto done = pass_on_truncated();
   if (done) done = adapter_.acknowledge(position_);
   acknowledged_ = done.has_value();
   std::string trouble = done ? std::string{} : to_string(done.error());
@@ -280,7 +280,7 @@ void Source::acknowledge() {
 
 Result<Step> Source::fetch() {
   if (!acknowledged_) acknowledge();
-  TRY(tell_truncated());
+  TRY(pass_on_truncated());
   const WallTime began = port_.wall();
   auto page = adapter_.fetch(position_, definition_.source->messages_max);
   if (!page) {
@@ -371,8 +371,8 @@ Result<Step> Source::look_for_requests() {
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||
         !one.letter->reason.starts_with(to_string(Errc::invalid_argument)))
       continue;
-    if (const auto told = files_->before_replay(one.message); !told) {
-      counterpart_failed(told.error());
+    if (const auto prepared = files_->before_replay(one.message); !prepared) {
+      counterpart_failed(prepared.error());
       return Step::idle;
     }
   }

@@ -59,7 +59,7 @@ class Source {
   Review* current_review();
   Result<Step> read_on();
   Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
-  Result<void> tell_truncated();
+  Result<void> pass_on_truncated();
   void acknowledge();
   Result<Step> fetch();
   Step wait_for_news();
@@ -74,7 +74,7 @@ class Source {
   Result<Step> finish_backfill(std::string state, std::string detail);
   Result<Step> trim();
   void counterpart_failed(const Error& error);
-  Result<Step> tell_trouble();
+  Result<Step> report_trouble();
 
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;

@@ -101,17 +101,17 @@ class InstructionExport {
     if (gone.effects.empty()) return std::nullopt;
     const Instructed withdrawing = draft.mapping.with_action("withdraw");
     const Mapped changed = map(draft.mapping.with_action("change")).value_or(Mapped{});
-    Mapped told = map(withdrawing).value_or(Mapped{});
-    if (hides_withdrawal(change_.definition, change_.exported)) told.effects.clear();
-    std::erase_if(told.effects, [&](const MappedEffect& one) {
+    Mapped withdrawal = map(withdrawing).value_or(Mapped{});
+    if (hides_withdrawal(change_.definition, change_.exported)) withdrawal.effects.clear();
+    std::erase_if(withdrawal.effects, [&](const MappedEffect& one) {
       if (has_effect_like(draft.mapped, one) || has_effect_like(changed, one)) return true;
       if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
       return !one.revisions || !has_effect_key(gone, one.key);
     });
-    if (told.effects.empty() && has_operations(gone))
+    if (withdrawal.effects.empty() && has_operations(gone))
       return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
                                        plan_.version.collection.ends_with("orders"));
-    change_.send(plan_with(withdrawing), told);
+    change_.send(plan_with(withdrawing), withdrawal);
     return ExportReport{};
   }
 
@@ -219,11 +219,11 @@ class InstructionExport {
     for (const MappedEffect& old : left_behind().effects) {
       const EffectRow sent = change_.operation_of(old).value_or(EffectRow{});
       const Instructed withdrawing = previous_->mapping.with_action("withdraw");
-      Mapped told =
+      Mapped withdrawal =
           plan_with(withdrawing).map(plan_.version, revision_number(sent)).value_or(Mapped{});
-      const auto stop = std::ranges::find(told.effects, old.key, &MappedEffect::key);
-      const bool can_stop =
-          stop != told.effects.end() && !has_effect_like(map(withdrawing).value_or(Mapped{}), old);
+      const auto stop = std::ranges::find(withdrawal.effects, old.key, &MappedEffect::key);
+      const bool can_stop = stop != withdrawal.effects.end() &&
+                            !has_effect_like(map(withdrawing).value_or(Mapped{}), old);
       if (!can_stop || ignores_output()) change_.note_moved_job();
       if (!can_stop) continue;
       stop->key = fmt::format("{}/withdrawal", sent.key);

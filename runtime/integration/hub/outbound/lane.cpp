@@ -307,7 +307,7 @@ Result<Step> Lane::pass_heartbeat() {
 }
 
 // Logs the circuit breaker's state and stores it, so that every node can report it.
-Result<Step> Lane::tell_breaker(bool open) {
+Result<Step> Lane::report_breaker(bool open) {
   path_.breaker = open ? "open" : "closed";
   path_.trouble = open ? trouble_ : "";
   log_at(open ? LogLevel::warn : LogLevel::info, "adapter", "{}/{}: {}{}", epoch_.adapter,
@@ -430,7 +430,7 @@ Result<Step> Lane::step() {
   if (!released.empty()) return commit_groups(port_, epoch_, std::move(released));
   const MonotonicTime now = port_.monotonic();
   const bool open = breaker_.state(now) != Breaker::State::closed;
-  if (open != (path_.breaker == "open")) return tell_breaker(open);
+  if (open != (path_.breaker == "open")) return report_breaker(open);
   if (!breaker_.allows(now)) {
     pause_ = std::clamp(std::chrono::ceil<Millis>(breaker_.until() - now), Millis{1}, idle_pause);
     return Step::idle;

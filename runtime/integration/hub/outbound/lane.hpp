@@ -118,7 +118,7 @@ class Lane {
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
   void map_posting_again(const record::StateReader& view, EffectRow& refused, ActionGroups& groups);
-  Result<Step> tell_breaker(bool open);
+  Result<Step> report_breaker(bool open);
   Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
   Result<void> call_or_look(Waiting& waiting, ActionGroups& after);
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);

@@ -401,14 +401,14 @@ class RecordExport {
     const Mapped active = map_variant(plan_, sendable);
     // `active` shows the mapping's output for an uncancelled record only if this holds.
     const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
-    const auto tells = [&](const MappedEffect& one) {
+    const auto informs_counterpart = [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
       if (!sent) return false;
       if (covers(plan_.view, *sent, plan_.version.record)) return true;
       if (is_comparable) return !has_effect_like(active, one);
       return one.revisions || is_called_off(earlier);
     };
-    if (std::ranges::any_of(mapped.effects, tells)) return {};
+    if (std::ranges::any_of(mapped.effects, informs_counterpart)) return {};
     if (!is_known) return {is_called_off(earlier) ? Kind::unchanged : Kind::none};
     if (is_from_receiver()) return {Kind::unchanged};
     return change_.unsent_withdrawal(!is_called_off(earlier));

@@ -37,7 +37,7 @@ Value at(const Value& value, const std::string& pointer) {
 }
 
 // Returns the value to store in a discrepancy row, truncated at a UTF-8 boundary if it is too long.
-Value told(const Value& value) {
+Value abbreviated(const Value& value) {
   std::string whole = json::to_text(value);
   if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
   std::size_t end = limits::discrepancy_value_bytes_max;
@@ -109,7 +109,7 @@ std::vector<FieldDifference> differences(const Value& here, const Value& there,
     const Value mine = at(here, pointer), theirs = at(there, pointer);
     if (is_said_by(std::string_view{pointer}.substr(pointer.rfind('/') + 1), mine, theirs))
       continue;
-    found.push_back({pointer, told(mine), told(theirs)});
+    found.push_back({pointer, abbreviated(mine), abbreviated(theirs)});
     if (found.size() == limits::discrepancy_fields_max) break;
   }
   return found;

@@ -169,7 +169,7 @@ Result<Step> Reconciler::run_due(const ReconcileDefinition& what) {
   failed_[what.name] = port_.monotonic();
   log_warn("adapter", "{}: cannot run reconciliation {}: {}", epoch_.adapter, what.name,
            row.error().message);
-  return finish(tell_failure(what, row.error()));
+  return finish(record_failure(what, row.error()));
 }
 
 Result<Value> Reconciler::carry_out(const CommandRow& command) {
@@ -335,7 +335,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
   return actions;
 }
 
-Result<void> Reconciler::tell_failure(const ReconcileDefinition& what, const Error& error) {
+Result<void> Reconciler::record_failure(const ReconcileDefinition& what, const Error& error) {
   TRY_ASSIGN(auto view, port_.view());
   ReconciliationRow row = row_before(*view, what);
   view.reset();

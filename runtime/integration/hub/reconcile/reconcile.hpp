@@ -73,7 +73,7 @@ class Reconciler {
                      std::vector<record::RecordCheck> checks = {});
   std::vector<record::Action> row_changes(const ReconcileDefinition& what, const Looked& looked,
                                           Known before, ReconciliationRow& row) const;
-  Result<void> tell_failure(const ReconcileDefinition& what, const Error& error);
+  Result<void> record_failure(const ReconcileDefinition& what, const Error& error);
   Result<bool> ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row);
   Result<bool> repeat_effect(const DiscrepancyRow& row, const std::string& key,
                              const record::Record& record, EffectRow effect);

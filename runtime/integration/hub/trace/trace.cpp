@@ -26,11 +26,11 @@ namespace {
 using json::Type;
 using json::Value;
 
-constexpr std::size_t names_max = 500;     // The most identifiers in one trace.
-constexpr std::size_t rows_max = 1000;     // The most rows per identifier and collection.
-constexpr std::size_t told_max = 5000;     // The most events.
-constexpr std::size_t versions_max = 100;  // The most versions per record.
-constexpr std::size_t read_max = 30'000;   // The most values read while collecting the trace.
+constexpr std::size_t names_max = 500;          // The most identifiers in one trace.
+constexpr std::size_t rows_max = 1000;          // The most rows per identifier and collection.
+constexpr std::size_t trace_events_max = 5000;  // The most events.
+constexpr std::size_t versions_max = 100;       // The most versions per record.
+constexpr std::size_t read_max = 30'000;        // The most values read while collecting the trace.
 // No index covers arrays, so their collections are scanned. This limits the cost of these scans, in
 // bytes.
 constexpr std::size_t array_search_cost_max = 256U << 20U;
@@ -64,15 +64,15 @@ class Tracer {
     return {std::move(records_), std::move(found_), complete_};
   }
 
-  Value tell() {
+  Value build() {
     gather();
     // The newest versions are added first, so that each record appears even if the event limit is
     // reached.
     for (const RecordName& record : records_)
       if (const auto newest = view_.find_record(record.first, record.second))
-        tell_version(record, *newest);
-    for (const RecordName& record : records_) tell_history(record);
-    for (const RecordName& record : records_) tell_turns(record);
+        add_version(record, *newest);
+    for (const RecordName& record : records_) add_history(record);
+    for (const RecordName& record : records_) add_turns(record);
     std::stable_sort(events_.begin(), events_.end(), [](const Value& a, const Value& b) {
       return text_of(a, "time") < text_of(b, "time");
     });
@@ -219,7 +219,7 @@ class Tracer {
     scan_rows(view_, hub::references, relation.from.collection + "/" + key_part(name) + "/",
               [&keys](std::string_view, const Value& row) {
                 keys.push_back(text_of(row, "key"));
-                return keys.size() <= told_max;
+                return keys.size() <= trace_events_max;
               });
     return keys;
   }
@@ -250,7 +250,7 @@ class Tracer {
   }
 
   bool is_full() {
-    const bool full = records_.size() + events_.size() >= told_max || read_ == read_max;
+    const bool full = records_.size() + events_.size() >= trace_events_max || read_ == read_max;
     if (full) complete_ = false;
     return full;
   }
@@ -406,7 +406,7 @@ class Tracer {
       add(text_of(row, "last"), to_string(*state), row, Value::object({{"letter", text(letter)}}));
   }
 
-  void tell_version(const RecordName& record, const record::Record& version) {
+  void add_version(const RecordName& record, const record::Record& version) {
     Value event = Value::object({{"collection", text(record.first)},
                                  {"key", text(record.second)},
                                  {"version", Value::number(version.version)},
@@ -415,7 +415,7 @@ class Tracer {
         version.tombstone ? "deleted" : "written", Value{}, std::move(event));
   }
   // If the record is the state of an actor, adds the actor's ledger entries and messages.
-  void tell_turns(const RecordName& record) {
+  void add_turns(const RecordName& record) {
     const auto made = cluster::effects_of_actor(view_, record.first, record.second, rows_max);
     if (made.size() == rows_max) complete_ = false;
     for (const auto& [collection, key, method, version] : made) {
@@ -425,20 +425,20 @@ class Tracer {
             Value::object({{"type", text(method)}}),
             Value::object({{"collection", text(collection)}, {"key", text(key)}}));
       else if (!records_.contains({collection, key}))
-        tell_version({collection, key}, version);
+        add_version({collection, key}, version);
     }
   }
-  void tell_history(const RecordName& record) {
+  void add_history(const RecordName& record) {
     const auto newest = view_.find_record(record.first, record.second);
     if (!newest) return;
     std::size_t versions = 1;
-    view_.scan_history(record.first, record.second, newest->revision,
-                       [&](const record::Record& version) {
-                         const bool told = ++versions <= versions_max && events_.size() < told_max;
-                         if (told) tell_version(record, version);
-                         complete_ = complete_ && told;
-                         return told;
-                       });
+    view_.scan_history(
+        record.first, record.second, newest->revision, [&](const record::Record& version) {
+          const bool is_included = ++versions <= versions_max && events_.size() < trace_events_max;
+          if (is_included) add_version(record, version);
+          complete_ = complete_ && is_included;
+          return is_included;
+        });
   }
 
   const record::StateReader& view_;
@@ -464,7 +464,7 @@ TraceParts trace_parts(const record::StateReader& view, const MaySee& may_see,
 }
 
 Value trace_of(const record::StateReader& view, const MaySee& may_see, const std::string& key) {
-  return Tracer{view, may_see, key}.tell();
+  return Tracer{view, may_see, key}.build();
 }
 
 }  // namespace mainstay::integration

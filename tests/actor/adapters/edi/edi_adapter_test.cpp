@@ -267,19 +267,20 @@ TEST_F(EdiAdapterTest, AcknowledgeMayBeKilledAnywhere) {
 }
 
 TEST_F(EdiAdapterTest, WrongSettingsAreTold) {
-  const auto told = [this](std::string_view settings) {
+  const auto error_for = [this](std::string_view settings) {
     const auto made = make_edi_adapter(context(settings));
     return made ? std::string{"accepted"} : made.error().message;
   };
-  EXPECT_THAT(told(R"({"out":[{"type":"a","set":"850"}]})"),
+  EXPECT_THAT(error_for(R"({"out":[{"type":"a","set":"850"}]})"),
               HasSubstr("settings.out[0].set: requires a [settings.envelope]"));
   EXPECT_THAT(
-      told(R"({"envelope":{"own_id":"A","partner_id":"B"},"out":[{"type":"a","set":"123"}]})"),
+      error_for(R"({"envelope":{"own_id":"A","partner_id":"B"},"out":[{"type":"a","set":"123"}]})"),
       HasSubstr("there is no EDI guide for this transaction set. Expected one of 850 855"));
-  EXPECT_THAT(told(R"({"envelope":{"own_id":"A","partner_id":"B","delimiters":"**"}})"),
+  EXPECT_THAT(error_for(R"({"envelope":{"own_id":"A","partner_id":"B","delimiters":"**"}})"),
               HasSubstr("settings.envelope.delimiters: expected five characters, such as"));
-  EXPECT_THAT(told(R"({"guides":["missing.guide"]})"), HasSubstr("settings.guides: missing.guide"));
-  EXPECT_THAT(told(R"({"acknowlege":false})"), HasSubstr("did you mean acknowledge?"));
+  EXPECT_THAT(error_for(R"({"guides":["missing.guide"]})"),
+              HasSubstr("settings.guides: missing.guide"));
+  EXPECT_THAT(error_for(R"({"acknowlege":false})"), HasSubstr("did you mean acknowledge?"));
 }
 
 TEST_F(EdiAdapterTest, TestInterchangesAreReadByASettingOnly) {

@@ -142,15 +142,15 @@ TEST(Csv, AMessageOfAFileWithAnotherDelimiterSaysSo) {
 
 TEST(Csv, WhatIsNoTableIsSaid) {
   const FileForm form = form_of(R"({"format":"csv"})");
-  const auto told = [&form](std::string_view text) { return messages_of(text, form).at(0); };
-  EXPECT_THAT(told("a,b\n1,\"x\n"),
+  const auto error_for = [&form](std::string_view text) { return messages_of(text, form).at(0); };
+  EXPECT_THAT(error_for("a,b\n1,\"x\n"),
               HasSubstr("line 2 starts a quoted field that has no closing quote"));
-  EXPECT_THAT(told("a,b\n\"x\"y,1\n"),
+  EXPECT_THAT(error_for("a,b\n\"x\"y,1\n"),
               HasSubstr("line 2 has text after the closing quote of a field"));
-  EXPECT_THAT(told("a,b\n1\n2\n"), HasSubstr("line 2 has 1 field"));
-  EXPECT_THAT(told("a,a\n1,2\n"), HasSubstr("has two columns named 'a'"));
-  EXPECT_THAT(told(std::string_view{"a,b\n\0\0\0,1\n", 10}), HasSubstr("zero byte"));
-  EXPECT_THAT(told(""), HasSubstr("error: "));
+  EXPECT_THAT(error_for("a,b\n1\n2\n"), HasSubstr("line 2 has 1 field"));
+  EXPECT_THAT(error_for("a,a\n1,2\n"), HasSubstr("has two columns named 'a'"));
+  EXPECT_THAT(error_for(std::string_view{"a,b\n\0\0\0,1\n", 10}), HasSubstr("zero byte"));
+  EXPECT_THAT(error_for(""), HasSubstr("error: "));
   EXPECT_THAT(messages_of("a,b\n", form), IsEmpty());
 }
 

@@ -493,21 +493,21 @@ TEST_F(FileAdapterTest, ANewerExportEndsTheReadingOfAnOlderOne) {
 }
 
 TEST_F(FileAdapterTest, WrongSettingsAreTold) {
-  const auto told = [this](std::string_view settings) {
+  const auto error_for = [this](std::string_view settings) {
     const auto made = make_file_adapter(context(settings));
     return made ? std::string{"accepted"} : made.error().message;
   };
-  EXPECT_THAT(told("{}"), HasSubstr("settings.in: expected at least one [[settings.in]]"));
+  EXPECT_THAT(error_for("{}"), HasSubstr("settings.in: expected at least one [[settings.in]]"));
   EXPECT_THAT(
-      told(R"({"in":[{"type":"a","pattern":"*","format":"csb"}]})"),
+      error_for(R"({"in":[{"type":"a","pattern":"*","format":"csb"}]})"),
       HasSubstr("settings.in[0].format: expected one of csv json ndjson xml xlsx, not csb"));
-  EXPECT_THAT(told(R"({"in":[{"type":"a","patern":"*","format":"csv"}]})"),
+  EXPECT_THAT(error_for(R"({"in":[{"type":"a","patern":"*","format":"csv"}]})"),
               HasSubstr("settings.in[0].pattern: is required"));
-  EXPECT_THAT(told(R"({"in":[{"type":"a","pattern":"*","format":"csv","splitt":"row"}]})"),
+  EXPECT_THAT(error_for(R"({"in":[{"type":"a","pattern":"*","format":"csv","splitt":"row"}]})"),
               HasSubstr("did you mean split?"));
-  EXPECT_THAT(told(R"({"out":[{"type":"a","name":"x.json","format":"json"}]})"),
+  EXPECT_THAT(error_for(R"({"out":[{"type":"a","name":"x.json","format":"json"}]})"),
               HasSubstr("settings.out[0].name: the name must contain {key}"));
-  EXPECT_THAT(told(R"({"out":[{"type":"a","name":"{key}.csv","format":"csv"}]})"),
+  EXPECT_THAT(error_for(R"({"out":[{"type":"a","name":"{key}.csv","format":"csv"}]})"),
               HasSubstr("settings.out[0].columns: is required"));
 }
 

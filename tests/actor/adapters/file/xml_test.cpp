@@ -37,15 +37,16 @@ TEST(Xml, RowsAreElements) {
 
 TEST(Xml, AFileInWhichNothingIsARowIsRefusedWithWhatItHolds) {
   const FileForm form = form_of(orders);
-  const auto told = [&form](std::string_view text) { return messages_of(text, form).at(0); };
-  EXPECT_THAT(told("<Orders><order><n>1</n></order></Orders>"),
+  const auto error_for = [&form](std::string_view text) { return messages_of(text, form).at(0); };
+  EXPECT_THAT(error_for("<Orders><order><n>1</n></order></Orders>"),
               HasSubstr("no XML element at 'orders/order' (the path in the setting 'rows'). "
                         "The file has 'Orders' instead"));
-  EXPECT_THAT(told("<s:orders xmlns:s='u'><s:order/></s:orders>"),
+  EXPECT_THAT(error_for("<s:orders xmlns:s='u'><s:order/></s:orders>"),
               HasSubstr("The file has 's:orders' instead"));
-  EXPECT_THAT(told("<orders><Order><n>1</n></Order></orders>"),
+  EXPECT_THAT(error_for("<orders><Order><n>1</n></Order></orders>"),
               HasSubstr("The file has 'Order' instead"));
-  EXPECT_THAT(told("<error>wrong password</error>"), HasSubstr("The file has 'error' instead"));
+  EXPECT_THAT(error_for("<error>wrong password</error>"),
+              HasSubstr("The file has 'error' instead"));
 }
 
 TEST(Xml, AnEmptyListHasNoRows) {

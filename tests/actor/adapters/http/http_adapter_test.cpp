@@ -346,27 +346,28 @@ TEST_F(HttpAdapterTest, HeartbeatsReachTheCounterpartWhereThereIsAHarmlessQuesti
 }
 
 TEST_F(HttpAdapterTest, WrongSettingsAreTold) {
-  EXPECT_THAT(told("{}"), HasSubstr("settings.poll: expected at least one of"));
-  EXPECT_THAT(told(R"({"url":"ftp://x","out":[]})"), HasSubstr("settings.url: expected http://"));
-  EXPECT_THAT(told(R"({"poll":[{"type":"a","path":"/a"}]})"),
+  EXPECT_THAT(error_for("{}"), HasSubstr("settings.poll: expected at least one of"));
+  EXPECT_THAT(error_for(R"({"url":"ftp://x","out":[]})"),
+              HasSubstr("settings.url: expected http://"));
+  EXPECT_THAT(error_for(R"({"poll":[{"type":"a","path":"/a"}]})"),
               HasSubstr("settings.url: is required"));
-  EXPECT_THAT(told(R"({"url":"http://x","probe":"health","out":[]})"),
+  EXPECT_THAT(error_for(R"({"url":"http://x","probe":"health","out":[]})"),
               HasSubstr("settings.probe: expected a path"));
-  EXPECT_THAT(told(R"({"url":"http://x","out":[{"type":"a","path":"/a"}]})"),
+  EXPECT_THAT(error_for(R"({"url":"http://x","out":[{"type":"a","path":"/a"}]})"),
               HasSubstr("settings.out[0].lookup: is required"));
-  EXPECT_THAT(told(R"({"url":"http://x","poll":[{"type":"a","path":"/a","since":"s"}]})"),
+  EXPECT_THAT(error_for(R"({"url":"http://x","poll":[{"type":"a","path":"/a","since":"s"}]})"),
               HasSubstr("'since' and 'since_field' must be set together"));
   EXPECT_THAT(
-      told(R"({"url":"http://x","poll":[{"type":"a","path":"/a","next":"a b"}]})"),
+      error_for(R"({"url":"http://x","poll":[{"type":"a","path":"/a","next":"a b"}]})"),
       HasSubstr("settings.poll[0].next: expected a JSON pointer, such as /next, or the name"));
-  EXPECT_THAT(told(R"({"url":"http://x","answers":{"success":{"code":0}},"out":[]})"),
+  EXPECT_THAT(error_for(R"({"url":"http://x","answers":{"success":{"code":0}},"out":[]})"),
               HasSubstr("settings.answers.success: expected a JSON pointer, not code"));
-  EXPECT_THAT(told(R"({"url":"http://x","answers":{"succes":{"/code":0}},
+  EXPECT_THAT(error_for(R"({"url":"http://x","answers":{"succes":{"/code":0}},
                           "observe":[{"kind":"a","path":"/a"}]})"),
               HasSubstr("did you mean success?"));
-  EXPECT_THAT(told(R"({"webhook":{"listen":"127.0.0.1:0"}})"),
+  EXPECT_THAT(error_for(R"({"webhook":{"listen":"127.0.0.1:0"}})"),
               HasSubstr("settings.webhook.secret_file: is required to verify the signatures"));
-  EXPECT_THAT(told(R"({"webhook":{"listn":"127.0.0.1:0"}})"),
+  EXPECT_THAT(error_for(R"({"webhook":{"listn":"127.0.0.1:0"}})"),
               HasSubstr("settings.webhook.listen: is required"));
 }
 

@@ -89,7 +89,7 @@ class HttpAdapterTest : public FolderTest {
     return made ? std::move(*made) : nullptr;
   }
   // Returns the configuration error for these settings, or "accepted" if they are valid.
-  std::string told(const std::string& settings) const {
+  std::string error_for(const std::string& settings) const {
     integration::AdapterContext context;
     context.directory = root_.string();
     context.settings = json_of(settings);

@@ -104,17 +104,18 @@ TEST_F(PagingTest, AnEmptyPageIsNotTheLastIfItSaysSo) {
 // Some APIs return the last page again when the client requests a page after it.
 TEST_F(PagingTest, TheLastPageMayComeAgain) {
   for (const std::size_t pages : {1U, 3U}) {
-    for (const bool tells : {true, false}) {
+    for (const bool gives_total : {true, false}) {
       const auto answer = [=](const http::Request& request) {
         const std::size_t page = std::min(Asked{request}.number("page", 1), pages);
         const std::string list = rows(10 * page, 10 * page + 10);
-        return http::json_response(200, tells ? R"({"list":)" + list + R"(,"pageNum":1,"total":)" +
-                                                    std::to_string(10 * pages) + "}"
-                                              : R"({"list":)" + list + "}");
+        return http::json_response(200, gives_total
+                                            ? R"({"list":)" + list + R"(,"pageNum":1,"total":)" +
+                                                  std::to_string(10 * pages) + "}"
+                                            : R"({"list":)" + list + "}");
       };
       const std::string trouble = read(answer, R"("items":"/list","paging":"page")");
       EXPECT_THAT(inbox_.order, SizeIs(10 * pages));
-      if (pages == 1 && !tells)
+      if (pages == 1 && !gives_total)
         EXPECT_THAT(trouble, HasSubstr("supports the page number parameter")) << "nobody can know";
       else
         EXPECT_EQ(trouble, "");

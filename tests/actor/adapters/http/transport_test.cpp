@@ -147,7 +147,7 @@ TEST_F(HttpAdapterTest, FiltersMayBeWrittenAsInTheVendorsManual) {
 
 TEST_F(HttpAdapterTest, WrongConnectionSettingsAreNamed) {
   const auto with = [this](const std::string& more) {
-    return told(R"({"url":"http://x","poll":[{"type":"a","path":"/a"}],)" + more + "}");
+    return error_for(R"({"url":"http://x","poll":[{"type":"a","path":"/a"}],)" + more + "}");
   };
   EXPECT_THAT(with(R"("proxy":"http://me:pw@p:1")"), HasSubstr("must not contain credentials"));
   EXPECT_THAT(with(R"("proxy":"p:3128")"), HasSubstr("settings.proxy: expected http://"));

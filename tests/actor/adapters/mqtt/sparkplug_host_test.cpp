@@ -169,7 +169,7 @@ Metric at(std::string name, std::uint64_t value, std::uint64_t time, bool histor
   return metric;
 }
 
-std::vector<std::string> told(const Events& events, const std::string& name) {
+std::vector<std::string> metric_values(const Events& events, const std::string& name) {
   std::vector<std::string> values;
   for (const auto& event : events) {
     const auto metric = event.metrics.find(name);
@@ -186,9 +186,9 @@ TEST(SparkplugHost, HistoryIsToldAndDoesNotReplaceThePresent) {
   plant.dbirth(9);
   const auto events = plant.say(
       "DDATA", true, plant.payload({at("Good", 4, 1300, true), at("Good", 3, 1200, true)}));
-  EXPECT_EQ(told(events, "Good"), (Values{"3", "4"})) << "in the order of their times";
+  EXPECT_EQ(metric_values(events, "Good"), (Values{"3", "4"})) << "in the order of their times";
   EXPECT_EQ(events.at(0).time, 1200u);
-  EXPECT_EQ(told(plant.ddata(9), "Good"), Values{"9"});
+  EXPECT_EQ(metric_values(plant.ddata(9), "Good"), Values{"9"});
 }
 
 TEST(SparkplugHost, EveryValueOfAMessageIsAState) {
@@ -199,8 +199,8 @@ TEST(SparkplugHost, EveryValueOfAMessageIsAState) {
   const auto events = plant.say("DDATA", true,
                                 plant.payload({at("Good", 8, 2000), at("Good", 9, 2100),
                                                at("Order", 2, 2200), at("Good", 0, 2200)}));
-  EXPECT_EQ(told(events, "Good"), (Values{"8", "9", "0"}));
-  EXPECT_EQ(told(events, "Order"), (Values{"1", "1", "2"}));
+  EXPECT_EQ(metric_values(events, "Good"), (Values{"8", "9", "0"}));
+  EXPECT_EQ(metric_values(events, "Order"), (Values{"1", "1", "2"}));
   EXPECT_EQ(events.at(1).time, 2100u);
 }
 
@@ -216,8 +216,8 @@ TEST(SparkplugHost, WhatWasStoredWhileCutOffBelongsToTheSessionBefore) {
   const auto events = plant.say("DDATA", true, plant.payload({at("Good", 12, 3000, true)}));
   ASSERT_EQ(events.size(), 1u);
   EXPECT_EQ(to_string(events[0].session), "0@1000");
-  EXPECT_EQ(told(events, "Order"), Values{"1"}) << "as it was then";
-  EXPECT_EQ(told(plant.say("DDATA", true, plant.payload({at("Good", 1, 5100)})), "Order"),
+  EXPECT_EQ(metric_values(events, "Order"), Values{"1"}) << "as it was then";
+  EXPECT_EQ(metric_values(plant.say("DDATA", true, plant.payload({at("Good", 1, 5100)})), "Order"),
             Values{"2"});
 }
 

@@ -110,22 +110,22 @@ class FakePostgres {
     statements_.push_back(sql);
     const Rows rows = script_(sql);
     const std::size_t columns = rows.empty() ? 1 : rows[0].size();
-    std::string told = message('1', "") + message('2', "");
+    std::string response = message('1', "") + message('2', "");
     std::string about = number(static_cast<std::uint32_t>(columns), 2);
     for (std::size_t i = 0; i < columns; ++i)
       about += std::string{"c"} + '\0' + number(0) + number(0, 2) + number(25) + number(0xFFFF, 2) +
                number(0xFFFFFFFF) + number(0, 2);
-    told += message('T', about);
+    response += message('T', about);
     for (const auto& row : rows) {
       std::string cells = number(static_cast<std::uint32_t>(columns), 2);
       for (const std::string& cell : row)
         cells += number(static_cast<std::uint32_t>(cell.size())) + cell;
-      told += message('D', cells);
+      response += message('D', cells);
     }
     if (sql == "begin") open_ = true;
     if (sql == "commit" || sql == "rollback") open_ = false;
     const std::string tag = sql == "commit" ? "COMMIT" : "SELECT";
-    return told + message('C', tag + '\0') + message('Z', open_ ? "T" : "I");
+    return response + message('C', tag + '\0') + message('Z', open_ ? "T" : "I");
   }
 
   const Script script_;

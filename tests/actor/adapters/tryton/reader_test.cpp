@@ -308,16 +308,16 @@ TEST_F(TrytonReaderTest, ARightMayBeLostInTheMiddleOfASweep) {
   }
   erp_.preferences = R"({"company":1,"groups":[1]})";
   erp_.remove("sale.sale", 1);
-  bool told = false;
-  for (int i = 0; i < 10 && !told; ++i) {
+  bool has_failed = false;
+  for (int i = 0; i < 10 && !has_failed; ++i) {
     clock_.millis += 1'000;
     const auto page = reader.fetch(position_, 100);
-    told = !page;
+    has_failed = !page;
     if (!page) break;
     for (const auto& message : page->messages) ASSERT_NE(message.version, "deleted");
     position_ = page->position;
   }
-  EXPECT_TRUE(told);
+  EXPECT_TRUE(has_failed);
 }
 
 TEST_F(TrytonReaderTest, ManyDeletionsAreToldOnlyIfThatIsSaid) {
@@ -332,10 +332,10 @@ TEST_F(TrytonReaderTest, ManyDeletionsAreToldOnlyIfThatIsSaid) {
   clock_.millis += 1'000;
   EXPECT_FALSE(careful.fetch(position_, 100));
   some.deletions_max = 0;
-  Reader told{rpc_, clock_, some};
+  Reader permissive{rpc_, clock_, some};
   std::set<std::string> deletions;
   for (int i = 0; i < 10; ++i)  // The deletions do not fit in one page.
-    for (const auto& message : fetch(told, 15).messages)
+    for (const auto& message : fetch(permissive, 15).messages)
       if (message.version == "deleted") deletions.insert(message.id);
   EXPECT_EQ(deletions.size(), 40U);
 }

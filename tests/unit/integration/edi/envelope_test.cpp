@@ -7,7 +7,7 @@
 namespace mainstay::edi {
 namespace {
 
-std::string told(const std::string& text) {
+std::string error_for(const std::string& text) {
   const auto read = read_interchanges(text);
   return read ? std::string{"read"} : read.error().message;
 }
@@ -59,17 +59,20 @@ TEST(EdiEnvelope, SeveralInterchangesInOneFile) {
 
 TEST(EdiEnvelope, CountsAndControlNumbersAreVerified) {
   const std::string text = order_850();
-  EXPECT_EQ(told(with(text, "IEA*1*", "IEA*2*")),
+  EXPECT_EQ(error_for(with(text, "IEA*1*", "IEA*2*")),
             "segment 20 (IEA) at byte 484: declares a count of 2, but the number of groups in the "
             "interchange is 1");
-  EXPECT_EQ(told(with(text, "IEA*1*000000905", "IEA*1*000000906")),
+  EXPECT_EQ(error_for(with(text, "IEA*1*000000905", "IEA*1*000000906")),
             "segment 20 (IEA) at byte 484: has the control number 000000906, but the header has "
             "000000905");
-  EXPECT_NE(told(with(text, "GE*2*", "GE*3*")).find("(GE)"), std::string::npos);
-  EXPECT_NE(told(with(text, "GE*2*77", "GE*2*78")).find("(GE)"), std::string::npos);
-  EXPECT_NE(told(with(text, "IEA*1*000000905~\n", "")).find("IEA is missing"), std::string::npos);
-  EXPECT_NE(told(with(text, "SE*12*0001~\n", "")).find("expected SE before"), std::string::npos);
-  EXPECT_NE(told(with(orders_edifact(), "UNZ+1+42", "UNZ+1+43")).find("(UNZ)"), std::string::npos);
+  EXPECT_NE(error_for(with(text, "GE*2*", "GE*3*")).find("(GE)"), std::string::npos);
+  EXPECT_NE(error_for(with(text, "GE*2*77", "GE*2*78")).find("(GE)"), std::string::npos);
+  EXPECT_NE(error_for(with(text, "IEA*1*000000905~\n", "")).find("IEA is missing"),
+            std::string::npos);
+  EXPECT_NE(error_for(with(text, "SE*12*0001~\n", "")).find("expected SE before"),
+            std::string::npos);
+  EXPECT_NE(error_for(with(orders_edifact(), "UNZ+1+42", "UNZ+1+43")).find("(UNZ)"),
+            std::string::npos);
 }
 
 TEST(EdiEnvelope, ABadTransactionDoesNotHarmItsNeighbour) {

@@ -29,7 +29,7 @@ bool feed(const std::string& text) {
         auto document = read_document(*guide, transaction.segments);
         if (!document) continue;
         static_cast<void>(write_document(*guide, *document));
-        tell_levels_above(*guide, *document);
+        add_parent_levels(*guide, *document);
         static_cast<void>(number_levels(*guide, *document));
       }
       static_cast<void>(acknowledgement_of(group, usual_guides()));

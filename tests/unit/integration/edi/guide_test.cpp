@@ -80,27 +80,27 @@ TEST(EdiGuide, ErrorsSayTheSegment) {
 
 TEST(EdiGuide, WritingSaysWhatHasNoPlace) {
   const Guide& guide = guide_of(Standard::x12, "850");
-  const auto told = [&guide](std::string_view text) {
+  const auto error_for = [&guide](std::string_view text) {
     const auto written = write_document(guide, json::parse(text).value());
     return written ? std::string{"written"} : written.error().message;
   };
   const std::string header =
       R"("header":{"purpose":"00","type":"SA","number":"1","date":"20260101"})";
-  EXPECT_EQ(told("{" + header + R"(,"lines":[{"line":1,"quantity":2.50}]})"), "written");
-  EXPECT_EQ(told("{" + header + R"(,"lines":[{}]})"),
+  EXPECT_EQ(error_for("{" + header + R"(,"lines":[{"line":1,"quantity":2.50}]})"), "written");
+  EXPECT_EQ(error_for("{" + header + R"(,"lines":[{}]})"),
             "/lines/0 must contain at least one value for the EDI segment PO1");
-  EXPECT_EQ(told("{" + header + "}"), "/lines is missing. It is required for the segment PO1");
-  EXPECT_EQ(told("{" + header + R"(,"lines":[{"quantty":1}]})"),
+  EXPECT_EQ(error_for("{" + header + "}"), "/lines is missing. It is required for the segment PO1");
+  EXPECT_EQ(error_for("{" + header + R"(,"lines":[{"quantty":1}]})"),
             "/lines/0/quantty is not a known field of the segment PO1");
-  EXPECT_EQ(told("{" + header + R"(,"foo":1,"lines":[{"line":1}]})"),
+  EXPECT_EQ(error_for("{" + header + R"(,"foo":1,"lines":[{"line":1}]})"),
             "/foo is not a known field of the transaction set 850");
-  EXPECT_EQ(told("{" + header + R"(,"lines":[{"line":{"a":1}}]})"),
+  EXPECT_EQ(error_for("{" + header + R"(,"lines":[{"line":{"a":1}}]})"),
             "/lines/0/line: expected a string or a number");
-  EXPECT_EQ(told("{" + header + R"(,"lines":[{"ids":[{"value":"x","valu":"y"}]}]})"),
+  EXPECT_EQ(error_for("{" + header + R"(,"lines":[{"ids":[{"value":"x","valu":"y"}]}]})"),
             "/lines/0/ids/valu is not a known component of this element");
-  EXPECT_EQ(told(R"({"header":{"purpose":"00"},"lines":[{"line":1}]})"),
+  EXPECT_EQ(error_for(R"({"header":{"purpose":"00"},"lines":[{"line":1}]})"),
             "/header/type is missing in BEG");
-  EXPECT_EQ(told("{" + header + R"(,"totals":[{"lines":1}],"lines":[{"line":1}]})"),
+  EXPECT_EQ(error_for("{" + header + R"(,"totals":[{"lines":1}],"lines":[{"line":1}]})"),
             "/totals: CTT may occur only once");
 }
 
@@ -190,25 +190,26 @@ TEST(EdiGuide, WhatStandsBehindAListHasItsPlace) {
 }
 
 TEST(EdiGuide, TextsOfGuidesAreChecked) {
-  const auto told = [](std::string_view text) {
+  const auto error_for = [](std::string_view text) {
     const auto guides = parse_guides(text);
     return guides ? std::string{"good"} : guides.error().message;
   };
-  EXPECT_EQ(told("set x12 860 PC /header/number\nBCH! header a! b\n  REF* refs (a,b) [c]\n"),
+  EXPECT_EQ(error_for("set x12 860 PC /header/number\nBCH! header a! b\n  REF* refs (a,b) [c]\n"),
             "line 3: '[c]' is not a valid element name");
-  EXPECT_EQ(told("set x12 860 PC /header/number\nBCH! header a! b\n  REF* refs (a,b)\n"), "good");
-  EXPECT_EQ(told("BCH! header"),
+  EXPECT_EQ(error_for("set x12 860 PC /header/number\nBCH! header a! b\n  REF* refs (a,b)\n"),
+            "good");
+  EXPECT_EQ(error_for("BCH! header"),
             "line 1: a guide must start with a line such as 'set x12 850 PO /header/number'. The "
             "line names the standard (x12 or edifact), the transaction set, the functional group "
             "(or -) and the JSON pointer of the document number");
-  EXPECT_EQ(told("set x12 860 PC /n\nBCH header"),
+  EXPECT_EQ(error_for("set x12 860 PC /n\nBCH header"),
             "line 2: 'BCH' must be a segment tag followed by ! (exactly once), ? (optional), * "
             "(any number) or + (at least once), such as BEG!");
-  EXPECT_EQ(told("set x12 860 PC /n\nBCH! a b b"), "line 2: the name 'b' is already used");
-  EXPECT_EQ(told("set x12 860 PC /n\nBCH! a b\n    REF! c"),
+  EXPECT_EQ(error_for("set x12 860 PC /n\nBCH! a b b"), "line 2: the name 'b' is already used");
+  EXPECT_EQ(error_for("set x12 860 PC /n\nBCH! a b\n    REF! c"),
             "line 3: the line is indented too far. Indent it at most one level more than the line "
             "above, and nest loops at most 8 levels deep");
-  EXPECT_EQ(told("set x12 860 PC /n\nBCH! a b[c,d] e"),
+  EXPECT_EQ(error_for("set x12 860 PC /n\nBCH! a b[c,d] e"),
             "line 2: the repeating group in square brackets has no maximum count. Add a count, or "
             "move the group to the end of the line");
 }

@@ -59,7 +59,7 @@ TEST(EdiLevels, TooDeepIsRefused) {
 std::string above_last(std::string_view levels) {
   json::Value value = json::Value::object();
   value.set("levels", json::parse(levels).value());
-  tell_levels_above(guide_with_levels(Standard::x12, "856"), value);
+  add_parent_levels(guide_with_levels(Standard::x12, "856"), value);
   const json::Value* above = value.find("levels")->items().back().find("above");
   return above == nullptr ? "nothing" : json::to_text(*above);
 }

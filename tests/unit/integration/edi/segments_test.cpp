@@ -72,21 +72,21 @@ TEST(EdiSegments, WhatX12CannotSayIsRefused) {
 }
 
 TEST(EdiSegments, ErrorsSayWhere) {
-  const auto told = [](const std::string& text) {
+  const auto error_for = [](const std::string& text) {
     const auto read = read_segments(text);
     return read ? std::string{"read"} : read.error().message;
   };
-  EXPECT_EQ(told(""), "the interchange is empty. Expected an ISA or UNB segment");
-  EXPECT_EQ(told("hello"),
+  EXPECT_EQ(error_for(""), "the interchange is empty. Expected an ISA or UNB segment");
+  EXPECT_EQ(error_for("hello"),
             "the input is not an EDI interchange: expected ISA, UNA or UNB at byte 0");
-  EXPECT_EQ(told("ISA*00*"),
+  EXPECT_EQ(error_for("ISA*00*"),
             "the input is truncated. It contains only a part of the 106-byte ISA segment that "
             "starts at byte 0");
   EXPECT_EQ(
-      told(isa("000000001") + "GS*PO"),
+      error_for(isa("000000001") + "GS*PO"),
       "the input is truncated. No segment terminator ends the segment that starts at byte 107");
-  EXPECT_EQ(told(isa("000000001") + "*x~"), "expected a segment tag at byte 107");
-  EXPECT_EQ(told("UNB+UNOC:3+A?"),
+  EXPECT_EQ(error_for(isa("000000001") + "*x~"), "expected a segment tag at byte 107");
+  EXPECT_EQ(error_for("UNB+UNOC:3+A?"),
             "the input is truncated. No segment terminator ends the segment that starts at byte 0");
 }
 

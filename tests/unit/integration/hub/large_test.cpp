@@ -62,14 +62,14 @@ class KeepingAdapter final : public Adapter, public KeepsTruncated {
     TRY_ASSIGN(json::Value value, json::parse(message.body));
     return std::vector<json::Value>{std::move(value)};
   }
-  void keep_truncated(const TruncatedMessages& truncated) override { told_ = truncated.names; }
+  void keep_truncated(const TruncatedMessages& truncated) override { received_ = truncated.names; }
   Result<void> acknowledge(const std::string&) override {
-    kept = told_;
+    kept = received_;
     return {};
   }
 
  private:
-  std::set<std::string> told_;
+  std::set<std::string> received_;
 };
 
 TEST_F(SourceTest, AnAdapterKeepsOnlyMessagesThatBecameTruncatedLetters) {

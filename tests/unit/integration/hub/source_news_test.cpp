@@ -18,7 +18,7 @@ struct NewsTest : SourceTest {
       ++waits;
       if (is_unheard) return fail(Errc::unavailable, "the connection broke");
       cluster.advance(longest);
-      return std::exchange(told, false);
+      return std::exchange(has_news, false);
     };
   }
   // Runs the worker until `then` returns true, and advances the clock by each pause that the worker
@@ -33,7 +33,7 @@ struct NewsTest : SourceTest {
   LabAdapter adapter{counterpart, executioner};
   Source source{definition, epoch, adapter, cluster, random};
   int waits = 0;
-  bool told = false;
+  bool has_news = false;
   bool is_unheard = false;
 };
 
@@ -42,7 +42,7 @@ TEST_F(NewsTest, NewsEndThePauseBetweenTwoFetches) {
   give(order_message("A", "1"));
   EXPECT_GT(run_until([this] { return waits > 100; }), Millis{1'000}) << "it waits, and looks not";
   EXPECT_EQ(cluster.count("orders"), 0u);
-  told = true;
+  has_news = true;
   EXPECT_LT(run_until([this] { return cluster.count("orders") == 1; }), Millis{100});
 }
 
@@ -54,7 +54,7 @@ TEST_F(NewsTest, NewsAreHeardWhileTheCounterpartCannotBeRead) {
   for (int i = 0; i < 10; ++i) run_until([this, was = waits] { return waits > was; });
   give(order_message("A", "1"));
   counterpart.down = false;
-  told = true;
+  has_news = true;
   EXPECT_LT(run_until([this] { return cluster.count("orders") == 1; }), Millis{100});
 }
 
@@ -90,7 +90,7 @@ TEST_F(NewsTest, ACounterpartThatFailsHasARestWhateverItTells) {
   run_until([this] { return !source.trouble().empty(); });
   const MonotonicTime began = cluster.monotonic();
   run_until([&] {
-    told = true;
+    has_news = true;
     return cluster.monotonic() - began > Millis{10'000};
   });
   EXPECT_THAT(waits, testing::AllOf(testing::Gt(5), testing::Lt(100)));
@@ -116,7 +116,7 @@ struct SweepTest : SourceTest {
     command.at = time_text(cluster.wall());
     cluster.put(hub::commands, "erp/1", json::to_text(to_value(command)));
   }
-  std::string told(const std::string& pointer) {
+  std::string command_field(const std::string& pointer) {
     return cluster.text(hub::commands, "erp/1", pointer);
   }
 };
@@ -134,8 +134,8 @@ TEST_F(SweepTest, ReadsEveryTypeAgainFromItsBeginningAndChangesNothingThatIsTher
   }
   ask();
   EXPECT_EQ(run(), Step::idle);
-  EXPECT_EQ(told("/state"), "done");
-  EXPECT_EQ(told("/progress/messages"), "60");
+  EXPECT_EQ(command_field("/state"), "done");
+  EXPECT_EQ(command_field("/progress/messages"), "60");
   EXPECT_EQ(state_of("B-7"), "confirmed");
   EXPECT_EQ(cluster.state.find_record("orders", "A-7")->version, 1u);
   EXPECT_EQ(cluster.count("orders"), 60u);
@@ -145,12 +145,12 @@ TEST_F(SweepTest, ReadsEveryTypeAgainFromItsBeginningAndChangesNothingThatIsTher
 TEST_F(SweepTest, GoesOnWhereAnotherWorkerEnded) {
   run();
   ask();
-  for (int life = 0; life < 100 && told("/state") != "done"; ++life) {
+  for (int life = 0; life < 100 && command_field("/state") != "done"; ++life) {
     epoch = cluster.begin("erp");
     run(3);
   }
-  EXPECT_EQ(told("/state"), "done");
-  EXPECT_EQ(told("/progress/messages"), "60");
+  EXPECT_EQ(command_field("/state"), "done");
+  EXPECT_EQ(command_field("/progress/messages"), "60");
 }
 
 TEST_F(SweepTest, TypesThatCannotBeReadAgainAreNamed) {
@@ -158,17 +158,17 @@ TEST_F(SweepTest, TypesThatCannotBeReadAgainAreNamed) {
   run();
   ask();
   run();
-  EXPECT_EQ(told("/state"), "done");
-  EXPECT_THAT(told("/detail"),
+  EXPECT_EQ(command_field("/state"), "done");
+  EXPECT_THAT(command_field("/detail"),
               HasSubstr("could not read these message types: a-note: no past of type 'a-note'"));
-  EXPECT_EQ(told("/progress/messages"), "45");
+  EXPECT_EQ(command_field("/progress/messages"), "45");
   ask("a-note");
   run();
-  EXPECT_EQ(told("/state"), "failed");
+  EXPECT_EQ(command_field("/state"), "failed");
   ask("z-note");
   run();
-  EXPECT_EQ(told("/state"), "done");
-  EXPECT_EQ(told("/progress/messages"), "15");
+  EXPECT_EQ(command_field("/state"), "done");
+  EXPECT_EQ(command_field("/progress/messages"), "15");
 }
 
 }  // namespace

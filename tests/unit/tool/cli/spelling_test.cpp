@@ -24,10 +24,10 @@ TEST(Spelling, NamesTheNearCommandOrOption) {
       {{"upgrade", "back", "--dryrun"}, "Did you mean '--dry-run'?"},
       {{"help", "backup", "lst"}, "Did you mean 'backup list'?"},
       {{"xyzzy"}, "unknown command 'xyzzy'. Run `mainstay --help` to list the commands"}};
-  for (const auto& [arguments, told] : cases) {
+  for (const auto& [arguments, expected] : cases) {
     const Ran ran = run_tool(arguments);
     EXPECT_EQ(ran.code, 2);
-    EXPECT_THAT(ran.err, HasSubstr(told)) << testing::PrintToString(arguments);
+    EXPECT_THAT(ran.err, HasSubstr(expected)) << testing::PrintToString(arguments);
   }
 }
 

@@ -20,8 +20,8 @@ TEST_F(RecordDrillTest, ASpoiltRecordComesBack) {
               HasSubstr("would create, overwrite, restore and delete"));
   EXPECT_TRUE(node_.backend.commands.empty());
   EXPECT_THAT(ok({"drill", "record"}), HasSubstr("came back as it was"));
-  const json::Value told = json::parse(ok({"drill", "record", "--json"})).value();
-  EXPECT_TRUE(json::flag_at(told, "passed"));
+  const json::Value printed = json::parse(ok({"drill", "record", "--json"})).value();
+  EXPECT_TRUE(json::flag_at(printed, "passed"));
   EXPECT_EQ(ok({"list", "drill-probes", "--json"}), "");
 }
 

@@ -58,7 +58,8 @@ class RestoreOpenTest : public store::StoreTest {
     std::signal(SIGINT, before);
     return ran;
   }
-  static std::string told(const std::string& address, const std::vector<std::string>& arguments) {
+  static std::string output_at(const std::string& address,
+                               const std::vector<std::string>& arguments) {
     const Ran ran = run_tool(arguments, {{"MAINSTAY_ENDPOINTS", address}});
     return ran.out + ran.err;
   }
@@ -69,17 +70,17 @@ class RestoreOpenTest : public store::StoreTest {
 TEST_F(RestoreOpenTest, EverythingCanBeReadAndNothingWritten) {
   const std::string address = closed_address();
   const Ran ran = open(address, [&address] {
-    EXPECT_EQ(told(address, {"get", "orders", "A-1"}), "{\"a\":2}\n");
-    EXPECT_THAT(told(address, {"history", "orders", "A-1"}), HasSubstr("{\"a\":1}"));
-    EXPECT_THAT(told(address, {"list", "orders"}), HasSubstr("A-1"));
-    EXPECT_THAT(told(address, {"ledger", "balances", "stock"}), HasSubstr("bolt"));
-    EXPECT_THAT(told(address, {"watch", "--after", "0", "--end"}), HasSubstr("E-1"));
-    EXPECT_THAT(told(address, {"status"}), HasSubstr("1 of 1 nodes ready"));
-    EXPECT_THAT(told(address, {"put", "orders", "A-1", "3"}), HasSubstr("is read-only"));
-    EXPECT_THAT(told(address, {"collection", "declare", "more"}),
+    EXPECT_EQ(output_at(address, {"get", "orders", "A-1"}), "{\"a\":2}\n");
+    EXPECT_THAT(output_at(address, {"history", "orders", "A-1"}), HasSubstr("{\"a\":1}"));
+    EXPECT_THAT(output_at(address, {"list", "orders"}), HasSubstr("A-1"));
+    EXPECT_THAT(output_at(address, {"ledger", "balances", "stock"}), HasSubstr("bolt"));
+    EXPECT_THAT(output_at(address, {"watch", "--after", "0", "--end"}), HasSubstr("E-1"));
+    EXPECT_THAT(output_at(address, {"status"}), HasSubstr("1 of 1 nodes ready"));
+    EXPECT_THAT(output_at(address, {"put", "orders", "A-1", "3"}), HasSubstr("is read-only"));
+    EXPECT_THAT(output_at(address, {"collection", "declare", "more"}),
                 HasSubstr("this endpoint serves a backup"));
-    EXPECT_THAT(told(address, {"drain", "1"}), HasSubstr("this endpoint serves a backup"));
-    EXPECT_EQ(told(address, {"get", "orders", "A-1"}), "{\"a\":2}\n");
+    EXPECT_THAT(output_at(address, {"drain", "1"}), HasSubstr("this endpoint serves a backup"));
+    EXPECT_EQ(output_at(address, {"get", "orders", "A-1"}), "{\"a\":2}\n");
     return true;
   });
   EXPECT_EQ(ran.code, 0) << ran.err;
@@ -95,7 +96,7 @@ TEST_F(RestoreOpenTest, ATokenCanBeRequired) {
   EXPECT_THAT(run_tool(command).err, HasSubstr("needs a token"));
   const auto before = std::signal(SIGINT, [](int) {});
   const Ran ran = run_tool(command, {{"MAINSTAY_TOKEN", "right"}}, "", false, [&address](Millis) {
-    EXPECT_THAT(told(address, {"get", "orders", "A-1"}), HasSubstr("unauthorized"));
+    EXPECT_THAT(output_at(address, {"get", "orders", "A-1"}), HasSubstr("unauthorized"));
     const auto get_with = [&address](const char* token) {
       return run_tool({"get", "orders", "A-1"},
                       {{"MAINSTAY_ENDPOINTS", address}, {"MAINSTAY_TOKEN", token}});
@@ -119,7 +120,7 @@ TEST_F(RestoreOpenTest, ThePlanReadsNothing) {
 TEST_F(RestoreOpenTest, WhoWaitsForChangesIsToldThatThereAreNone) {
   const std::string address = closed_address();
   std::thread waits;
-  std::atomic<bool> told{false};
+  std::atomic<bool> is_answered{false};
   const Ran ran = open(address, [&] {
     if (!waits.joinable())
       waits = std::thread{[&] {
@@ -128,9 +129,9 @@ TEST_F(RestoreOpenTest, WhoWaitsForChangesIsToldThatThereAreNone) {
                                        {http::Method::get, "/v1/changes?after=now&wait=30"},
                                        sys::system_clock().monotonic() + Millis{30'000});
         EXPECT_THAT(reply ? reply->body : "", HasSubstr("\"changes\":[]"));
-        told = true;
+        is_answered = true;
       }};
-    return told.load();
+    return is_answered.load();
   });
   waits.join();
   EXPECT_EQ(ran.code, 0) << ran.err;
