@@ -101,18 +101,18 @@ class AdapterService final : public service_host::Service {
 
 }  // namespace
 
-service_host::LookAtServices services_of(integration::LookAtDefinitions definitions,
-                                         AdapterParts parts) {
-  const auto look = [definitions = std::move(definitions), registry = parts.registry,
-                     seen = std::make_shared<integration::DefinitionsPtr>(),
-                     shown = std::make_shared<std::set<std::string>>()] {
+service_host::ServicesProvider services_of(integration::DefinitionsProvider definitions,
+                                           AdapterParts parts) {
+  const auto provider = [definitions = std::move(definitions), registry = parts.registry,
+                         seen = std::make_shared<integration::DefinitionsPtr>(),
+                         shown = std::make_shared<std::set<std::string>>()] {
     integration::DefinitionsPtr now = definitions();
     if (now != *seen) show_definitions(*registry, *now, *shown);
     *seen = now;
     return now;
   };
   return service_host::services_from<integration::DefinitionsPtr>(
-      look,
+      provider,
       [parts](const Definition& definition,
               const integration::Definitions& all) -> service_host::ServicePtr {
         return std::make_shared<const AdapterService>(definition, all.kinds, parts);

@@ -26,8 +26,8 @@ struct AdapterParts {
 };
 
 // Returns a function that provides one service for each current adapter definition.
-service_host::LookAtServices services_of(integration::LookAtDefinitions definitions,
-                                         AdapterParts parts);
+service_host::ServicesProvider services_of(integration::DefinitionsProvider definitions,
+                                           AdapterParts parts);
 
 // Returns the name and declaration of each collection that the hub needs. These are its internal
 // collections and those of the canonical records.

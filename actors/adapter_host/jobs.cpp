@@ -87,7 +87,7 @@ class SourceJob final : public Job {
   bool follows_records() const override { return false; }
 
  private:
-  static constexpr Millis look_for_position{500};
+  static constexpr Millis position_poll_interval{500};
   static constexpr Millis check_collections_every{10'000};
 
   void start(std::unique_ptr<Adapter> adapter) {
@@ -98,8 +98,8 @@ class SourceJob final : public Job {
 
   // Returns an operator's pending request to change the read position, if there is one.
   Result<std::optional<integration::CommandRow>> asked_position() {
-    if (port_.monotonic() < next_look_) return std::optional<integration::CommandRow>{};
-    next_look_ = port_.monotonic() + look_for_position;
+    if (port_.monotonic() < next_poll_) return std::optional<integration::CommandRow>{};
+    next_poll_ = port_.monotonic() + position_poll_interval;
     TRY_ASSIGN(const auto view, port_.view());
     return integration::pending_position(*view, parts_.epoch.adapter);
   }
@@ -125,7 +125,7 @@ class SourceJob final : public Job {
   cluster::NodePort port_;
   integration::HubNumbers numbers_;
   std::unique_ptr<Reading> reading_;
-  MonotonicTime next_look_{};
+  MonotonicTime next_poll_{};
   MonotonicTime next_collection_check_{};
 };
 
@@ -194,12 +194,12 @@ class ReconcileJob final : public Job {
     if (const auto view = port_.view())
       show_reconciliations(*parts_.registry, **view, parts_.definition->name);
   }
-  Millis pause() const override { return std::min(reconciler_.pause(), look_for_requests); }
+  Millis pause() const override { return std::min(reconciler_.pause(), request_poll_interval); }
   bool follows_records() const override { return false; }
 
  private:
   // How often the job checks whether an operator has requested a reconciliation.
-  static constexpr Millis look_for_requests{500};
+  static constexpr Millis request_poll_interval{500};
 
   const JobParts parts_;
   const std::unique_ptr<Adapter> adapter_;

@@ -28,11 +28,11 @@ constexpr Millis tick_max{5'000};
 constexpr Millis request_tick{100};
 // The repository is rescanned periodically, because files may have been deleted. If scanning is
 // slow, the interval grows so that it takes about a fiftieth of the time.
-constexpr Millis look_every_min{30'000}, look_every_max{3'600'000};
-constexpr int look_share = 50;
+constexpr Millis inspect_every_min{30'000}, inspect_every_max{3'600'000};
+constexpr int inspect_share = 50;
 // Caps `log_every`. A repository scan also archives the log, but scans may be rare, and a longer
 // interval would then make the backup late.
-constexpr Millis save_every_max = look_every_min;
+constexpr Millis save_every_max = inspect_every_min;
 // A repository call that takes longer counts as hanging. A backup's files are much larger than the
 // log's files.
 constexpr Millis log_call_max{40'000}, set_call_max{600'000};
@@ -130,8 +130,8 @@ void Backup::on_tick() {
   if (!log_busy_) accept_new_repository();
   if (!other_keys_.text.empty()) follow_key_change();
   if (!log_busy_ && now >= log_trouble_.again && now >= save_again_) {
-    if (now >= look_again_)
-      look();
+    if (now >= inspect_again_)
+      inspect_repository();
     else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
       ask();
   }
@@ -218,7 +218,7 @@ void Backup::follow_key_change() {
   guard_ = make_guard();
   session_.reset();
   goes_on_ = false;
-  look_again_ = {};
+  inspect_again_ = {};
   limit_promise(std::nullopt);
   show_trouble();
 }
@@ -236,7 +236,7 @@ void Backup::accept_new_repository() {
   limit_promise(std::nullopt);
   session_.reset();
   goes_on_ = false;
-  look_again_ = log_trouble_.again = set_trouble_.again = {};
+  inspect_again_ = log_trouble_.again = set_trouble_.again = {};
   log_trouble_.text.clear();
   log_trouble_.waits.reset();
   show_trouble();
@@ -259,11 +259,11 @@ Result<void> Backup::connect() {
 }
 
 // Scans the repository on the log thread. on_seen() receives the result.
-void Backup::look() {
+void Backup::inspect_repository() {
   if (const auto connected = session_ ? Result<void>{} : connect(); !connected)
     return end_session("cannot open the backup repository", connected.error());
   log_busy_ = true;
-  look_began_ = kit::now_of(self_);
+  inspection_began_ = kit::now_of(self_);
   checked_set_ = new_set_;
   // A repository inside the data directory is rejected unless it is already in use. Older releases
   // accepted such a repository, and their backups must continue.
@@ -271,7 +271,7 @@ void Backup::look() {
   log_thread_.give([session = session_, is_in_use, url = settings_.storage.url,
                     data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
     const auto outside = backup::check_outside_data(url, data);
-    auto seen = outside || is_in_use ? session->look() : Failure{outside.error()};
+    auto seen = outside || is_in_use ? session->inspect() : Failure{outside.error()};
     answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
   });
 }
@@ -285,8 +285,8 @@ void Backup::on_seen(const RepositorySeen& message) {
   if (const auto alone = check_other_services(seen.other_keys); !alone)
     return end_session("cannot use the backup repository", alone.error());
   const MonotonicTime now = kit::now_of(self_);
-  const Millis took = std::chrono::floor<Millis>(now - look_began_);
-  look_again_ = now + std::clamp(look_share * took, look_every_min, look_every_max);
+  const Millis took = std::chrono::floor<Millis>(now - inspection_began_);
+  inspect_again_ = now + std::clamp(inspect_share * took, inspect_every_min, inspect_every_max);
   adopt(message.state);
   if (misplaced_.text != message.misplaced) {
     misplaced_ = {message.misplaced, self_.wall(), Cause::repository_wrong};
@@ -299,7 +299,7 @@ void Backup::on_seen(const RepositorySeen& message) {
     check_new_set(seen);
     note_sets(seen.sets);
   } else {
-    look_again_ = now;  // A backup finished during this scan, so scan again.
+    inspect_again_ = now;  // A backup finished during this scan, so scan again.
   }
   note_losses(seen);
   lister_.note_contents(
@@ -341,7 +341,7 @@ void Backup::adopt(const backup::RepositorySession::State& state) {
 
 void Backup::end_session(const std::string& what, const Error& error) {
   session_.reset();
-  look_again_ = {};
+  inspect_again_ = {};
   log_busy_ = goes_on_ = false;
   const Cause conflict =
       guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
@@ -389,15 +389,16 @@ void Backup::on_saved(const LogSaved& saved) {
   const bool went_on = std::exchange(goes_on_, saved.step->next == Next::promise);
   if (goes_on_) {
     promise(saved.step->saved);
-    if (new_set_) look();  // A request may be waiting for this scan to confirm its backup.
+    if (new_set_)
+      inspect_repository();  // A request may be waiting for this scan to confirm its backup.
     return;
   }
   report_.out_of_reach();
   report_.write();
-  look_again_ = {};
+  inspect_again_ = {};
   // The repository has changed, perhaps because a copy of this cluster has claimed it. Scan at
   // once, because such a copy waits only briefly for an objection.
-  if (saved.step->next == Next::look && went_on) return look();
+  if (saved.step->next == Next::inspect && went_on) return inspect_repository();
   // After a claim, wait long enough for any other running instance to notice the claim when it next
   // archives or scans.
   const Millis noticed_within = std::min(settings_.log_every, save_every_max);

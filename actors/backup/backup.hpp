@@ -97,7 +97,7 @@ class Backup {
   void follow_key_change();
   void accept_new_repository();
   Result<void> connect();
-  void look();
+  void inspect_repository();
   void ask();
   void save();
   Result<void> check_other_services(const backup::ClaimsByService& claims);
@@ -147,7 +147,7 @@ class Backup {
   // The log thread uses both of these. The session is null after a failure.
   std::shared_ptr<backup::Guard> guard_;
   std::shared_ptr<backup::RepositorySession> session_;
-  MonotonicTime look_began_{}, look_again_{}, asked_{}, save_again_{};
+  MonotonicTime inspection_began_{}, inspect_again_{}, asked_{}, save_again_{};
   bool log_busy_ = false;
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.

@@ -205,8 +205,8 @@ void Backup::on_made(const SetMade& made) {
   new_set_order_ = order;
   new_set_ = SetName::of(manifest);
   if (MUTANT(set_answered_before_check)) answer_new_set("done", new_set_->text());
-  look_again_ = {};
-  if (!log_busy_ && goes_on_) look();
+  inspect_again_ = {};
+  if (!log_busy_ && goes_on_) inspect_repository();
 }
 
 void Backup::report_set(const backup::MadeSet& made, double seconds) {

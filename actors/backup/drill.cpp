@@ -25,7 +25,7 @@ namespace {
 namespace backups = cluster::backups;
 using json::Value;
 
-constexpr Millis look_for_time_every{5'000};
+constexpr Millis schedule_poll_interval{5'000};
 // The backoff limits for repeating a failed drill.
 constexpr Millis again_min{60'000}, again_max{3'600'000};
 constexpr Millis drill_call_max{600'000};
@@ -151,7 +151,7 @@ caf::behavior Drill::make_behavior() {
 }
 
 void Drill::on_tick() {
-  self_.delayed_send(&self_, look_for_time_every, DrillTick{});
+  self_.delayed_send(&self_, schedule_poll_interval, DrillTick{});
   const WallTime now = self_.wall();
   watch_thread();
   note_revision();

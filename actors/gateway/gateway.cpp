@@ -67,7 +67,7 @@ Gateway::Gateway(caf::actor_config& config, const GatewayOptions& options,
   reads_->applied(storage_->applied, kit::now_of(*this));
   revisions_.emplace();
   feeds_.emplace();
-  look_who_leads();
+  refresh_leader();
 }
 
 caf::behavior Gateway::make_behavior() {
@@ -104,7 +104,7 @@ void Gateway::on_exit() {
 // Updates the leader from the replica's published view. This is needed because a LeaderChanged
 // message is lost if it is sent while the gateway restarts. The replica publishes its view before
 // it sends LeaderChanged, so the view is never older than such a message.
-void Gateway::look_who_leads() {
+void Gateway::refresh_leader() {
   const auto shown = view_->get();
   const consensus::Status& status = shown->status;
   if (status.term < leader_.term ||
@@ -129,7 +129,7 @@ void Gateway::correct_leader_incarnation() {
 }
 
 void Gateway::on_inbox_filled() {
-  look_who_leads();
+  refresh_leader();
   correct_leader_incarnation();
   take_inbox();
   pump();
@@ -271,7 +271,7 @@ void Gateway::on_batch_answered(const wire::ProposeReply& reply) {
     writes_->operations().accepted(reply.id, reply.term, reply.index, now);
   else
     writes_->operations().refused(reply.id, reply.refused, now);
-  if (!reply.accepted && reply.refused == Errc::not_leader) look_who_leads();
+  if (!reply.accepted && reply.refused == Errc::not_leader) refresh_leader();
   pump();
 }
 

@@ -63,7 +63,7 @@ class Gateway final : public kit::NetworkActor {
   void on_gateway_tick();
   void on_wait_tick();
 
-  void look_who_leads();
+  void refresh_leader();
   void correct_leader_incarnation();
   void take_inbox();
   void take(WriteRequest request);

@@ -44,9 +44,9 @@ struct NodeParts {
   // Ends the process and must not return.
   std::function<void(int exit_code, const std::string& why)> end;
   // Returns the adapters that this node can run. May be empty.
-  integration::LookAtDefinitions adapters;
+  integration::DefinitionsProvider adapters;
   // Returns the services that this node can run. May be empty.
-  service_host::LookAtDefinitions services;
+  service_host::DefinitionsProvider services;
   // Called when a drain, or its end, is requested through the API.
   std::function<void()> drain, end_drain;
   // The crashes that adapters and services have caused. If null, crashes are not recorded.

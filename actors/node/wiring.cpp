@@ -65,8 +65,8 @@ void Node::Impl::wire_up() {
   replica_ports->read_points = gateway;
   replica_ports->leader_changed = gateway;
   replica_ports->standing_changed = [adapters = adapter_host, others = service_host] {
-    others.send(service_host::LookSoon{});
-    adapters.send(service_host::LookSoon{});
+    others.send(service_host::CheckSoon{});
+    adapters.send(service_host::CheckSoon{});
   };
   replica_ports->administered = admin;
   replica_ports->quarantined = bootstrap;

@@ -38,14 +38,14 @@ bool Definition::runs_actors() const {
   return kind == placement::actor_kind && library.empty();
 }
 
-LookAtDefinitions with_shards(LookAtDefinitions look) {
+DefinitionsProvider with_shards(DefinitionsProvider provider) {
   using DefinitionPtr = std::shared_ptr<const Definition>;
   struct Known {
     DefinitionsPtr given, sharded;
     std::map<DefinitionPtr, std::vector<DefinitionPtr>> shards;
   };
-  return [look = std::move(look), known = std::make_shared<Known>()] {
-    const DefinitionsPtr given = look();
+  return [provider = std::move(provider), known = std::make_shared<Known>()] {
+    const DefinitionsPtr given = provider();
     if (given == known->given) return known->sharded;
     const auto sharded = std::make_shared<Definitions>(Definitions{{}, given->mistakes});
     Known before = std::exchange(*known, Known{given, sharded, {}});

@@ -69,13 +69,18 @@ struct Definitions {
 using DefinitionsPtr = std::shared_ptr<const Definitions>;
 // Returns the current definitions and never returns null. Unchanged definitions keep their
 // pointers. Only one thread may call it.
-using LookAtDefinitions = std::function<DefinitionsPtr()>;
+using DefinitionsProvider = std::function<DefinitionsPtr()>;
 
 // Returns a source of definitions that expands each definition into one Definition per shard.
-LookAtDefinitions with_shards(LookAtDefinitions look);
+DefinitionsProvider with_shards(DefinitionsProvider provider);
 
 // Parses a definition. `text` is the TOML file converted to JSON. Errors: invalid_argument, with a
 // message that names the field and the expected value.
 Result<Definition> parse_definition(const std::string& name, const json::Value& text);
 
+}  // namespace mainstay::service_host
+
+// Released names that remain for compatibility.
+namespace mainstay::service_host {
+using LookAtDefinitions = DefinitionsProvider;
 }  // namespace mainstay::service_host

@@ -363,10 +363,10 @@ store::NodeStore& Hosted::store() {
 
 void Hosted::follow(std::vector<std::string> collections) {
   collections_ = std::move(collections);
-  look_after_pause();
+  schedule_follow();
 }
 
-void Hosted::look_after_pause() {
+void Hosted::schedule_follow() {
   if (follower_->pause() != Millis{0}) return delayed_send(this, follower_->pause(), FollowTick{});
   if (follower_->seen() == 0) return send(this, FollowTick{});
   // The revision seen() already exists, so this wait ends at once. It exists only to delay the next
@@ -381,14 +381,14 @@ void Hosted::look_after_pause() {
 void Hosted::on_follow_tick() {
   if ((batch_ && batch_->is_open) || !instance_->check_open()) return;
   batch_.reset();
-  const auto looked = look();
-  if (looked) return;
-  log(LogLevel::warn, "cannot follow the change feed: " + to_string(looked.error()));
-  health_->on_obstacle("cannot follow the change feed: " + to_string(looked.error()), false);
+  const auto followed = follow_feed();
+  if (followed) return;
+  log(LogLevel::warn, "cannot follow the change feed: " + to_string(followed.error()));
+  health_->on_obstacle("cannot follow the change feed: " + to_string(followed.error()), false);
   delayed_send(this, again_after, FollowTick{});
 }
 
-Result<void> Hosted::look() {
+Result<void> Hosted::follow_feed() {
   Follower::Step step;
   {
     TRY_ASSIGN(const auto state, port_.view());
@@ -411,7 +411,7 @@ Result<void> Hosted::commit_step(Follower::Step step) {
   }
   if (!step.notice.empty()) log(LogLevel::error, step.notice);
   follower_->on_finished();
-  look_after_pause();
+  schedule_follow();
   return {};
 }
 
@@ -446,7 +446,7 @@ Result<record::Outcome> Hosted::finish(const service::Changes& changes, record::
     follower_->on_finished();
     batch_.reset();
   }
-  look_after_pause();
+  schedule_follow();
   return outcome;
 }
 

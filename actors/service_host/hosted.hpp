@@ -121,8 +121,8 @@ class Hosted final : public service::Self, public Supervision {
   void on_spawned(const caf::actor& child) override;
   Millis on_timer_due(const std::string& timer) override;
   void on_follow_tick();
-  void look_after_pause();
-  Result<void> look();
+  void schedule_follow();
+  Result<void> follow_feed();
   Result<void> commit_step(Follower::Step step);
   void rest(record::Revision seen);
   void catch_temporary_errors();
@@ -155,7 +155,7 @@ class Hosted final : public service::Self, public Supervision {
 };
 
 // Returns a function that turns the current `definitions` into Service objects for a ServiceHost.
-LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts);
+ServicesProvider services_of(DefinitionsProvider definitions, HostedParts parts);
 
 // Returns the name and declaration of each collection that services need.
 std::vector<std::pair<std::string, std::string>> collections();

@@ -101,15 +101,15 @@ void ServiceGauges::remove_undefined(metrics::Registry& registry, const Services
   });
 }
 
-LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts) {
-  LookAtServices look =
+ServicesProvider services_of(DefinitionsProvider definitions, HostedParts parts) {
+  ServicesProvider provider =
       services_from(with_shards(std::move(definitions)),
                     [parts](const std::shared_ptr<const Definition>& definition,
                             const Definitions&) -> ServicePtr {
                       return std::make_shared<const HostedService>(definition, parts);
                     });
-  return [look = std::move(look), parts = std::move(parts)] {
-    ServicesPtr services = look();
+  return [provider = std::move(provider), parts = std::move(parts)] {
+    ServicesPtr services = provider();
     if (parts.registry != nullptr) parts.gauges->remove_undefined(*parts.registry, *services);
     return services;
   };

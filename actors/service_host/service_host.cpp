@@ -35,7 +35,7 @@ constexpr Millis tick{100};
 constexpr Millis settled_tick{500}, unused_tick{1'000};
 constexpr Millis tick_distance_min{5};
 // Even a host without definitions reads the placement rows this often.
-constexpr Millis look_at_least_every{5'000};
+constexpr Millis check_at_least_every{5'000};
 constexpr Millis show_every{1'000};
 // Each change of the reported progress costs a write, so a short lag is reported as 0.
 constexpr Millis progress_every{2'000};
@@ -106,12 +106,13 @@ caf::behavior ServiceHost::make_behavior() {
         {parts_.tables.placed, parts_.tables.nodes, record::system_collection::collections,
          record::system_collection::homes},
         [self = address()] {
-          if (const auto host = caf::actor_cast<caf::actor>(self)) caf::anon_send(host, LookSoon{});
+          if (const auto host = caf::actor_cast<caf::actor>(self))
+            caf::anon_send(host, CheckSoon{});
         });
   send(this, HostTick{});
   return {
       [this](HostTick) { on_host_tick(); },
-      [this](LookSoon) { look_soon(); },
+      [this](CheckSoon) { check_soon(); },
       [this](const peer_link::PeerUp& up) { on_link(up.node, up.boot, true); },
       [this](const peer_link::PeerDown& down) { on_link(down.node, down.boot, false); },
       [](const peer_link::PeerCongested&) {},
@@ -135,11 +136,11 @@ void ServiceHost::on_link(NodeId node, BootId boot, bool is_open) {
     links_.on_opened({node.value, text_of_boot(boot)}, parts_.clock->monotonic());
   else
     links_.on_closed({node.value, text_of_boot(boot)}, parts_.clock->monotonic());
-  look_soon();
+  check_soon();
 }
 
-void ServiceHost::look_soon() {
-  next_look_ = {};
+void ServiceHost::check_soon() {
+  next_check_ = {};
   if (watch_) tick_at(last_tick_ + tick_distance_min);
 }
 
@@ -169,16 +170,16 @@ void ServiceHost::manage() {
   // A changed definition may need a standard collection that was deleted while it was empty.
   if (declared_ && services_ != before && misses_collection(parts_)) lacks_declarations_ = true;
   if (services_->empty()) parts_.on_announced();
-  if (!must_look(standing)) return;
+  if (!must_check(standing)) return;
   show();
   // Publish on every pass, so that this node's API agrees with its row in the cluster.
   if (parts_.statuses) show_states();
-  const auto looked = look(standing);
+  const auto checked = check_services(standing);
   show_quarantines();
   show_branches();
   if (*parts_.node_stopping) return;
-  if (looked || standing.leader) parts_.on_announced();
-  const std::string trouble = looked ? "" : to_string(looked.error());
+  if (checked || standing.leader) parts_.on_announced();
+  const std::string trouble = checked ? "" : to_string(checked.error());
   if (trouble != trouble_ && !trouble.empty())
     log_warn(parts_.name, "cannot manage the {}: {}", parts_.tables.many, trouble);
   trouble_ = trouble;
@@ -186,18 +187,18 @@ void ServiceHost::manage() {
 
 // Returns whether a pass over the placement rows is due. A node without definitions makes one only
 // rarely, unless it is the leader and other nodes may have definitions.
-bool ServiceHost::must_look(const cluster::Standing& standing) {
+bool ServiceHost::must_check(const cluster::Standing& standing) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!standing.leads)
     leads_since_ = {};
   else if (leads_since_ == MonotonicTime{})
     leads_since_ = now;
   return !services_->empty() || !running_.empty() || !is_settled_ || (standing.leads && is_used_) ||
-         now >= next_look_;
+         now >= next_check_;
 }
 
 // Reads the placement rows once, and reports, stops, starts and assigns services accordingly.
-Result<void> ServiceHost::look(const cluster::Standing& standing) {
+Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
   is_settled_ = false;
   const bool postpones_moves = is_new_leader();
   if ((!declared_ || (lacks_declarations_ && may_act_)) && !services_->empty()) {
@@ -209,7 +210,7 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
   {
     TRY_ASSIGN(const auto view, port_.view());
     is_used_ = view->find_collection(parts_.tables.nodes).has_value();
-    next_look_ = parts_.clock->monotonic() + look_at_least_every;
+    next_check_ = parts_.clock->monotonic() + check_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
     // The commits above ensure that the view has every write from before this process started.
@@ -336,7 +337,7 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
           ? status.state != kit::ChildState::running
           : is_silent(before) && status.state == kit::ChildState::starting)
     status.state = before.state;
-  if (status.state != before.state || status.restarts != before.restarts) look_soon();
+  if (status.state != before.state || status.restarts != before.restarts) check_soon();
   if (now - running.active_at > past_[service].setbacks.patience(running.answers_within))
     on_hung(service);
 }
@@ -355,7 +356,7 @@ void ServiceHost::on_hung(const std::string& service) {
   running.instances->close();
   failed_[service] = {now + move_wait, running.status};
   stop(service);
-  look_soon();
+  check_soon();
 }
 
 bool ServiceHost::has_too_many_hung(const std::string& service) const {
@@ -551,7 +552,7 @@ void ServiceHost::on_down(const caf::down_msg& down) {
     break;
   }
   if (quitting_) return quit_if_idle();
-  look_soon();
+  check_soon();
 }
 
 void ServiceHost::quit_if_idle() {

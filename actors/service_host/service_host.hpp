@@ -53,7 +53,7 @@ struct HostParts {
   placement::Tables tables = placement::services;
   // The collections to declare before any service runs, as pairs of name and declaration.
   std::vector<std::pair<std::string, std::string>> collections;
-  LookAtServices services = [] {
+  ServicesProvider services = [] {
     static const auto none = std::make_shared<const Services>();
     return none;
   };
@@ -90,7 +90,7 @@ struct HostParts {
   // Gives each supervisor its own thread, because the services' children can block the scheduler's
   // threads.
   bool threads = false;
-  // Notifies the host of changed records. If it is set, the owner must also send `LookSoon` when
+  // Notifies the host of changed records. If it is set, the owner must also send `CheckSoon` when
   // the leader or the members change. If it is null, the host polls.
   cluster::Watches* watches = nullptr;
   // Returns whether the given node is known not to be a member of the cluster.
@@ -157,15 +157,15 @@ class ServiceHost final : public caf::event_based_actor {
   void on_hung(const std::string& service);
   void quit_if_idle();
 
-  void look_soon();
+  void check_soon();
   void tick_at(MonotonicTime time);
   Millis pause() const;
   void manage();
   // Returns whether this node became the leader so recently that it may not have heard from every
   // live node.
   bool is_new_leader() const;
-  bool must_look(const cluster::Standing& standing);
-  Result<void> look(const cluster::Standing& standing);
+  bool must_check(const cluster::Standing& standing);
+  Result<void> check_services(const cluster::Standing& standing);
   Result<void> declare_collections();
   Result<void> write(record::Command command);
   void show();
@@ -224,7 +224,7 @@ class ServiceHost final : public caf::event_based_actor {
   std::shared_ptr<cluster::Watches::Watch> watch_;
   MonotonicTime last_tick_{}, next_tick_{};  // These use the actor's clock.
   bool is_settled_ = false;                  // True if the last pass found nothing to do.
-  MonotonicTime next_look_{};
+  MonotonicTime next_check_{};
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};
   MonotonicTime next_upkeep_{};

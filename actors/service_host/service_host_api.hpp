@@ -95,20 +95,21 @@ struct Services {
 using ServicesPtr = std::shared_ptr<const Services>;
 // Returns the current services and never returns null. Unchanged services keep their pointers. Only
 // one thread may call it.
-using LookAtServices = std::function<ServicesPtr()>;
+using ServicesProvider = std::function<ServicesPtr()>;
 
 // Turns a source of definitions into a source of services. `make(definition, definitions)` is
 // called only for a definition that was added or has changed.
 template <class DefinitionsPtr, class Make>
-LookAtServices services_from(std::function<DefinitionsPtr()> look, Make make) {
-  using Definition = typename std::decay_t<decltype(look()->usable)>::value_type;
+ServicesProvider services_from(std::function<DefinitionsPtr()> provider, Make make) {
+  using Definition = typename std::decay_t<decltype(provider()->usable)>::value_type;
   struct Known {
     DefinitionsPtr definitions;
     std::map<Definition, ServicePtr> made;
     ServicesPtr services;
   };
-  return [look = std::move(look), make = std::move(make), known = std::make_shared<Known>()] {
-    DefinitionsPtr now = look();
+  return [provider = std::move(provider), make = std::move(make),
+          known = std::make_shared<Known>()] {
+    DefinitionsPtr now = provider();
     if (now == known->definitions) return known->services;
     auto next = std::make_shared<Services>();
     std::map<Definition, ServicePtr> made;
@@ -126,7 +127,7 @@ LookAtServices services_from(std::function<DefinitionsPtr()> look, Make make) {
 // The host's timer message, which makes it check which services it must run.
 struct HostTick {};
 // Notifies the host that the leader, the active members, a drain or one of its tables has changed.
-struct LookSoon {};
+struct CheckSoon {};
 // The host sends this to itself to limit how long it waits for its services to exit.
 struct StopDeadline {};
 
@@ -136,9 +137,15 @@ MAINSTAY_BEGIN_MESSAGES(services)
 MAINSTAY_MESSAGE(services, mainstay::service_host::HostTick)
 MAINSTAY_MESSAGE(services, mainstay::service_host::StopDeadline)
 MAINSTAY_END_MESSAGES(services)
-MAINSTAY_OWN_MESSAGE(mainstay::service_host::LookSoon)
+MAINSTAY_OWN_MESSAGE(mainstay::service_host::CheckSoon)
 
 // Released names that remain for compatibility.
 namespace mainstay::service_host {
 using Tenure = ServiceEpoch;
+}  // namespace mainstay::service_host
+
+// Released names that remain for compatibility.
+namespace mainstay::service_host {
+using LookAtServices = ServicesProvider;
+using LookSoon = CheckSoon;
 }  // namespace mainstay::service_host

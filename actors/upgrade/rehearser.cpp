@@ -23,7 +23,7 @@ constexpr Millis stage_again{1'000};
 constexpr Millis rehearsal_max{600'000}, for_each_mib{1'000};
 // A rehearsal with fewer entries after the snapshot is a weak test of a release.
 constexpr std::uint64_t entries_wanted = 10'000;
-constexpr Millis writes_wait_max{600'000}, idle_after{10'000}, look_for_writes{100};
+constexpr Millis writes_wait_max{600'000}, idle_after{10'000}, writes_poll_interval{100};
 
 Failure no_rehearsal(const Error& why) {
   return fail(why.code, "cannot run the upgrade rehearsal: " + why.message +
@@ -52,7 +52,7 @@ void await_writes(store::NodeStore& store, const storage::SharedState& storage, 
   std::condition_variable_any never;
   while (!ended.stop_requested() && lacks_writes(store) &&
          clock.monotonic() < std::min(until, idle_at)) {
-    never.wait_for(lock, ended, look_for_writes, [] { return false; });
+    never.wait_for(lock, ended, writes_poll_interval, [] { return false; });
     if (const std::uint64_t latest = storage.revision; std::exchange(revision, latest) != latest)
       idle_at = clock.monotonic() + idle_after;
   }

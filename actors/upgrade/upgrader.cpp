@@ -76,15 +76,15 @@ void Upgrader::on_exit() {
 void Upgrader::on_upgrade_tick() {
   if (leaving_ || *parts_.node_stopping) return;
   delayed_send(this, self_.windows.empty() ? tick : irregular_tick(), UpgradeTick{});
-  look_at_readiness();
+  check_readiness();
   const cluster::Standing standing = parts_.backend->standing();
   if (standing.draining) return;
   const MonotonicTime now = parts_.clock->monotonic();
   if (standing.leader) leader_seen_ = now;
   if (between(leader_seen_, now) > no_leader_max) return return_alone();
   if (!standing.started || !standing.leader || !is_up_to_date()) return;
-  const auto looked = look();
-  const std::string trouble = looked ? "" : to_string(looked.error());
+  const auto polled = poll_plan();
+  const std::string trouble = polled ? "" : to_string(polled.error());
   if (trouble != trouble_ && !trouble.empty()) log_warn("upgrader", "{}", trouble);
   trouble_ = trouble;
 }
@@ -100,7 +100,7 @@ bool Upgrader::is_up_to_date() {
   return *up_to_date_;
 }
 
-void Upgrader::look_at_readiness() {
+void Upgrader::check_readiness() {
   const auto checks = parts_.backend->readiness();
   const MonotonicTime now = parts_.clock->monotonic();
   const bool ready = std::all_of(checks.begin(), checks.end(),
@@ -133,7 +133,7 @@ std::optional<json::Value> Upgrader::row(const std::string& key) const {
   return value ? std::optional{*value} : std::nullopt;
 }
 
-Result<void> Upgrader::look() {
+Result<void> Upgrader::poll_plan() {
   std::optional<upgrade::Plan> plan;
   if (const auto value = row(upgrade::plan_key)) {
     TRY_ASSIGN(plan, upgrade::plan_of(*value));
@@ -296,7 +296,7 @@ Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
   std::optional<record::Command> update;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    update = workloads_.look(*view, plan, workloads_watched_, parts_.clock->wall());
+    update = workloads_.observe(*view, plan, workloads_watched_, parts_.clock->wall());
   }
   return update ? write(*std::move(update)) : Result<void>{};
 }

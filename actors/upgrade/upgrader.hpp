@@ -58,8 +58,8 @@ class Upgrader final : public caf::event_based_actor {
  private:
   void on_upgrade_tick();
   bool is_up_to_date();
-  void look_at_readiness();
-  Result<void> look();
+  void check_readiness();
+  Result<void> poll_plan();
   void obey(const upgrade::Plan& plan, const upgrade::Choice& choice);
   void take_windows_over(const upgrade::Plan& plan);
   void measure(const upgrade::Plan& plan);

@@ -111,9 +111,9 @@ std::optional<record::Command> pause_for(const std::string& failure,
 
 }  // namespace
 
-std::optional<record::Command> WorkloadWatch::look(const record::StateReader& view,
-                                                   const upgrade::Plan& plan, MonotonicTime now,
-                                                   WallTime wall) {
+std::optional<record::Command> WorkloadWatch::observe(const record::StateReader& view,
+                                                      const upgrade::Plan& plan, MonotonicTime now,
+                                                      WallTime wall) {
   if (plan.number != plan_) *this = {};
   plan_ = plan.number;
   const auto stored = record::find_value(view, upgrade::rows, workloads_key);

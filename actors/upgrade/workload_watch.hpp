@@ -21,8 +21,8 @@ class WorkloadWatch {
  public:
   // Checks all services and adapters. Returns the command that updates the row "workloads", if the
   // row has changed.
-  std::optional<record::Command> look(const record::StateReader& view, const upgrade::Plan& plan,
-                                      MonotonicTime now, WallTime wall);
+  std::optional<record::Command> observe(const record::StateReader& view, const upgrade::Plan& plan,
+                                         MonotonicTime now, WallTime wall);
 
   // Returns false while a service or adapter does not work under the target release. The upgrade
   // must then wait.

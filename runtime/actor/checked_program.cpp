@@ -17,7 +17,7 @@ namespace {
 
 // The pause between two scans of the program's files is 20 times the duration of a scan, within
 // these bounds.
-constexpr Millis look_pause_min{250}, look_pause_max{5'000};
+constexpr Millis refresh_pause_min{250}, refresh_pause_max{5'000};
 // A failed check is repeated with backoff, because the cause may lie outside the files, such as a
 // package that the host lacks.
 constexpr Millis check_again_min{5'000}, check_again_max{60'000};
@@ -76,13 +76,13 @@ bool CheckedProgram::has_data_settled() {
   return was_changing && !is_data_changing_;
 }
 
-Millis CheckedProgram::look(const std::stop_token& stop) {
+Millis CheckedProgram::refresh(const std::stop_token& stop) {
   const MonotonicTime began = sys::monotonic_now();
   const std::string stamp = sys::file_stamp(options_.file);
   const bool is_redefined = std::exchange(definition_stamp_, stamp) != stamp;
   if (is_redefined || installed_.hash.empty())
     installed_ = options_.read_definition().value_or(installed_);
-  if (installed_.hash.empty()) return look_pause_min;
+  if (installed_.hash.empty()) return refresh_pause_min;
   ProgramFiles files = list();
   for (const std::string& name : generated_) files.erase(name);
   const bool has_changed = files != seen_;
@@ -92,7 +92,7 @@ Millis CheckedProgram::look(const std::stop_token& stop) {
     retry_after_ = Millis{0};
   }
   const Millis pause = std::clamp(std::chrono::ceil<Millis>(20 * (sys::monotonic_now() - began)),
-                                  look_pause_min, look_pause_max);
+                                  refresh_pause_min, refresh_pause_max);
   const bool is_first = current()->definition.is(json::Type::null);
   if (is_being_deployed() || (!is_first && (is_redefined || has_changed))) {
     needs_check_ = true;

@@ -30,7 +30,7 @@
 
 namespace mainstay::actor {
 
-// Only one thread may call `look()`. Any thread may call current().
+// Only one thread may call `refresh()`. Any thread may call current().
 class CheckedProgram {
  public:
   struct Definition {
@@ -52,7 +52,7 @@ class CheckedProgram {
 
   // Checks the installed files if they have changed and have then stayed the same since the last
   // call. A check can take a minute. Returns how long to wait before the next call.
-  Millis look(const std::stop_token& stop = {});
+  Millis refresh(const std::stop_token& stop = {});
   std::shared_ptr<const Current> current() const;
 
  private:

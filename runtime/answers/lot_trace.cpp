@@ -196,7 +196,7 @@ void LotTrace::then_check_purged(const std::string& collection) {
 
 integration::ItemUnits& LotTrace::units() {
   if (!units_) units_.emplace(view(), "", asker().may_see("items"));
-  units_->look_at(view());
+  units_->use_view(view());
   return *units_;
 }
 

@@ -359,7 +359,7 @@ class Orders final : public Question {
                        const std::optional<integration::Fact>& original) {
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
     if (!units_) units_.emplace(view(), key, asker().may_see("items"));
-    units_->look_at(view(), key);
+    units_->use_view(view(), key);
     Progress progress;
     progress.requested = text_of(stored, "requested");
     progress.today = query_.today;

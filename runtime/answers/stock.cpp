@@ -74,7 +74,7 @@ class Stock final : public Question {
 
   integration::ItemUnits& units() {
     if (!units_) units_.emplace(view(), "", asker().may_see("items"));
-    units_->look_at(view());
+    units_->use_view(view());
     return *units_;
   }
 

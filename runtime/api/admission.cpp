@@ -172,10 +172,10 @@ Result<Principal> principal_of(const Context& context, const std::string& token,
 // Retries the lookup of an unknown token after a linearizable read barrier, because the token may
 // have just been created through another node. The number of concurrent retries and their duration
 // are limited. Otherwise, unauthenticated clients could flood the leader with read requests.
-void look_again(const Admission& admission, Request request, const Responder& responder,
-                std::string token, MonotonicTime deadline) {
+void recheck_token(const Admission& admission, Request request, const Responder& responder,
+                   std::string token, MonotonicTime deadline) {
   const ContextPtr& context = admission.context;
-  if (!context->strangers->begin_look())
+  if (!context->strangers->begin_recheck())
     return answer_refused(request, responder,
                           Error{Errc::busy,
                                 "the node cannot verify your token now because it is checking too "
@@ -189,7 +189,7 @@ void look_again(const Admission& admission, Request request, const Responder& re
   };
   const auto asked = std::make_shared<Asked>(
       Asked{admission, std::move(request), responder, std::move(token), deadline});
-  const auto look = [asked](const Result<void>& ready) {
+  const auto finish = [asked](const Result<void>& ready) {
     auto found = ready ? principal_of(*asked->admission.context, asked->token, Patience::usual)
                        : Result<Principal>{Failure{ready.error()}};
     if (found)
@@ -200,11 +200,11 @@ void look_again(const Admission& admission, Request request, const Responder& re
            found.error().code == Errc::not_found ? Error{Errc::unauthorized, found.error().message}
                                                  : found.error());
   };
-  const MonotonicTime patience = context->clock.monotonic() + Millis{limits::token_look_ms_max};
+  const MonotonicTime patience = context->clock.monotonic() + Millis{limits::token_recheck_ms_max};
   context->backend.read_barrier({ReadLevel::linearizable, 0}, std::min(deadline, patience),
-                                [asked, look](const Result<void>& ready) {
-                                  asked->admission.context->strangers->end_look();
-                                  asked->responder.post([look, ready] { look(ready); });
+                                [asked, finish](const Result<void>& ready) {
+                                  asked->admission.context->strangers->end_recheck();
+                                  asked->responder.post([finish, ready] { finish(ready); });
                                 });
 }
 
@@ -235,7 +235,7 @@ void admit(const Admission& admission, Request request, const Responder& respond
   if (principal)
     return hand_over(admission, std::move(request), responder, std::move(*principal), deadline);
   if (principal.error().code == Errc::not_found)
-    return look_again(admission, std::move(request), responder, std::move(*token), deadline);
+    return recheck_token(admission, std::move(request), responder, std::move(*token), deadline);
   deny(admission, request, responder, nobody(), principal.error());
 }
 

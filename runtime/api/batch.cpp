@@ -130,7 +130,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
     }
     const bool any_full = std::any_of(outcomes_.begin(), outcomes_.end(),
                                       [](const auto& one) { return refused_for_space(*one); });
-    look_for_repetitions(
+    check_for_duplicates(
         call_, any_full,
         [batch = shared_from_this()](const record::StateReader* view) { batch->answer(view); });
   }

@@ -18,8 +18,8 @@ using http::Response;
 constexpr Millis heartbeat{5000};
 // If the feed's filter discarded all recent changes, the next read waits for this time or for this
 // many revisions, instead of running for every change.
-constexpr Millis look_interval{20};
-constexpr record::Revision look_revisions = 64;
+constexpr Millis feed_poll_interval{20};
+constexpr record::Revision feed_poll_revisions = 64;
 
 // Checks that the feed may stay silent, which implies that nothing has changed. A node that is
 // disconnected or lags far behind cannot guarantee that. It therefore ends the feed with an error,
@@ -35,8 +35,8 @@ void wait_for_more(const CallPtr& call, record::Revision after, bool empty, Mono
                    std::function<void(const Result<record::Revision>&)> then) {
   const MonotonicTime now = call->context->clock.monotonic();
   if (empty) {
-    after += look_revisions;
-    until = std::min(until, now + look_interval);
+    after += feed_poll_revisions;
+    until = std::min(until, now + feed_poll_interval);
   }
   call->backend().wait_revision(
       after, until, [call, then = std::move(then)](const Result<record::Revision>& newest) {
@@ -61,7 +61,7 @@ class ChangeStream final : public http::BodySource,
     // After catching up, the stream waits first even if there are further changes. A busy node
     // always has some, and it can limit the rate only of readers that wait.
     if (std::exchange(caught_up_, false) && now() < idle_end()) return wait(give, false);
-    look(give);
+    poll_feed(give);
   }
 
  private:
@@ -69,7 +69,7 @@ class ChangeStream final : public http::BodySource,
 
   MonotonicTime now() const { return call_->context->clock.monotonic(); }
 
-  void look(const Give& give) {
+  void poll_feed(const Give& give) {
     const auto view = call_->backend().view();
     if (!view) return end_with(failure_response(view.error(), {}, call_->instance()), give);
     const record::Revision before = feed_.after();
@@ -105,7 +105,7 @@ class ChangeStream final : public http::BodySource,
                   [weak = weak_from_this(), give](const Result<record::Revision>& newest) {
                     const auto self = weak.lock();
                     if (self == nullptr) return;
-                    if (newest) return self->look(give);
+                    if (newest) return self->poll_feed(give);
                     self->end_with(failure_response(newest.error(), {}, self->call_->instance()),
                                    give);
                   });
@@ -244,7 +244,7 @@ void begin_in_turn(const CallPtr& call, const FeedRequest& request) {
   const record::Revision after = request.after.value_or(0);
   const bool is_long_poll = request.form == FeedForm::page && request.wait > Millis{0};
   if (!is_long_poll || after == 0 || after > newest ||
-      newest - after >= std::min<record::Revision>(request.limit, look_revisions))
+      newest - after >= std::min<record::Revision>(request.limit, feed_poll_revisions))
     return go(newest);
   call->backend().wait_revision(after - 1, call->context->clock.monotonic() + *request.wait, go);
 }

@@ -16,8 +16,8 @@ bool is_of_peer(const record::Pairing& pairing, record::Revision own, record::Re
   return record::last_restore(token) == record::last_restore(pairing.position);
 }
 
-void look_for_merge(const CallPtr& call, ReadNeed need,
-                    const std::function<void(Result<void>)>& done) {
+void check_merged(const CallPtr& call, ReadNeed need,
+                  const std::function<void(Result<void>)>& done) {
   auto view = call->backend().view();
   if (!view) return done(Failure{view.error()});
   const record::Pairing pairing = record::read_pairing(**view);
@@ -47,7 +47,7 @@ bool is_foreign_session(const Call& call, const ReadNeed& need) {
 
 void await_foreign_session(const CallPtr& call, ReadNeed need,
                            std::function<void(Result<void>)> done) {
-  call->responder.post([call, need, done = std::move(done)] { look_for_merge(call, need, done); });
+  call->responder.post([call, need, done = std::move(done)] { check_merged(call, need, done); });
 }
 
 }  // namespace mainstay::api

@@ -16,8 +16,8 @@ namespace {
 // After a scan that found no changes for the other region, the next scan waits for this time or for
 // this many commits. This avoids a scan after every commit in a region that only merges the other
 // region's changes.
-constexpr Millis page_look_interval{20};
-constexpr record::Revision page_look_revisions = 1024;
+constexpr Millis page_poll_interval{20};
+constexpr record::Revision page_poll_revisions = 1024;
 
 // One long poll for a page of changes.
 class PagePoll : public std::enable_shared_from_this<PagePoll> {
@@ -29,29 +29,29 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
   // If this node is a follower, it may first have to catch up with the position that the other
   // region reached through another node.
   void begin() {
-    if (source_.scanned() <= call_->backend().revision()) return look();
-    wait(source_.scanned() - 1, until_, &PagePoll::look);
+    if (source_.scanned() <= call_->backend().revision()) return poll();
+    wait(source_.scanned() - 1, until_, &PagePoll::poll);
   }
 
  private:
   MonotonicTime now() const { return call_->context->clock.monotonic(); }
 
-  void look() {
+  void poll() {
     const auto view = call_->backend().view();
     if (!view) return call_->refuse(view.error());
     const record::Revision before = source_.scanned();
-    const auto page = source_.look(**view, region_facts_of(*call_), now() >= until_);
+    const auto page = source_.poll(**view, region_facts_of(*call_), now() >= until_);
     if (!page) return call_->refuse(page.error());
     if (*page) {
       const auto admitted = still_admitted(*call_, **view);
       return admitted ? answer(**page) : call_->refuse(admitted.error());
     }
     if (source_.scanned() == before) return wait_for_commit();
-    wait(source_.scanned() + page_look_revisions, std::min(until_, now() + page_look_interval),
+    wait(source_.scanned() + page_poll_revisions, std::min(until_, now() + page_poll_interval),
          &PagePoll::wait_for_commit);
   }
 
-  void wait_for_commit() { wait(source_.scanned(), until_, &PagePoll::look); }
+  void wait_for_commit() { wait(source_.scanned(), until_, &PagePoll::poll); }
 
   void wait(record::Revision after, MonotonicTime until, void (PagePoll::*then)()) {
     call_->backend().wait_revision(

@@ -5,16 +5,16 @@
 
 namespace mainstay::api {
 
-bool StrangerLimits::begin_look() {
+bool StrangerLimits::begin_recheck() {
   const std::lock_guard lock{mutex_};
-  if (looks_ >= limits::token_looks_max) return false;
-  ++looks_;
+  if (rechecks_ >= limits::token_rechecks_max) return false;
+  ++rechecks_;
   return true;
 }
 
-void StrangerLimits::end_look() {
+void StrangerLimits::end_recheck() {
   const std::lock_guard lock{mutex_};
-  --looks_;
+  --rechecks_;
 }
 
 std::optional<std::size_t> StrangerLimits::admit_denial(MonotonicTime now) {

@@ -14,9 +14,9 @@ namespace mainstay::api {
 class StrangerLimits {
  public:
   // Reserves a slot for a second lookup of an unknown token. Returns false if all slots are in use.
-  // Each successful call must be followed by `end_look()`.
-  bool begin_look();
-  void end_look();
+  // Each successful call must be followed by `end_recheck()`.
+  bool begin_recheck();
+  void end_recheck();
 
   // Applies the rate limit for recording a denied call in the audit log. Returns nullopt if this
   // denial must be skipped. Otherwise, returns the number of denials that were skipped since the
@@ -25,7 +25,7 @@ class StrangerLimits {
 
  private:
   std::mutex mutex_;
-  std::size_t looks_ = 0;
+  std::size_t rechecks_ = 0;
   // The number of denials that may still be recorded (a token bucket).
   std::size_t entries_ = limits::denial_entries_max;
   std::size_t left_out_ = 0;

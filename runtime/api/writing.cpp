@@ -137,7 +137,7 @@ bool refused_for_space(const Result<record::Outcome>& outcome) {
   return !outcome && outcome.error().code == Errc::storage_full;
 }
 
-void look_for_repetitions(const CallPtr& call, bool any_refused_so,
+void check_for_duplicates(const CallPtr& call, bool any_refused_so,
                           std::function<void(const record::StateReader*)> then) {
   if (!any_refused_so) {
     call->responder.resume([then = std::move(then)] { then(nullptr); });
@@ -192,7 +192,7 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
     const auto result = std::make_shared<Result<record::Outcome>>(std::move(outcome));
     // The response is built on the request's thread, to keep that work off the thread that reports
     // the outcome.
-    look_for_repetitions(
+    check_for_duplicates(
         call, refused_for_space(*result) || is_for_other_region(*result),
         [call, kept, result](const record::StateReader* view) {
           *result = as_the_first_time(view, kept->write.command, std::move(*result));

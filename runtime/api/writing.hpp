@@ -35,11 +35,11 @@ Result<std::string> operation_for(const Call& call);
 // writes without checking whether they are retries of applied writes. Set `any_refused_so` if that
 // happened. `then` is called on the request's thread. It receives a linearizable view if
 // `any_refused_so` is set and the read succeeds, and otherwise null.
-void look_for_repetitions(const CallPtr& call, bool any_refused_so,
+void check_for_duplicates(const CallPtr& call, bool any_refused_so,
                           std::function<void(const record::StateReader*)> then);
 bool refused_for_space(const Result<record::Outcome>& outcome);
 // If the write was rejected for lack of space but is a retry, returns the outcome of its first
-// attempt. Otherwise, returns `outcome`. `view` comes from `look_for_repetitions()`.
+// attempt. Otherwise, returns `outcome`. `view` comes from `check_for_duplicates()`.
 Result<record::Outcome> as_the_first_time(const record::StateReader* view,
                                           const record::Command& command,
                                           Result<record::Outcome> outcome);
@@ -67,4 +67,9 @@ WriteSize write_size_of(const Call& call);
 // clients' data.
 bool reject_if_overloaded(const Call& call);
 
+}  // namespace mainstay::api
+
+// Released names that remain for compatibility.
+namespace mainstay::api {
+inline constexpr auto& look_for_repetitions = check_for_duplicates;
 }  // namespace mainstay::api

@@ -144,8 +144,8 @@ inline constexpr std::size_t http_connections_max = 20'000;
 // A node that receives an unknown token catches up with the leader and checks the token again.
 // These constants limit the number of concurrent checks and their duration, so that unauthenticated
 // clients cannot load the cluster.
-inline constexpr std::size_t token_looks_max = 32;
-inline constexpr std::uint32_t token_look_ms_max = 2000;
+inline constexpr std::size_t token_rechecks_max = 32;
+inline constexpr std::uint32_t token_recheck_ms_max = 2000;
 // Rate limit for audit entries about denied administrative calls. It allows a burst of this many
 // entries, and then one entry per minute.
 inline constexpr std::size_t denial_entries_max = 10;
@@ -180,4 +180,10 @@ static_assert(record_value_bytes_max <= http_body_bytes_max);
 static_assert(command_read_bytes_max < entry_read_bytes_max, "every command gets its turn");
 static_assert(snapshot_chunk_bytes * snapshot_chunks_in_flight_max < link_output_bytes_max);
 
+}  // namespace mainstay::limits
+
+// Released names that remain for compatibility.
+namespace mainstay::limits {
+inline constexpr auto& token_look_ms_max = token_recheck_ms_max;
+inline constexpr auto& token_looks_max = token_rechecks_max;
 }  // namespace mainstay::limits

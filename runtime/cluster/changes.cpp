@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t bytes_max = 1 * limits::mib;
 // The most changes that one call examines, including changes to other collections. This limits how
 // long the caller holds its view.
-constexpr std::size_t looked_at_max = 20'000;
+constexpr std::size_t changes_scanned_max = 20'000;
 
 // Returns the record's value before the change, or empty bytes if there is none. A superseded
 // version is kept for as long as the change that superseded it.
@@ -36,17 +36,17 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
     found.from_start = true;
     return found;
   }
-  std::size_t bytes = 0, looked_at = 0;
+  std::size_t bytes = 0, examined = 0;
   const record::TimeState times = record::read_time_state(view);
   const auto wants = [&collections](const std::string& collection) {
     return std::ranges::find(collections, collection) != collections.end();
   };
   const auto visit = [&](const record::ChangeView& seen) {
-    if (found.changes.size() >= most || bytes >= bytes_max || looked_at >= looked_at_max) {
+    if (found.changes.size() >= most || bytes >= bytes_max || examined >= changes_scanned_max) {
       found.up_to = {seen.commit->revision - 1, seen.position};
       return false;
     }
-    ++looked_at;
+    ++examined;
     const std::string& collection = seen.change->collection;
     if (!wants(collection)) return true;
     Change& change = found.changes.emplace_back();

@@ -71,7 +71,7 @@ class Progress {
   // limits the rate of catching up.
   std::int64_t catch_up_bytes = 0;
   // Check for lost appends when the member next replies to a heartbeat.
-  bool look_for_loss = false;
+  bool check_for_loss = false;
   bool snapshot_wanted = false;  // The member needs a snapshot that does not exist yet.
   // Whether the member can stream a snapshot as rows. Unknown until it replies to a heartbeat.
   std::optional<bool> streams_rows;

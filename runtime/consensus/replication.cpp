@@ -116,7 +116,7 @@ void Core::Impl::send_heartbeats() {
   heartbeat_elapsed = 0;
   rounds.forget_quickest();
   for (auto& [id, member] : progress) {
-    member.look_for_loss = true;
+    member.check_for_loss = true;
     if (id != options.id) send_heartbeat(id, member);
   }
 }
@@ -282,13 +282,13 @@ void Core::Impl::on_heartbeat_reply(const Message& message) {
   member->streams_rows = message.forced;
   member->heartbeat_answered();
   rounds.confirm(message.from, message.context);
-  const bool look_for_loss = std::exchange(member->look_for_loss, false);
+  const bool check_for_loss = std::exchange(member->check_for_loss, false);
   if (member->match() < log.last()) {
     // The next Ready sends as much as the window allows. If nothing more can be sent, an empty
     // append detects whether the earlier appends were lost. This check runs once per heartbeat
     // interval, and not for the extra heartbeats of read rounds.
     const bool all_sent = member->window_full() || member->next() > log.last();
-    if (member->state() == ProgressState::replicate && all_sent && look_for_loss)
+    if (member->state() == ProgressState::replicate && all_sent && check_for_loss)
       send_append(message.from, *member, Append::probe);
     dirty = true;
   }

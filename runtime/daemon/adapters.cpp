@@ -147,8 +147,8 @@ Result<std::unique_ptr<AdapterFiles>> AdapterFiles::open(std::string directory,
   return files;
 }
 
-integration::DefinitionsPtr AdapterFiles::look() {
-  if (const auto definitions = files_.look(!now_->mistakes.empty())) read(*definitions);
+integration::DefinitionsPtr AdapterFiles::poll() {
+  if (const auto definitions = files_.poll(!now_->mistakes.empty())) read(*definitions);
   return now_;
 }
 

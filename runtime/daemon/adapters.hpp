@@ -46,7 +46,7 @@ class AdapterFiles {
   // Reloads changed files and returns the current definitions. Each definition is read with its
   // mappings, and its adapter is created once as a test. A configuration error thus shows
   // immediately, and not only at a failover. It affects only that adapter.
-  integration::DefinitionsPtr look();
+  integration::DefinitionsPtr poll();
   // Returns the definitions that were loaded last. Thread-safe.
   integration::DefinitionsPtr current() const;
   // Returns the files of a usable definition as they were loaded, without secrets. Thread-safe.

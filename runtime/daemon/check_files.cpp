@@ -75,7 +75,7 @@ std::vector<std::string> check_files(const config::Config& config) {
       AdapterFiles::open(config.adapters_directory, sys::system_clock(), nullptr, libraries);
   note(adapters);
   if (adapters) {
-    const integration::DefinitionsPtr definitions = (*adapters)->look();
+    const integration::DefinitionsPtr definitions = (*adapters)->poll();
     for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
     for (const auto& definition : definitions->usable) find_unmapped_types(*definition, problems);
   }
@@ -85,7 +85,7 @@ std::vector<std::string> check_files(const config::Config& config) {
       ServiceFiles::open(config.services_directory, sys::system_clock(), nullptr, libraries);
   note(services);
   if (!services) return problems;
-  const service_host::DefinitionsPtr definitions = (*services)->look();
+  const service_host::DefinitionsPtr definitions = (*services)->poll();
   for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
   for (const auto& definition : definitions->usable)
     if (definition->runs_actors() && !is_asked_by_node(config) &&

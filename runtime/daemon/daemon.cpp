@@ -51,7 +51,7 @@ namespace mainstay::daemon {
 namespace {
 
 constexpr Millis stop_poll{10};
-constexpr Millis certificate_look{5000};
+constexpr Millis certificate_poll_interval{5000};
 // The drain ends when the node has been neither the leader nor busy with requests for this long.
 // The delay lets clients with open connections learn from their next response that they should use
 // another node.
@@ -273,7 +273,7 @@ void show_certificate(node::Node& node, const http::Server& server) {
 int wait_for_end(const config::Config& config, node::Node& node, http::Server& server) {
   for (;;) {
     show_certificate(node, server);
-    const auto signal = wait_for_signal(certificate_look);
+    const auto signal = wait_for_signal(certificate_poll_interval);
     if (!signal) continue;
     if (asks_to_end(*signal)) return *signal;
     if (asks_to_reload(*signal)) server.reload_certificates();
@@ -337,7 +337,7 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
     log_error("mainstayd", "{}", to_string(server.error()));
     return EXIT_FAILURE;
   }
-  server_meter.look_at([&server] { return (*server)->counts(); });
+  server_meter.set_source([&server] { return (*server)->counts(); });
   node.start_jobs({{"metric_history", Millis{250}, [&monitor] { monitor.observe_node(); }},
                    {"event_log", Millis{1'000}, [&monitor] { monitor.observe_records(); }},
                    {"alert_checks", alert_tick, [&notifier] { notifier.read(); }},
@@ -361,7 +361,7 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   notifier.stop();
   sign_in.stop();
   (*server)->stop(grace);
-  server_meter.look_at(nullptr);
+  server_meter.set_source(nullptr);
   // Exiting is safe even if an actor does not stop, because no actor holds data that still has to
   // be made durable.
   if (node.stop(actors_stop_max)) return EXIT_SUCCESS;
@@ -426,8 +426,8 @@ int run(const config::Config& config, const Surroundings& around) {
     parts.end = end_at_once;
     parts.drain = ask_to_drain;
     parts.end_drain = ask_to_end_drain;
-    parts.adapters = [&files = **adapters] { return files.look(); };
-    parts.services = with_checked_programs([&files = **services] { return files.look(); },
+    parts.adapters = [&files = **adapters] { return files.poll(); };
+    parts.services = with_checked_programs([&files = **services] { return files.poll(); },
                                            config.data_directory);
     parts.adapter_crashes = &adapter_crashes;
     parts.service_crashes = &service_crashes;

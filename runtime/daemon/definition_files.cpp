@@ -16,7 +16,7 @@ namespace mainstay::daemon {
 namespace {
 
 constexpr std::size_t file_bytes_max = 1 * limits::mib;
-constexpr Millis look_every{1'000};
+constexpr Millis files_poll_interval{1'000};
 constexpr Millis try_again_every{10'000};
 
 }  // namespace
@@ -63,10 +63,10 @@ Result<DefinitionFiles::Stamps> DefinitionFiles::stamps() const {
   return stamps;
 }
 
-std::optional<std::vector<std::string>> DefinitionFiles::look(bool has_mistakes) {
+std::optional<std::vector<std::string>> DefinitionFiles::poll(bool has_mistakes) {
   const MonotonicTime now = clock_.monotonic();
-  if (directory_.empty() || now < next_look_) return std::nullopt;
-  next_look_ = now + look_every;
+  if (directory_.empty() || now < next_poll_) return std::nullopt;
+  next_poll_ = now + files_poll_interval;
   const auto found = stamps();
   const std::string trouble = found ? "" : to_string(found.error());
   if (trouble != trouble_ && !trouble.empty())

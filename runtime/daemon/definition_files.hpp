@@ -37,7 +37,7 @@ class DefinitionFiles {
   // change counts only after the files have stayed the same between two checks, so that no
   // half-copied file is read. If there are configuration errors, it also returns the files
   // periodically without a change, because the cause may have been fixed elsewhere.
-  std::optional<std::vector<std::string>> look(bool has_mistakes);
+  std::optional<std::vector<std::string>> poll(bool has_mistakes);
 
   // Reads a definition or a file that a definition refers to, and watches that file from then on.
   Result<std::string> read(const std::string& file);
@@ -64,7 +64,7 @@ class DefinitionFiles {
   const sys::Clock& clock_;
   Stamps read_;  // The stamps at the last load.
   Stamps seen_;  // The stamps at the last check.
-  MonotonicTime next_look_{}, next_try_{};
+  MonotonicTime next_poll_{}, next_try_{};
   std::string trouble_;
 };
 

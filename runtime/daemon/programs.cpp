@@ -68,7 +68,7 @@ class WatchedKind {
     std::unique_lock lock{mutex};
     std::condition_variable_any stopped;
     while (!stop.stop_requested()) {
-      const Millis pause = catching([&] { return program_->look(stop); },
+      const Millis pause = catching([&] { return program_->refresh(stop); },
                                     [&kind](const std::string& what) {
                                       log_error(kind, "cannot check the program: {}", what);
                                       return Millis{10'000};
@@ -120,11 +120,13 @@ class WatchedKinds {
 
 }  // namespace
 
-service_host::LookAtDefinitions with_checked_programs(service_host::LookAtDefinitions look,
-                                                      const sys::Path& data_directory) {
+service_host::DefinitionsProvider with_checked_programs(service_host::DefinitionsProvider provider,
+                                                        const sys::Path& data_directory) {
   auto kinds =
       std::make_shared<WatchedKinds>(std::filesystem::absolute(data_directory / "programs"));
-  return [look = std::move(look), kinds = std::move(kinds)] { return kinds->checked(look()); };
+  return [provider = std::move(provider), kinds = std::move(kinds)] {
+    return kinds->checked(provider());
+  };
 }
 
 Result<void> check_program(const service_host::Definition& definition) {

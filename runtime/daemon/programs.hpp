@@ -9,8 +9,8 @@ namespace mainstay::daemon {
 // Wraps a source of definitions, so that each actor kind gets the last definition that passed its
 // check. From the first call on, each kind has a checking thread, and a copy of its program in the
 // subdirectory "programs" of the data directory.
-service_host::LookAtDefinitions with_checked_programs(service_host::LookAtDefinitions look,
-                                                      const sys::Path& data_directory);
+service_host::DefinitionsProvider with_checked_programs(service_host::DefinitionsProvider provider,
+                                                        const sys::Path& data_directory);
 
 // Starts the installed program once as a test.
 // REQUIRES: definition.runs_actors().

@@ -4,7 +4,7 @@
 
 namespace mainstay::daemon {
 
-void ServerMeter::look_at(Source source) {
+void ServerMeter::set_source(Source source) {
   const std::lock_guard lock{mutex_};
   source_ = std::move(source);
   before_ = {};

@@ -17,7 +17,7 @@ class ServerMeter {
 
   // Sets the source of the counters, or removes it if `source` is null. When this returns, no call
   // to the previous source is running.
-  void look_at(Source source);
+  void set_source(Source source);
   void measure(metrics::NodeMetrics& metrics);
 
  private:

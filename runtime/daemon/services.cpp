@@ -63,8 +63,8 @@ Result<std::unique_ptr<ServiceFiles>> ServiceFiles::open(std::string directory,
   return files;
 }
 
-service_host::DefinitionsPtr ServiceFiles::look() {
-  if (const auto definitions = files_.look(!now_->mistakes.empty())) read(*definitions);
+service_host::DefinitionsPtr ServiceFiles::poll() {
+  if (const auto definitions = files_.poll(!now_->mistakes.empty())) read(*definitions);
   return now_;
 }
 

@@ -30,7 +30,7 @@ class ServiceFiles {
                                                     Libraries loader = {});
 
   // Reloads changed files and returns the current definitions.
-  service_host::DefinitionsPtr look();
+  service_host::DefinitionsPtr poll();
 
  private:
   struct Library {

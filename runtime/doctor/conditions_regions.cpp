@@ -109,7 +109,7 @@ void region_problem(const Evidence& evidence, Found& found) {
 template <std::size_t... index>
 constexpr auto with_region_problems(std::index_sequence<index...> /*all*/) {
   auto table = region_descriptions;
-  ((table[index].look = region_problem<index>), ...);
+  ((table[index].detect = region_problem<index>), ...);
   return table;
 }
 

@@ -62,7 +62,7 @@ std::vector<Finding> find_problems(const Evidence& evidence,
   std::vector<Finding> findings;
   for (const Condition* condition : conditions) {
     Found found;
-    condition->look(evidence, found);
+    condition->detect(evidence, found);
     for (const Found::Item& item : found.items())
       findings.push_back({condition, item.subject, item.evidence, item.mend, item.params});
   }

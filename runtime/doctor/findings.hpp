@@ -62,7 +62,7 @@ struct Condition {
   Severity severity;
   std::string_view means;
   std::string_view risk;
-  void (*look)(const Evidence& evidence, Found& found);
+  void (*detect)(const Evidence& evidence, Found& found);
 };
 
 std::span<const Condition> rollback_conditions();

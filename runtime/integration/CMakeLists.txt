@@ -19,7 +19,7 @@ mainstay_library(integration
     canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
     hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/verification.cpp
     hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
-    hub/outbound/lane.cpp hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp
+    hub/outbound/lane.cpp hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/pass.cpp
     hub/outbound/numbers.cpp hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp
     hub/letters/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/trace.cpp hub/inbound/position.cpp
     hub/inbound/late_messages.cpp hub/epoch.cpp hub/status/traffic.cpp hub/status/adapter_health.cpp hub/status/flow_picture.cpp
@@ -30,7 +30,7 @@ mainstay_library(integration
     hub/status/secrets.cpp hub/outbound/postings.cpp canonical/warehouses.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
     hub/inbound/rejections.cpp
-    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/look_units.cpp
+    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/pass_units.cpp
     hub/status/notices.cpp hub/status/setup.cpp hub/status/backlog.cpp hub/status/renamed.cpp
     hub/inbound/beginning.cpp hub/inbound/drift.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp

@@ -41,7 +41,7 @@ Result<void> PageSource::check_history(const record::StateReader& view,
                   pairing.self_name, after, pairing.peer_name))};
 }
 
-Result<std::optional<record::Page>> PageSource::look(const record::StateReader& view,
+Result<std::optional<record::Page>> PageSource::poll(const record::StateReader& view,
                                                      const record::RegionFacts& here,
                                                      bool is_over) {
   const record::Pairing pairing = record::read_pairing(view);

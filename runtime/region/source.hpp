@@ -21,7 +21,7 @@ class PageSource {
   // Returns the page, or nullopt if the caller should wait for a revision after scanned() and call
   // again. If `is_over` is true, the request's wait has ended, and there is always a page. Errors:
   // those of record::make_page, history_error(), and precondition_failed while the link is paused.
-  Result<std::optional<record::Page>> look(const record::StateReader& view,
+  Result<std::optional<record::Page>> poll(const record::StateReader& view,
                                            const record::RegionFacts& here, bool is_over);
 
   record::Revision scanned() const { return scanned_; }

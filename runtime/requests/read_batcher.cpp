@@ -95,16 +95,16 @@ void ReadBatcher::again(std::vector<Read> reads) {
 
 void ReadBatcher::serve(Round round, MonotonicTime now) {
   const bool fresh = now - round.asked < options_.fresh_for;
-  std::vector<Read> second_look;
+  std::vector<Read> second_round;
   for (Read& read : round.reads) {
-    if (fresh || read.looked_twice) {
+    if (fresh || read.is_in_second_round) {
       read.done({});
     } else {
-      read.looked_twice = true;
-      second_look.push_back(std::move(read));
+      read.is_in_second_round = true;
+      second_round.push_back(std::move(read));
     }
   }
-  if (!second_look.empty()) again(std::move(second_look));
+  if (!second_round.empty()) again(std::move(second_round));
 }
 
 void ReadBatcher::give_up(std::vector<Read>& reads, MonotonicTime now) {

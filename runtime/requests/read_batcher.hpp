@@ -74,7 +74,7 @@ class ReadBatcher {
   struct Read {
     MonotonicTime deadline;
     ReadHandler done;
-    bool looked_twice = false;
+    bool is_in_second_round = false;
   };
   struct Round {
     std::uint64_t context = 0;

@@ -13,7 +13,7 @@ namespace {
 // Clients count as writing for this long after the applied index last moved, because the index also
 // stands still during a large batch.
 constexpr Millis counts_as_written_for{500};
-constexpr int looks_averaged = 32;
+constexpr int samples_averaged = 32;
 // The CPUs are contended if the thread waits for more than an eighth of its running time. With a
 // CPU to itself, it waits far less.
 constexpr int waiting_divisor = 8;
@@ -22,11 +22,11 @@ constexpr int waiting_divisor = 8;
 
 void CopyPace::rest_if_busy(std::uint64_t applied) {
   const MonotonicTime now = sys::monotonic_now();
-  if (now < next_look_) return;
+  if (now < next_check_) return;
   const auto times = sys::thread_times();
   const Micros rest = times ? rest_after(*times, applied, now) : Micros{0};
   std::this_thread::sleep_for(rest);
-  next_look_ = now + rest + work_time;
+  next_check_ = now + rest + work_time;
 }
 
 Micros CopyPace::rest_after(const sys::ThreadTimes& times, std::uint64_t applied,
@@ -38,8 +38,8 @@ Micros CopyPace::rest_after(const sys::ThreadTimes& times, std::uint64_t applied
 
   const Micros ran = times.running - before->running;
   worked_ += ran;
-  recent_.running += ran - recent_.running / looks_averaged;
-  recent_.waiting += times.waiting - before->waiting - recent_.waiting / looks_averaged;
+  recent_.running += ran - recent_.running / samples_averaged;
+  recent_.waiting += times.waiting - before->waiting - recent_.waiting / samples_averaged;
   const bool is_contended = recent_.waiting * waiting_divisor > recent_.running;
   if (worked_ < unpaced_time || now >= written_until_ || !is_contended) return Micros{0};
   return std::min<Micros>(rest_factor_ * ran, rest_max);

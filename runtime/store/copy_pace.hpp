@@ -43,7 +43,7 @@ class CopyPace {
   Micros worked_{0};
   std::uint64_t applied_ = 0;
   MonotonicTime written_until_;
-  MonotonicTime next_look_;
+  MonotonicTime next_check_;
 };
 
 }  // namespace mainstay::store

@@ -80,8 +80,8 @@ Result<MDB_txn*> RecordStore::Impl::begin_read(std::optional<Millis> patience) {
 }
 
 Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, std::string_view key,
-                                                  Look look) {
-  const bool glances = look == Look::glance;
+                                                  LookupMode mode) {
+  const bool glances = mode == LookupMode::glance;
   TRY_ASSIGN(MDB_txn* const txn, begin_read(glances ? std::optional{Millis{0}} : std::nullopt));
   View view{*this, txn, options.fatal, false};
   if (!MUTANT(lookup_ignores_memory)) TRY(view.add_memory_rows());
@@ -162,7 +162,7 @@ Result<record::Lookup> RecordStore::look_up(std::string_view collection,
 
 Result<record::Lookup> RecordStore::glance(std::string_view collection,
                                            std::string_view key) const {
-  return impl_->look_up(collection, key, Impl::Look::glance);
+  return impl_->look_up(collection, key, Impl::LookupMode::glance);
 }
 
 Micros RecordStore::take_longest_view() {

@@ -126,9 +126,9 @@ struct RecordStore::Impl {
   // Begins a read transaction on LMDB alone, without the memory tables. `patience` is the longest
   // time to wait for a snapshot installation, and defaults to `view_wait_ms`.
   Result<MDB_txn*> begin_read(std::optional<Millis> patience = {});
-  enum class Look : std::uint8_t { full, glance };
+  enum class LookupMode : std::uint8_t { full, glance };
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
-                                 Look look = Look::full);
+                                 LookupMode mode = LookupMode::full);
   void end_read(MDB_txn* txn);
   void drop_idle();
   std::multiset<MonotonicTime>::iterator note_view();

@@ -57,8 +57,8 @@ std::uint64_t PageLoader::mapped_size() const {
 }
 
 void PageLoader::note_growth() {
-  if (monotonic_now() < next_look_) return;
-  next_look_ = monotonic_now() + options_.flushed_after;
+  if (monotonic_now() < next_check_) return;
+  next_check_ = monotonic_now() + options_.flushed_after;
   flushed_size_ = std::exchange(seen_size_, mapped_size());
 }
 

@@ -55,7 +55,7 @@ class PageLoader {
   // disk.
   std::uint64_t flushed_size_ = first_size_;
   std::uint64_t seen_size_ = first_size_;
-  MonotonicTime next_look_;
+  MonotonicTime next_check_;
 
   std::mutex mutex_;
   std::condition_variable stopped_;

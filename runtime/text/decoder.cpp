@@ -176,7 +176,7 @@ void Decoder::choose(const Charset& charset) {
   if (charset.name != "utf-8") converter_.emplace("UTF-8", charset.reading);
 }
 
-void Decoder::look_at_beginning() {
+void Decoder::detect_from_beginning() {
   for (const Mark& mark : marks) {
     if (!held_.starts_with(mark.bytes)) continue;
     choose(*charset_of(mark.encoding));
@@ -220,7 +220,7 @@ Result<void> Decoder::take(std::string_view bytes, bool last, std::string& out) 
       if (held_.starts_with(signature.bytes))
         return fail(Errc::invalid_argument,
                     "expected a text file, but this is " + std::string{signature.what});
-    look_at_beginning();
+    detect_from_beginning();
     begun_ = true;
   }
   if (!settled_) TRY(settle(last));

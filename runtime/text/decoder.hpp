@@ -60,7 +60,7 @@ class Decoder {
   const std::string& encoding() const { return charset_.name; }
 
  private:
-  void look_at_beginning();
+  void detect_from_beginning();
   Result<void> settle(bool last);
   void choose(const Charset& charset);
   Result<void> convert(bool last, std::string& out);

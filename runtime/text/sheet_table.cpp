@@ -16,7 +16,7 @@ namespace {
 
 using SheetSample = std::deque<SheetRow>;
 
-constexpr std::size_t sheet_rows_looked_at = 100;
+constexpr std::size_t sheet_rows_sampled = 100;
 
 std::string cell_location(const SheetRow& row, const SheetCell& cell) {
   return fmt::format("cell {}{}", column_letters(cell.column), row.number);
@@ -101,18 +101,18 @@ Result<Table> Table::open_sheet(SheetRows rows, TableForm form) {
   if (form.separator == '\0') form.separator = ',';
   Table table{Source::of(std::string{}), std::move(form)};
   table.sheet_ = Sheet{std::move(rows)};
-  TRY(table.look_at_sheet());
+  TRY(table.detect_sheet_layout());
   return table;
 }
 
-Result<void> Table::look_at_sheet() {
+Result<void> Table::detect_sheet_layout() {
   if (!form_.columns.empty()) {
     sheet_->sheet_columns.resize(form_.columns.size());
     std::iota(sheet_->sheet_columns.begin(), sheet_->sheet_columns.end(), 0U);
     return {};
   }
   SheetSample& rows = sheet_->ahead;
-  while (rows.size() < sheet_rows_looked_at) {
+  while (rows.size() < sheet_rows_sampled) {
     TRY_ASSIGN(auto row, sheet_->rows());
     if (!row) break;
     // The two rows above the header are kept, because they may name its column groups.
@@ -188,7 +188,7 @@ Result<std::optional<TableRow>> Table::read_sheet() {
   const std::vector<std::uint32_t>& sheet_columns = sheet_->sheet_columns;
   TableRow row{cells->number, std::vector<std::string>(sheet_columns.size())};
   row.is_number.resize(sheet_columns.size());
-  row.looks.resize(sheet_columns.size());
+  row.displays.resize(sheet_columns.size());
   row.is_hidden = cells->is_hidden;
   for (SheetCell& cell : cells->cells) {
     const auto sheet_column =
@@ -217,7 +217,7 @@ Result<std::optional<TableRow>> Table::read_sheet() {
     if (!has_name) continue;
     row.fields[at] = std::move(cell.text);
     row.is_number[at] = cell.is_number;
-    row.looks[at] = std::move(cell.look);
+    row.displays[at] = std::move(cell.display);
     if (cell.is_merged_with_above) row.merged.push_back(at);
     if (cell.is_date) row.dates.push_back(at);
     if (cell.hides_time) row.hidden_times.push_back(at);

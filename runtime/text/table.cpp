@@ -12,7 +12,7 @@ namespace mainstay::text {
 
 namespace {
 
-constexpr std::size_t look_bytes = 64 * 1024;
+constexpr std::size_t read_ahead_bytes = 64 * 1024;
 constexpr std::size_t row_bytes_max = 16 * 1024 * 1024;
 
 std::string at_line(std::uint64_t line) {
@@ -101,7 +101,7 @@ bool encloses_rows(const std::vector<std::string>& fields, std::size_t at, char 
 
 Result<Table> Table::open(Source source, TableForm form) {
   Table table{std::move(source), std::move(form)};
-  TRY(table.look());
+  TRY(table.detect_layout());
   return table;
 }
 
@@ -113,7 +113,7 @@ std::optional<std::size_t> Table::column(std::string_view name) const {
 // stays below twice its length.
 Result<void> Table::read_more() {
   text_.erase(0, std::exchange(at_, 0));
-  const std::size_t enough = std::max(look_bytes, 2 * text_.size());
+  const std::size_t enough = std::max(read_ahead_bytes, 2 * text_.size());
   while (!ended_ && text_.size() < enough) {
     TRY_ASSIGN(const bool more, source_.more(text_));
     ended_ = !more;
@@ -121,7 +121,7 @@ Result<void> Table::read_more() {
   return {};
 }
 
-Result<void> Table::look() {
+Result<void> Table::detect_layout() {
   do {
     TRY(read_more());
   } while (!ended_ && text_.size() < row_bytes_max &&

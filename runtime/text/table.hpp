@@ -40,7 +40,7 @@ struct TableForm {
 };
 
 // Describes how a sheet displays a number.
-struct NumberLook {
+struct NumberDisplay {
   std::uint8_t places = UINT8_MAX;  // The maximum number of decimal places.
   bool is_scaled = false;           // True if the number is shown as a percentage or in thousands.
   bool has_label = false;  // True if the format adds text, such as "SN", that the field lacks.
@@ -72,7 +72,7 @@ struct TableRow {
   // format hides their time of day.
   std::vector<std::size_t> dates = {}, hidden_times = {};
   // The display format of each field. It is set only for a sheet.
-  std::vector<NumberLook> looks = {};
+  std::vector<NumberDisplay> displays = {};
   std::size_t surplus = 0;  // The number of empty fields after the last column.
   bool is_hidden = false;   // True for a hidden row of a sheet.
   std::string doubt = {};   // A warning if a stray quote may enclose other rows.
@@ -88,7 +88,7 @@ struct SheetCell {
   // If the cell has no usable value, the reason, such as "contains the error …".
   std::string fault = {};
   bool is_date = false, hides_time = false;
-  NumberLook look = {};
+  NumberDisplay display = {};
 };
 struct SheetRow {
   std::uint64_t number = 0;      // The row number, counted from 1.
@@ -140,12 +140,12 @@ class Table {
   };
 
   Table(Source source, TableForm form) : source_{std::move(source)}, form_{std::move(form)} {}
-  Result<void> look();
+  Result<void> detect_layout();
   Result<void> read_more();
   void pass_empty_lines();
   Result<std::optional<TableRow>> read();
   std::string fault_of(TableRow& row, std::string_view text) const;
-  Result<void> look_at_sheet();
+  Result<void> detect_sheet_layout();
   Result<void> take_header(const SheetRow& header, const std::vector<std::string>& by_column);
   bool ignores_nameless(bool is_apart) const;
   void mark_notes(TableRow& row) const;
@@ -192,4 +192,9 @@ std::string of_text_cell(std::string cell);
 std::string table_line(const std::vector<std::string>& fields, char separator = ',',
                        std::string_view end = "\r\n", char quote = '"');
 
+}  // namespace mainstay::text
+
+// Released names that remain for compatibility.
+namespace mainstay::text {
+using NumberLook = NumberDisplay;
 }  // namespace mainstay::text

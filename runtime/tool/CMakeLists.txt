@@ -26,16 +26,16 @@ mainstay_library(tool
               actor/actor_new.cpp backup/backup_kit.cpp backup/backup_prune.cpp backup/backup_retire.cpp backup/backup_run.cpp
               backup/kit_page.cpp cli/command_text.cpp cli/command_tree.cpp cli/completion.cpp cli/examples.cpp cli/help.cpp
               cli/help_commands.cpp cli/spelling.cpp cli/usage_error.cpp cluster/alerts.cpp cluster/cluster.cpp cluster/cluster_time.cpp
-              cluster/events.cpp cluster/look.cpp cluster/member_plan.cpp cluster/metrics.cpp cluster/restart.cpp cluster/retention.cpp
-              cluster/service.cpp cluster/sla.cpp cluster/safe_stop.cpp cluster/status.cpp cluster/status_tree.cpp cluster/tokens.cpp
-              cluster/upgrade.cpp configuration.cpp context.cpp debug/debug_command.cpp deploy/certs.cpp deploy/deploy.cpp
-              deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp doctor/collect_host.cpp doctor/collect_nodes.cpp
-              doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp doctor/processes.cpp
-              drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp drill/drill_site.cpp
-              drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp flow/flow_repair.cpp
-              flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp lab/upgrade_exercise.cpp local_node.cpp
-              planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp records/import_wording.cpp records/ledgers.cpp
-              records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
+              cluster/events.cpp cluster/cluster_status.cpp cluster/member_plan.cpp cluster/metrics.cpp cluster/restart.cpp
+              cluster/retention.cpp cluster/service.cpp cluster/sla.cpp cluster/safe_stop.cpp cluster/status.cpp cluster/status_tree.cpp
+              cluster/tokens.cpp cluster/upgrade.cpp configuration.cpp context.cpp debug/debug_command.cpp deploy/certs.cpp
+              deploy/deploy.cpp deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp doctor/collect_host.cpp
+              doctor/collect_nodes.cpp doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp
+              doctor/processes.cpp drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp
+              drill/drill_site.cpp drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp
+              flow/flow_repair.cpp flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp lab/upgrade_exercise.cpp
+              local_node.cpp planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp records/import_wording.cpp
+              records/ledgers.cpp records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
               tool.cpp debug/archive.cpp flow/adapter_check.cpp flow/export_preview.cpp flow/flow_notices.cpp flow/flow_status.cpp

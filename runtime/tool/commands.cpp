@@ -15,7 +15,7 @@
 #include "runtime/client/operation_id.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/answers.hpp"
 
@@ -46,8 +46,8 @@ Result<void> Run::open(Context context, const char* ca_option) {
   return {};
 }
 
-Millis Run::look_wait() const {
-  return has_deadline ? deadline : look_wait_max;
+Millis Run::status_wait() const {
+  return has_deadline ? deadline : status_wait_max;
 }
 
 Result<http::Reply> Run::ask(const http::Call& call, client::Repeat repeat, Millis attempt_max) {

@@ -36,7 +36,7 @@ struct Run {
   std::string note = {};      // A note that is sent with every request in the Mainstay-Note header.
 
   // Returns how long to wait when all nodes are queried at once. REQUIRES: the session is open.
-  Millis look_wait() const;
+  Millis status_wait() const;
 
   // Returns the session with the cluster, and opens it on the first call. Errors of find_context()
   // are passed on.

@@ -96,7 +96,7 @@ std::int64_t AccountBook::last_number(std::size_t account) const {
 
 void AccountBook::acknowledge(const Transfer& transfer, std::int64_t number, Millis took) {
   const std::lock_guard guard{mutex_};
-  evidence_.looked(check::turns);
+  evidence_.count_examined(check::turns);
   if (!numbers_.at(transfer.from).insert(number).second || number <= transfer.after)
     evidence_.wrong(check::turns, fmt::format("account {} gave the number {} twice or out of order",
                                               transfer.from, number));

@@ -176,7 +176,7 @@ void Nemesis::check_images(Struck& struck, const std::vector<Promise>& promises,
       }
       const auto opened = open_elsewhere(options_.tool, image, node, work / "said");
       supervise();
-      evidence_.looked(check::images);
+      evidence_.count_examined(check::images);
       ++built;
       lost += images->unsynced();
       judge_image(fmt::format("node {}, simulated power failure after disk operation {}", node,

@@ -19,9 +19,9 @@ Check& Evidence::find(std::string_view name) {
   return *at;
 }
 
-void Evidence::looked(std::string_view name, std::uint64_t count) {
+void Evidence::count_examined(std::string_view name, std::uint64_t count) {
   const std::lock_guard guard{mutex_};
-  find(name).looked += count;
+  find(name).examined += count;
 }
 
 void Evidence::wrong(std::string_view name, std::string finding) {

@@ -18,15 +18,15 @@ struct Check {
   std::string name;
   std::string unit;  // The kind of item that is examined, such as "calls" or "records".
   // The number of items that were examined.
-  std::uint64_t looked = 0;
+  std::uint64_t examined = 0;
   std::uint64_t wrong = 0;
   std::string note;  // One line of additional information.
   std::vector<std::string> findings;
   bool waived = false;  // True if the check had nothing to examine in this run.
 
   // A check that should have examined something but did not proves nothing, so it does not pass.
-  bool passed() const { return wrong == 0 && (looked > 0 || waived); }
-  std::string_view verdict() const { return wrong > 0 ? "FAIL" : (looked > 0 ? "PASS" : "NONE"); }
+  bool passed() const { return wrong == 0 && (examined > 0 || waived); }
+  std::string_view verdict() const { return wrong > 0 ? "FAIL" : (examined > 0 ? "PASS" : "NONE"); }
 };
 
 class Evidence {
@@ -36,7 +36,7 @@ class Evidence {
   void expect(std::string_view name, std::string_view unit);
   // These functions count examined items, report a violation and set the note. The check must have
   // been registered with expect().
-  void looked(std::string_view name, std::uint64_t count = 1);
+  void count_examined(std::string_view name, std::uint64_t count = 1);
   void wrong(std::string_view name, std::string finding);
   void note(std::string_view name, std::string note);
   // Lets a check pass although it examined nothing, because its situation did not occur in this

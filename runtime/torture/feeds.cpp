@@ -101,7 +101,7 @@ class FeedReader final : public Worker {
     const std::uint64_t position = number_at(change, "position");
     const std::uint64_t of = number_at(change, "of");
     if (revision > last) return;
-    evidence_.looked(check::feed);
+    evidence_.count_examined(check::feed);
     // After a complete commit, the next change must be position 0 of a later revision. Within a
     // commit, it must have the next position.
     const bool in_order = left_ == 0 ? revision > revision_ && position == 0

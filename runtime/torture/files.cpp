@@ -15,7 +15,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr Millis settle_max{90'000};
-constexpr int files_look_ms = 50;
+constexpr int files_poll_ms = 50;
 
 // These definitions follow the sample plant (config/examples/plant), but handle only orders.
 constexpr const char* erp_definition = R"(kind = "file"
@@ -84,10 +84,10 @@ class PlantFiles final : public Worker {
   void finish(std::uint64_t /*revision*/) override {
     const auto until = sys::system_clock().monotonic() + settle_max;
     while (taken_.size() < sold_ && sys::system_clock().monotonic() < until) {
-      ::poll(nullptr, 0, files_look_ms);
+      ::poll(nullptr, 0, files_poll_ms);
       take_effects();
     }
-    evidence_.looked(check::files, sold_);
+    evidence_.count_examined(check::files, sold_);
     for (std::uint64_t number = 1; number <= sold_; ++number)
       if (!taken_.contains(number))
         evidence_.wrong(

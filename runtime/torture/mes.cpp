@@ -14,7 +14,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis jobs_settle_max{90'000};
-constexpr int jobs_look_ms = 100;
+constexpr int jobs_poll_ms = 100;
 
 // This definition follows the sample plant (config/examples/plant/http). The reports have
 // increasing numbers, and each poll reads the last hundred again.
@@ -72,11 +72,11 @@ class MesOrders final : public Worker {
     const auto until = sys::monotonic_now() + jobs_settle_max;
     std::uint64_t reports = records_of("torture-reports");
     while ((mes_.jobs().orders < orders || reports < orders) && sys::monotonic_now() < until) {
-      ::poll(nullptr, 0, jobs_look_ms);
+      ::poll(nullptr, 0, jobs_poll_ms);
       reports = records_of("torture-reports");
     }
     const Mes::Jobs jobs = mes_.jobs();
-    evidence_.looked(check::jobs, orders);
+    evidence_.count_examined(check::jobs, orders);
     if (jobs.orders != orders || reports != orders)
       evidence_.wrong(
           check::jobs,

@@ -17,7 +17,7 @@ namespace mainstay::torture {
 
 namespace {
 
-constexpr int look_ms = 10;
+constexpr int nemesis_poll_ms = 10;
 constexpr Millis restart_after{200};
 constexpr Millis well_within{30'000};
 constexpr Millis drained_within{30'000};
@@ -82,7 +82,7 @@ void Nemesis::supervise() {
 void Nemesis::start(std::uint32_t node, const std::filesystem::path& recording) {
   start_again_.erase(node);
   if (later_data_.contains(node)) lab_.choose_other(node, false);
-  evidence_.looked(check::ends);
+  evidence_.count_examined(check::ends);
   if (const auto started = lab_.start(node, recording); !started)
     evidence_.wrong(check::ends, fmt::format("node {}: {}", node, started.error().message));
 }
@@ -93,7 +93,7 @@ bool Nemesis::wait_until(Millis patience, const std::function<bool()>& done) {
     supervise();
     if (done()) return true;
     if (sys::monotonic_now() >= until) return false;
-    ::poll(nullptr, 0, look_ms);
+    ::poll(nullptr, 0, nemesis_poll_ms);
   }
 }
 
@@ -240,7 +240,7 @@ bool Nemesis::strike(const Fault& fault) {
     choose_programs(struck);
     act(struck);
     struck.healed = timeline_.since_begin(sys::monotonic_now());
-    if (struck.happened()) evidence_.looked(check::recovers);
+    if (struck.happened()) evidence_.count_examined(check::recovers);
     well = make_well(well_within);
     if (!well)
       evidence_.wrong(check::recovers,

@@ -69,7 +69,7 @@ void Nemesis::overload(Struck& struck) {
   wait_until(2 * flood_answer_within, [&] { return tally.ended == sent; });
   struck.note = fmt::format("of {} batches, {} were written in time and {} were rejected at once",
                             sent, tally.written.load(), tally.rejected.load());
-  evidence_.looked(check::overload, sent);
+  evidence_.count_examined(check::overload, sent);
   if (tally.wrong > 0)
     evidence_.wrong(check::overload,
                     fmt::format("{} batches got neither their outcomes nor a request to retry",

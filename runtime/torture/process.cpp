@@ -23,7 +23,7 @@ namespace mainstay::torture {
 
 namespace {
 
-constexpr Millis look_every{5};
+constexpr Millis process_poll_interval{5};
 constexpr int not_started = 127;
 
 std::vector<char*> pointers(std::vector<std::string>& words) {
@@ -129,7 +129,7 @@ std::optional<int> Process::ended() {
 std::optional<int> Process::wait(Millis wait) {
   const auto until = sys::system_clock().monotonic() + wait;
   while (!ended() && sys::system_clock().monotonic() < until)
-    ::poll(nullptr, 0, static_cast<int>(look_every.count()));
+    ::poll(nullptr, 0, static_cast<int>(process_poll_interval.count()));
   return ended_;
 }
 

@@ -50,7 +50,7 @@ void RegionHistory::add_transaction(std::uint32_t region, const std::string& fro
 
 void RegionHistory::see_pair(std::uint32_t region, std::uint64_t first, std::uint64_t second) {
   const std::lock_guard guard{mutex_};
-  evidence_.looked(check::atomic);
+  evidence_.count_examined(check::atomic);
   if (first != second)
     evidence_.wrong(check::atomic,
                     fmt::format("{} showed one record of transaction {} and the other record of "
@@ -89,14 +89,14 @@ void RegionHistory::judge(const std::array<RegionContents, 2>& regions) const {
 
 void RegionHistory::judge_equality(const RegionContents& one, const RegionContents& other) const {
   for (const std::string& key : keys_in(one.current, other.current)) {
-    evidence_.looked(check::equal);
+    evidence_.count_examined(check::equal);
     const std::string here = value_or_empty(one.current, key);
     const std::string there = value_or_empty(other.current, key);
     if (here != there)
       evidence_.wrong(check::equal,
                       fmt::format("{} is '{}' in north and '{}' in south", key, here, there));
   }
-  evidence_.looked(check::equal, one.losers.size());
+  evidence_.count_examined(check::equal, one.losers.size());
   if (std::multiset(one.losers.begin(), one.losers.end()) !=
       std::multiset(other.losers.begin(), other.losers.end()))
     evidence_.wrong(check::equal,
@@ -106,7 +106,7 @@ void RegionHistory::judge_equality(const RegionContents& one, const RegionConten
 
 void RegionHistory::judge_traces(const RegionContents& contents) const {
   const std::set<std::string> losers(contents.losers.begin(), contents.losers.end());
-  evidence_.looked(check::traced, versions_.size());
+  evidence_.count_examined(check::traced, versions_.size());
   for (const auto& [id, write] : versions_)
     if (value_or_empty(contents.current, write.key) != id && !replaced_in_.contains(id) &&
         !losers.contains(id))
@@ -121,7 +121,7 @@ void RegionHistory::judge_traces(const RegionContents& contents) const {
 }
 
 void RegionHistory::judge_returns(const RegionContents& contents) const {
-  evidence_.looked(check::replaced, replaced_in_.size());
+  evidence_.count_examined(check::replaced, replaced_in_.size());
   std::set<std::pair<std::string, std::uint32_t>> once;
   for (const auto& [id, region] : replaced_in_)
     if (!once.emplace(id, region).second)
@@ -137,7 +137,7 @@ void RegionHistory::judge_returns(const RegionContents& contents) const {
 }
 
 void RegionHistory::judge_conflicts(const RegionContents& contents) const {
-  evidence_.looked(check::concurrent, contents.losers.size());
+  evidence_.count_examined(check::concurrent, contents.losers.size());
   if (contents.losers.empty()) evidence_.waive(check::concurrent);
   std::set<std::string> once;
   for (const std::string& id : contents.losers) {
@@ -166,7 +166,7 @@ void RegionHistory::judge_homes(const RegionContents& contents) const {
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> by_era_and_count;
   for (const auto& [id, write] : versions_) {
     if (!write.has_home()) continue;
-    evidence_.looked(check::homes);
+    evidence_.count_examined(check::homes);
     const auto [earlier, is_new] = by_era_and_count.emplace(std::pair{write.era, write.count}, id);
     if (!is_new)
       evidence_.wrong(check::homes,
@@ -185,8 +185,8 @@ void RegionHistory::judge_homes(const RegionContents& contents) const {
 void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
                                const std::vector<RegionContents::Row>& rows) const {
   const std::uint64_t acknowledged = transactions_.at(origin);
-  evidence_.looked(check::acknowledged, acknowledged);
-  evidence_.looked(check::merged, rows.size());
+  evidence_.count_examined(check::acknowledged, acknowledged);
+  evidence_.count_examined(check::merged, rows.size());
   std::uint64_t found = 0, revision = 0;
   for (const RegionContents::Row& row : rows) {
     const auto wrong = [&](std::string_view what) {
@@ -209,7 +209,7 @@ void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
 
 void RegionHistory::judge_balances(std::uint32_t region, const RegionContents& contents) const {
   for (const std::string& account : keys_in(balances_, contents.balances)) {
-    evidence_.looked(check::ledger);
+    evidence_.count_examined(check::ledger);
     const std::int64_t found = value_or_empty(contents.balances, account);
     const std::int64_t expected = value_or_empty(balances_, account);
     if (found != expected)

@@ -56,7 +56,7 @@ class RegionWriter : public Worker {
   void send() {
     const Answer answer = ask(*pending_);
     if (answer.status == 0) return;
-    evidence_.looked(check::outcome);
+    evidence_.count_examined(check::outcome);
     if (answer.good())
       acknowledged();
     else if (!expects(answer))
@@ -163,7 +163,7 @@ class TransactionWriter final : public RegionWriter {
 
  private:
   std::optional<Ask> next_write(const std::string& id) override {
-    look_at_peer();
+    check_peer_pair();
     const std::uint64_t from = random_.between(0, accounts_count - 1);
     from_ = fmt::format("A{}", from);
     to_ = fmt::format("A{}", (from + random_.between(1, accounts_count - 1)) % accounts_count);
@@ -186,7 +186,7 @@ class TransactionWriter final : public RegionWriter {
 
   // Reads the two records of the other region's transactions. One page is a consistent snapshot, so
   // both must have the same transaction number.
-  void look_at_peer() {
+  void check_peer_pair() {
     const Answer answer =
         ask({http::Method::get, fmt::format("/v1/collections/{}/records?prefix={}-",
                                             pairs_collection, region_name(peer_of(region_)))});

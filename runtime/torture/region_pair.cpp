@@ -17,7 +17,7 @@ constexpr std::string_view probes_collection = "torture-home-probes";
 constexpr Millis region_patience{3000};
 constexpr Millis check_patience{30'000};
 constexpr Millis marker_within{90'000};
-constexpr int marker_look_ms = 100;
+constexpr int marker_poll_ms = 100;
 
 Failure unanswered(std::uint32_t region, std::string_view what, const Answer& answer) {
   return fail(Errc::unavailable, fmt::format("cannot {} in {}: {} {:.200}", what,
@@ -96,7 +96,7 @@ Result<void> RegionPair::await_marker(std::uint32_t from, const std::string& mar
   while (!interrupted && sys::monotonic_now() < until) {
     const Answer answer = peer.ask_quietly(read, region_patience);
     if (answer.good() && signed_in(answer.body) == signed_in(marker)) return {};
-    ::poll(nullptr, 0, marker_look_ms);
+    ::poll(nullptr, 0, marker_poll_ms);
   }
   const json::Value status = object_in(peer.ask_quietly({http::Method::get, "/v1/region"}).body);
   const json::Value* link = status.find("link");

@@ -152,7 +152,7 @@ void RegisterHistory::judge(std::uint64_t number, const Window& window) {
   for (std::size_t record = 0; record < registers_count; ++record) {
     const auto& calls = window.calls[record];
     const Judgement judgement = linearizability::judge(calls, judge_steps_max);
-    evidence_.looked(check::linearizable, calls.size());
+    evidence_.count_examined(check::linearizable, calls.size());
     if (judgement.verdict == Judgement::Verdict::violated)
       evidence_.wrong(check::linearizable, key_of(number, record) + ": " + judgement.explanation);
     if (judgement.verdict == Judgement::Verdict::undecided)

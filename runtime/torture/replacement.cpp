@@ -58,7 +58,7 @@ void Nemesis::replace(Struck& struck) {
   if (error)
     return evidence_.wrong(check::transfers, "the test could not empty a disk: " + error.message());
   start(node);
-  evidence_.looked(check::transfers);
+  evidence_.count_examined(check::transfers);
   const bool installed = wait_until(replaced_within, [&] {
     return metric_of(node, "mainstay_snapshots_installed_total") > 0 || interrupted_;
   });

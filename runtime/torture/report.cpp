@@ -156,7 +156,7 @@ std::string meaning_lines(const Outcome& outcome) {
 std::string check_lines(const Outcome& outcome) {
   std::string lines;
   for (const Check& check : outcome.checks) {
-    lines += fmt::format("{}  {:<42} {:>9} {}{}\n", check.verdict(), check.name, check.looked,
+    lines += fmt::format("{}  {:<42} {:>9} {}{}\n", check.verdict(), check.name, check.examined,
                          check.unit, check.note.empty() ? "" : "; " + check.note);
     for (std::size_t i = 0; i < std::min<std::size_t>(check.findings.size(), 3); ++i)
       lines += fmt::format("      {:.400}\n", check.findings[i]);
@@ -248,7 +248,7 @@ json::Value verdict_document(const Outcome& outcome) {
     for (const std::string& finding : check.findings) findings.push_back(text(finding));
     checks.push_back(json::Value::object({{"name", text(check.name)},
                                           {"passed", json::Value::boolean(check.passed())},
-                                          {"looked_at", number(check.looked)},
+                                          {"looked_at", number(check.examined)},
                                           {"unit", text(check.unit)},
                                           {"wrong", number(check.wrong)},
                                           {"note", text(check.note)},

@@ -172,7 +172,7 @@ std::string checks_table(const Outcome& outcome) {
         "<tr><td class=\"{}\">{}</td><td>{}<br><small>{}</small>{}</td><td>{} "
         "{}</td><td>{}</td></tr>",
         check.passed() ? "pass" : "fail", check.verdict(), escaped(check.name),
-        escaped(check_meaning(check.name)), findings, check.looked, escaped(check.unit),
+        escaped(check_meaning(check.name)), findings, check.examined, escaped(check.unit),
         escaped(check.note));
   }
   return "<h2>Checks</h2><table><tr><th>Result</th><th>Check</th><th>Items "

@@ -16,7 +16,7 @@ namespace {
 constexpr Millis zones_serve_within{20'000};
 constexpr Millis preferred_within{120'000};
 constexpr Millis primary_within{60'000};
-constexpr Millis site_look_every{250};
+constexpr Millis site_poll_interval{250};
 // For this long before it is killed, the lost region acknowledges writes that it cannot replicate.
 constexpr Millis unsent_for{2000};
 // A take-over must wait until the lost region's lease has expired.
@@ -96,7 +96,7 @@ void Nemesis::cut_zone_link(Struck& struck, std::uint32_t zone) {
     });
     return waiting.empty() || interrupted_;
   });
-  evidence_.looked(check::zones_serve);
+  evidence_.count_examined(check::zones_serve);
   if (served)
     struck.note = fmt::format("all nodes accepted writes after {:.1f} s", seconds_since(began));
   else
@@ -110,12 +110,12 @@ void Nemesis::cut_zone_link(Struck& struck, std::uint32_t zone) {
 void Nemesis::check_preferred_leader() {
   std::uint32_t leading = 0;
   const bool preferred = wait_until(preferred_within, [&] {
-    leading = leader(site_look_every);
+    leading = leader(site_poll_interval);
     if (leading != 0 && lab_.sites().site_of(leading) == preferred_zone) return true;
-    idle(site_look_every);
+    idle(site_poll_interval);
     return interrupted_.load();
   });
-  evidence_.looked(check::preferred);
+  evidence_.count_examined(check::preferred);
   if (!preferred)
     evidence_.wrong(
         check::preferred,
@@ -158,10 +158,10 @@ void Nemesis::await_primary(Struck& struck, std::uint32_t region) {
   primary_ = region;
   const bool moved = wait_until(primary_within, [&] {
     if (options_.regions->writes_to_home(region)) return true;
-    idle(site_look_every);
+    idle(site_poll_interval);
     return interrupted_.load();
   });
-  evidence_.looked(check::moves);
+  evidence_.count_examined(check::moves);
   const Millis took = timeline_.since_begin(sys::monotonic_now()) - struck.from;
   if (moved)
     struck.note =
@@ -176,11 +176,11 @@ void Nemesis::await_primary(Struck& struck, std::uint32_t region) {
 void Nemesis::await_regions(const Struck& struck) {
   RegionPair& regions = *options_.regions;
   for (const std::uint32_t region : {north, south}) regions.set_down(region, false);
-  evidence_.looked(check::converges);
+  evidence_.count_examined(check::converges);
   Result<void> well = regions.catch_up(interrupted_);
   const auto writes = [&] {
     if (regions.writes_to_home(primary_)) return true;
-    idle(site_look_every);
+    idle(site_poll_interval);
     return interrupted_.load();
   };
   if (well && !wait_until(primary_within, writes))

@@ -34,7 +34,7 @@ void TimeProbe::write(Millis skipped) {
   const WallTime earliest = sys::system_clock().wall() + skipped;
   const Answer answer = courier_.ask_quietly(ask, probe_patience);
   const WallTime latest = sys::system_clock().wall() + skipped;
-  evidence_.looked(check::true_time);
+  evidence_.count_examined(check::true_time);
   if (!answer.good()) {
     evidence_.wrong(check::true_time,
                     fmt::format("the write {} failed with HTTP status {}: {:.200}", key,
@@ -56,7 +56,7 @@ void TimeProbe::write(Millis skipped) {
 void TimeProbe::retry() {
   for (const Written& one : written_) {
     const Answer answer = courier_.ask_quietly(one.ask, probe_patience);
-    evidence_.looked(check::deduplicated);
+    evidence_.count_examined(check::deduplicated);
     if (answer.good() && answer.revision == one.revision) continue;
     evidence_.wrong(
         check::deduplicated,

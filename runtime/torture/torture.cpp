@@ -189,7 +189,7 @@ void judge_steps(const Outcome& outcome, Evidence& evidence) {
   for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
     if (!is_step(outcome.struck[i].fault.kind) || !outcome.struck[i].happened()) continue;
     any = true;
-    evidence.looked(check::errors);
+    evidence.count_examined(check::errors);
     if (outcome.effects[i].errors > 0)
       evidence.wrong(check::errors,
                      fmt::format("{} requests failed during this step: {}",
@@ -200,12 +200,12 @@ void judge_steps(const Outcome& outcome, Evidence& evidence) {
 
 void judge_service(const Outcome& outcome, const TortureOptions& options, Evidence& evidence) {
   const double percent = percent_in_time(outcome.served_requests, outcome.served_late);
-  evidence.looked(check::availability, outcome.served_requests);
+  evidence.count_examined(check::availability, outcome.served_requests);
   evidence.note(check::availability,
                 fmt::format("{:.3f}%, at least {}%", percent, options.percent_in_time_min));
   if (percent < options.percent_in_time_min)
     evidence.wrong(check::availability, fmt::format("{:.3f}%", percent));
-  evidence.looked(check::gaps, outcome.seconds.size());
+  evidence.count_examined(check::gaps, outcome.seconds.size());
   evidence.note(check::gaps, fmt::format("longest {} ms, at most {} ms",
                                          outcome.longest_gap.count(), options.gap_max.count()));
   if (outcome.longest_gap > options.gap_max)
@@ -495,7 +495,7 @@ class Torture {
                       "at least one node is behind or not ready at the end of the test");
     load.check();
     if (interrupted_) return;
-    evidence_.looked(check::hashes, options_.nodes);
+    evidence_.count_examined(check::hashes, options_.nodes);
     if (!nemesis.agreed(agree_within))
       evidence_.wrong(check::hashes,
                       "the nodes do not report equal state hashes at the end of the test, so their "
@@ -506,7 +506,7 @@ class Torture {
   }
 
   void check_release() {
-    evidence_.looked(check::release, options_.nodes);
+    evidence_.count_examined(check::release, options_.nodes);
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
       if (lab_->runs_other(node) || outcome_.releases[node - 1] != outcome_.releases[0])
         evidence_.wrong(check::release,

@@ -57,7 +57,7 @@ class NumberedWriter : public Worker {
   // to learn the outcome. The request must be for the row that `made_` generated last.
   bool write(const Ask& ask) {
     const Answer answer = courier_.ask(ask);
-    evidence_.looked(check::outcome);
+    evidence_.count_examined(check::outcome);
     if (answer.good()) return true;
     Courier::Fate fate = Courier::Fate::refused;
     if (answer.status == 0) fate = courier_.settle(ask.operation);
@@ -96,8 +96,8 @@ class NumberedWriter : public Worker {
                                     doubled.push_back(text_of(row, key));
                                 });
     comparison.end();
-    evidence_.looked(check::acknowledged, comparison.seen());
-    evidence_.looked(check::doubled, comparison.seen());
+    evidence_.count_examined(check::acknowledged, comparison.seen());
+    evidence_.count_examined(check::doubled, comparison.seen());
     if (!whole)
       evidence_.wrong(check::acknowledged, fmt::format("cannot list the records on node {}", node));
     report_rows(evidence_, check::acknowledged, "rows missing", node, comparison.missing());
@@ -179,13 +179,13 @@ class PairWriter final : public NumberedWriter {
 
   void step() override {
     if (random_.between(0, 2) == 0)
-      look();
+      check_pairs();
     else
       change();
   }
 
   void finish(std::uint64_t /*revision*/) override {
-    look();
+    check_pairs();
     compare("/v1/collections/torture-ledger/entries", "entries", "id");
   }
 
@@ -210,7 +210,7 @@ class PairWriter final : public NumberedWriter {
 
   // Checks that transactions are atomic. One page is a consistent snapshot, so both records of a
   // pair must come from the same commit.
-  void look() {
+  void check_pairs() {
     const Answer answer =
         courier_.ask({http::Method::get, "/v1/collections/torture-pairs/records?limit=1000"});
     if (!answer.good()) return;
@@ -222,7 +222,7 @@ class PairWriter final : public NumberedWriter {
         values[key.substr(0, key.find('-'))].push_back(text_of(row, "value") + "@" +
                                                        std::to_string(number_at(row, "revision")));
       }
-    evidence_.looked(check::atomic, values.size());
+    evidence_.count_examined(check::atomic, values.size());
     for (const auto& [pair, both] : values)
       if (both.size() != 2 || both[0] != both[1])
         evidence_.wrong(check::atomic, fmt::format("pair {} at revision {}: {}", pair,
@@ -287,7 +287,7 @@ void compare_sums(Courier& courier, Evidence& evidence, const Sums& sums) {
           node, {http::Method::get, record_target("torture-counters", fmt::format("C{}", i))},
           list_patience);
       const std::int64_t found = answer.good() ? signed_in(answer.body) : 0;
-      evidence.looked(check::doubled);
+      evidence.count_examined(check::doubled);
       if (found != sums.counters[i])
         evidence.wrong(
             found > sums.counters[i] ? check::doubled : check::acknowledged,
@@ -302,7 +302,7 @@ void compare_sums(Courier& courier, Evidence& evidence, const Sums& sums) {
                                   balances[text_of(row, "account")] += quantity;
                                   total += quantity;
                                 });
-    evidence.looked(check::ledger, balances.size());
+    evidence.count_examined(check::ledger, balances.size());
     if (!whole)
       evidence.wrong(check::ledger, fmt::format("cannot read the balances on node {}", node));
     if (total != 0)

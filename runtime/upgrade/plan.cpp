@@ -17,7 +17,7 @@ constexpr const char* first_to_know = "0.5.1";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
 // If the latency comparison is inconclusive, a node is monitored for up to this many periods.
-constexpr int looks_max = 4;
+constexpr int watch_periods_max = 4;
 // The time limit for one node's switch. It exceeds the time limit of a trial (releases.hpp), and
 // the time that a node needs to rebuild its records.
 constexpr Millis step_max{180'000};
@@ -235,7 +235,7 @@ std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now
     if (judgement.verdict == Verdict::slower || judgement.verdict == Verdict::leaking)
       return with(plan, State::returning, now, named(node) + " " + judgement.why);
     if (judgement.verdict == Verdict::unknown || judgement.verdict == Verdict::unclear)
-      return watched(looks_max) ? held(plan, node, judgement, now) : std::nullopt;
+      return watched(watch_periods_max) ? held(plan, node, judgement, now) : std::nullopt;
   }
   if (plan.moved == plan.order.size()) return with(plan, State::soaking, now, "");
   return next_node(plan, facts, now);

@@ -88,7 +88,7 @@ struct FormatSection {
 
   // Describes how the format displays a number. A percent sign scales it, and so does a comma
   // without a following digit, which divides by 1000.
-  text::NumberLook look() const {
+  text::NumberDisplay number_display() const {
     if (has("%") || has_false_point() || symbols.find(",.") != symbols.npos ||
         symbols.find(',', symbols.find_last_of("0#?")) != symbols.npos)
       return {.is_scaled = true};
@@ -235,13 +235,13 @@ NumberFormat NumberFormat::of_code(std::string_view code) {
   }
   if (section.has("0#?@")) {
     if (section.is_code()) format = {Kind::digits, false, std::string{trimmed(section.mask)}};
-    format.look = section.look();
-    format.look.has_label = section.has_label();
+    format.display = section.number_display();
+    format.display.has_label = section.has_label();
     format.labels_text = section.has_label() && section.has("@");
     return format;
   }
   if (section.symbols.find("general") != std::string::npos)
-    return {.look = {.has_label = section.has_label()}};
+    return {.display = {.has_label = section.has_label()}};
   const bool has_time = section.has("hs");
   const bool has_date = section.has("yd") || (section.has("m") && !has_time);
   if (has_time) format.kind = Kind::time;
@@ -256,9 +256,9 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
-  if (in(9, 10)) return {.look = {.is_scaled = true}};
-  if (id == 1 || id == 3 || in(37, 38)) return {.look = {0}};
-  if (id == 2 || id == 4 || in(39, 40)) return {.look = {2}};
+  if (in(9, 10)) return {.display = {.is_scaled = true}};
+  if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
+  if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};
   if (in(34, 35) || in(52, 53) || in(55, 56)) return {Kind::date_or_time};
   if (in(14, 17) || in(27, 31) || id == 36 || in(50, 58) || in(71, 74) || id == 81)
     return {Kind::date};
@@ -290,9 +290,9 @@ SheetCell number_cell(std::string_view stored, const NumberFormat& format, bool 
   std::string text = is_plain ? std::string{stored} : plain_decimal(value);
   if (format.kind == FormatKind::digits && all_digits(text))
     return {.text = masked_digits(text, format.mask),
-            .look = {.is_scaled = format.look.is_scaled, .unmasked = text}};
+            .display = {.is_scaled = format.display.is_scaled, .unmasked = text}};
   std::replace(text.begin(), text.end(), '.', form.decimal_mark);
-  return {.text = std::move(text), .is_number = true, .look = format.look};
+  return {.text = std::move(text), .is_number = true, .display = format.display};
 }
 
 SheetCell iso_date_cell(std::string_view stored, const NumberFormat& format, const CellForm& form) {

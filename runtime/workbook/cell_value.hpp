@@ -32,7 +32,7 @@ struct NumberFormat {
   bool has_milliseconds = false;
   // For the kind `digits`, the format's literal text, with a zero byte in place of each digit.
   std::string mask = {};
-  text::NumberLook look = {};
+  text::NumberDisplay display = {};
   bool labels_text = false;  // True if the format adds a label to text, as "SN"@ does.
 
   static NumberFormat of_code(std::string_view code);

@@ -247,7 +247,7 @@ class SheetReader {
     for (StoredCell& each : stored.cells) {
       TRY_ASSIGN(SheetCell cell, cell_of(each));
       cell.column = each.column;
-      if (format_of(each).labels_text) cell.look.has_label = true;
+      if (format_of(each).labels_text) cell.display.has_label = true;
       bytes += cell.text.size();
       if (bytes > row_text_bytes_max) return row_too_long(row.number);
       if (!cell.text.empty() || !cell.fault.empty()) row.cells.push_back(std::move(cell));

@@ -85,10 +85,10 @@ void Simulation::on_receiving(SimNode& node) {
   }
 }
 
-void Simulation::mend_when_stopped(SimNode& node, int looks) {
-  scheduler_.after(random_->between(1, 50) * sim_ms, [this, &node, looks] {
+void Simulation::mend_when_stopped(SimNode& node, int polls_left) {
+  scheduler_.after(random_->between(1, 50) * sim_ms, [this, &node, polls_left] {
     const bool stopped = node.state() == SimNode::State::down;
-    if (!stopped && looks > 0) return mend_when_stopped(node, looks - 1);
+    if (!stopped && polls_left > 0) return mend_when_stopped(node, polls_left - 1);
     node.disk().clear_failure();
     if (stopped) unsynced_snapshots_.insert(node.id());
     if (!excluded_.contains(node.id())) bring_up(node);

@@ -130,7 +130,7 @@ void SimNode::start() {
     consensus::InitialState initial = store_->initial_state();
     applied_ = store_->records().applied();
     if (applied_ < altered_at_) altered_at_ = 0;  // A power cut has undone the altered entry.
-    if (applied_ > 0) look_through(4);
+    if (applied_ > 0) audit_records(4);
     Membership membership = log.start_membership();
     for (const Entry& entry : log.membership_entries())
       if (entry.index <= applied_) membership = *entry.membership;
@@ -337,7 +337,7 @@ void SimNode::tick() {
   // Also check for snapshot requests here, because no entry may be applied for a long time.
   if (ticks_ % 16 == 0) maintain();
   // Check an altered node again, because the other nodes may only just have reached its index.
-  if (ticks_ % 16 == 0 && is_altered(applied_)) look_through(1);
+  if (ticks_ % 16 == 0 && is_altered(applied_)) audit_records(1);
 }
 
 void SimNode::operate(const std::function<void(consensus::RecordedCore&)>& what) {

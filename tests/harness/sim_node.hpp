@@ -260,7 +260,7 @@ class SimNode final : private replica::Effects {
   bool flush_records();
   // Checks the state hash of the records. With a probability of 1 / `one_in`, it also audits all
   // rows.
-  void look_through(std::uint32_t one_in);
+  void audit_records(std::uint32_t one_in);
   void compare(consensus::Index before, const store::ApplyResult& result) const;
   void alter(std::vector<consensus::Entry>& entries);
   bool is_altered(consensus::Index index) const {

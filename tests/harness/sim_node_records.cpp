@@ -63,7 +63,7 @@ void SimNode::install_some() {
   world_.trace.say(id_.value, "installs the snapshot up to {}", snapshot.index);
   store::ApplyResult result;
   result.applied = applied_ = snapshot.index;
-  look_through(1);
+  audit_records(1);
   publish_applied(result, true);
 }
 
@@ -72,7 +72,7 @@ bool SimNode::flush_records() {
   return !disk_.cut_happened();
 }
 
-void SimNode::look_through(std::uint32_t one_in) {
+void SimNode::audit_records(std::uint32_t one_in) {
   if (disk_.cut_happened() || world_.invariants.suspended()) return;
   const auto view = store_->records().read();
   if (!view) return;
@@ -110,7 +110,7 @@ void SimNode::apply_some() {
   applied_ = result->applied;
   world_.trace.mark("apply", id_.value, applied_);
   if (has_model) compare(before, *result);
-  if (!gathers) look_through(settings_.audit_one_in);
+  if (!gathers) audit_records(settings_.audit_one_in);
   applied_term_ = entries.back().term;
   publish_applied(*result, false);
   maintain();

@@ -149,7 +149,7 @@ class Simulation {
   void mend_later(SimTime delay);
   void on_receiving(SimNode& node);
   void mend_disk_later(SimNode& node);
-  void mend_when_stopped(SimNode& node, int looks);
+  void mend_when_stopped(SimNode& node, int polls_left);
   void lose_disk(SimNode& node);
   void damage(SimNode& node);
   void damage_journal(SimNode& node);

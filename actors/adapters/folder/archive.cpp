@@ -207,7 +207,7 @@ Result<void> Archive::return_if_other(const std::string& name, const std::string
                 : plain.stem().string() + "~" + std::to_string(i) + plain.extension().string());
     TRY_ASSIGN(const bool is_taken, folder_.exists(back));
     if (is_taken) continue;
-    TRY_ASSIGN(const std::string now, folder_.look(file.path));
+    TRY_ASSIGN(const std::string now, folder_.stamp_at(file.path));
     TRY(folder_.move(file.path, now, back));
     log_warn("adapter",
              "{}: the sender replaced the file while it was being archived. The new file was moved "
@@ -235,8 +235,8 @@ Result<void> Archive::put(const std::string& name, const std::string& stamp,
 
 void Archive::watch(const std::string& name, const std::string& stamp, const std::string& version,
                     const std::string& reason) {
-  // On a server, the stamp from a listing is not comparable with the result of `look()`. The stamp
-  // is left empty there, so the first check reads the file.
+  // On a server, the stamp from a listing is not comparable with the result of `stamp_at()`. The
+  // stamp is left empty there, so the first check reads the file.
   const bool is_near = folder_.local_path(options_.archive).has_value();
   add({name, path_of(name, version, reason), version, stamp, is_near ? stamp : "", {}, {}});
 }
@@ -257,7 +257,7 @@ void Archive::return_what_grew() {
   for (Watched& file : std::exchange(watched_, {})) {
     bool is_over = now - file.since > watched_for;
     if (file.next <= now) {
-      auto stamp = folder_.look(file.path);
+      auto stamp = folder_.stamp_at(file.path);
       const auto grown = stamp && *stamp != file.stamp ? has_grown(file) : Result<bool>{false};
       if (!stamp)
         is_over = is_over || stamp.error().code == Errc::not_found;

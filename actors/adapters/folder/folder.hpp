@@ -54,11 +54,11 @@ class Folder {
   // A path that ends in '/' tests for a directory.
   virtual Result<bool> exists(const std::string& path) = 0;
   // Renames the file if it still has this stamp, replacing any file at `to`. Returns the value that
-  // `look()` gives for the moved file. Errors: not_found if the file was removed or replaced.
+  // `stamp_at()` gives for the moved file. Errors: not_found if the file was removed or replaced.
   virtual Result<std::string> move(const std::string& from, const std::string& stamp,
                                    const std::string& to) = 0;
   // Returns a token that changes whenever the file is written. Errors: not_found.
-  virtual Result<std::string> look(const std::string& path) = 0;
+  virtual Result<std::string> stamp_at(const std::string& path) = 0;
   // Returns the approximate time at which the file arrived at this path. The unit depends on the
   // implementation, and a greater value is later.
   virtual Result<std::int64_t> there_since(const std::string& path) = 0;

@@ -44,7 +44,7 @@ class GuardedFolder final : public Folder {
                            const std::string& to) override {
     return folder_->move(from, stamp, to);
   }
-  Result<std::string> look(const std::string& path) override { return folder_->look(path); }
+  Result<std::string> stamp_at(const std::string& path) override { return folder_->stamp_at(path); }
   Result<std::int64_t> there_since(const std::string& path) override {
     return folder_->there_since(path);
   }

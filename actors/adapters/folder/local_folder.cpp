@@ -26,7 +26,7 @@ std::int64_t nanoseconds_of(const timespec& time) {
 }
 
 // Errors: not_found, also if the path is not a regular file.
-Result<FolderEntry> look_at(const Path& path) {
+Result<FolderEntry> stat_file(const Path& path) {
   struct stat status {};
   if (::lstat(path.c_str(), &status) != 0)
     return Failure{sys::system_error("inspect", path, errno)};
@@ -53,7 +53,7 @@ Result<std::vector<FolderEntry>> LocalFolder::list(const std::string& directory)
   std::vector<std::string> others;
   std::filesystem::directory_iterator at{path, error};
   for (; !error && at != std::filesystem::directory_iterator{}; at.increment(error)) {
-    auto entry = look_at(at->path());
+    auto entry = stat_file(at->path());
     std::error_code gone;
     if (entry)
       entries.push_back(std::move(*entry));
@@ -100,7 +100,7 @@ Result<std::string> LocalFolder::move(const std::string& from, const std::string
                                       const std::string& to) {
   const Path source = root_ / from;
   const Path target = root_ / to;
-  TRY_ASSIGN(const FolderEntry before, look_at(source));
+  TRY_ASSIGN(const FolderEntry before, stat_file(source));
   if (before.stamp != stamp)
     return fail(Errc::not_found,
                 "'" + source.string() + "' was changed or replaced after it was read");
@@ -108,7 +108,7 @@ Result<std::string> LocalFolder::move(const std::string& from, const std::string
     return Failure{sys::system_error("rename", source, errno)};
   // The sender may have replaced the file between the check and the rename. That file is then moved
   // back. If a third file has taken the name, it gets a suffix such as "~1".
-  TRY_ASSIGN(const FolderEntry after, look_at(target));
+  TRY_ASSIGN(const FolderEntry after, stat_file(target));
   if (after.stamp == stamp) return stamp;
   for (std::uint32_t attempt = 0;; ++attempt) {
     Path back = source;
@@ -124,8 +124,8 @@ Result<std::string> LocalFolder::move(const std::string& from, const std::string
               "'" + source.string() + "' was changed or replaced after it was read");
 }
 
-Result<std::string> LocalFolder::look(const std::string& path) {
-  TRY_ASSIGN(const FolderEntry entry, look_at(root_ / path));
+Result<std::string> LocalFolder::stamp_at(const std::string& path) {
+  TRY_ASSIGN(const FolderEntry entry, stat_file(root_ / path));
   return entry.stamp;
 }
 

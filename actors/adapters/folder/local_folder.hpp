@@ -17,7 +17,7 @@ class LocalFolder : public Folder {
   Result<bool> exists(const std::string& path) override;
   Result<std::string> move(const std::string& from, const std::string& stamp,
                            const std::string& to) override;
-  Result<std::string> look(const std::string& path) override;
+  Result<std::string> stamp_at(const std::string& path) override;
   Result<std::int64_t> there_since(const std::string& path) override;
   Result<std::int64_t> written_at(const std::string& path) override;
   Result<void> make_directory(const std::string& directory) override;

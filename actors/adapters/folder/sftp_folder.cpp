@@ -76,7 +76,7 @@ Result<void> SftpFolder::replace(const std::string& from, const std::string& to)
   return sftp_.rename(from, to);
 }
 
-Result<std::string> SftpFolder::look(const std::string& path) {
+Result<std::string> SftpFolder::stamp_at(const std::string& path) {
   TRY_ASSIGN(const std::int64_t now, sftp_.changed(path));
   return std::to_string(now);
 }

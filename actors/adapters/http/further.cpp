@@ -77,13 +77,14 @@ Says of_member(const Value& object, const std::string& word, const Value& value,
 
 // Returns the first field that indicates more items. If there is none, the result is `no` if any
 // field indicates the end of the list.
-Further look_into(const Value& object, const std::string& pointer, std::size_t items, int levels) {
+Further search_object(const Value& object, const std::string& pointer, std::size_t items,
+                      int levels) {
   Further found;
   for (const auto& [name, value] : object.members()) {
     Further here{of_member(object, word_of(name), value, items),
                  std::string{pointer}.append("/").append(name)};
     if (here.says == Says::nothing && value.is(Type::object) && levels > 1)
-      here = look_into(value, here.where, items, levels - 1);
+      here = search_object(value, here.where, items, levels - 1);
     if (here.says == Says::yes) return here;
     if (here.says == Says::no) found.says = Says::no;
   }
@@ -183,7 +184,7 @@ Further further_items(const http::Reply& reply, std::size_t from, std::size_t si
   if (size > 0) text += "null";
   const auto around = json::parse(text + reply.body.substr(from + size));
   if (!around || !around->is(Type::object)) return {};
-  return look_into(*around, "", items, levels_max);
+  return search_object(*around, "", items, levels_max);
 }
 
 }  // namespace mainstay::adapters

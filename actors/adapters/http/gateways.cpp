@@ -11,14 +11,14 @@
 namespace mainstay::adapters {
 
 bool names_gateway(const http::Reply& reply) {
-  constexpr std::size_t looked_at_bytes_max = 1'024;
+  constexpr std::size_t scanned_bytes_max = 1'024;
   // Kong, APISIX, Apigee and Azure API Management respond in JSON. They have no error code for a
   // missing route, so their text is matched.
   constexpr std::array phrases{"no route", "route not found", "applicationnotfound",
                                R"("statuscode": 404, "message": "resource not found")"};
   constexpr std::array page_phrases{"gateway", "default backend", "requested route",
                                     "<center>nginx", "<center>openresty"};
-  const std::string text = lower(trimmed(reply.body, " \t\r\n").substr(0, looked_at_bytes_max));
+  const std::string text = lower(trimmed(reply.body, " \t\r\n").substr(0, scanned_bytes_max));
   // Envoy's own 404 has no body. Responses that Envoy only forwards have the header
   // X-Envoy-Upstream-Service-Time.
   if (text.empty())

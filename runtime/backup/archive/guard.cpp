@@ -54,7 +54,7 @@ void Guard::forget() {
   is_incumbent_ = has_archived_ = false;
 }
 
-Result<void> Guard::look(Storage& storage) {
+Result<void> Guard::inspect(Storage& storage) {
   is_diverged_ = false;
   TRY(identify(storage));
   TRY_ASSIGN(const auto fork, read_fork(storage, parts_.cluster));

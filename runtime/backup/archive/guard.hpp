@@ -49,7 +49,7 @@ class Guard {
   explicit Guard(Parts parts) : parts_{std::move(parts)} {}
 
   const Remembered& remembered() const { return parts_.remembered; }
-  // Makes the next `look()` accept any repository, unless a copy of this cluster has claimed it.
+  // Makes the next `inspect()` accept any repository, unless a copy of this cluster has claimed it.
   void forget();
   void note_foreign(const SegmentName& segment) {
     parts_.remembered.foreign_segment = segment.text();
@@ -61,7 +61,7 @@ class Guard {
 
   // Reads the repository's ID and its last claim. Errors: conflict, if it is the wrong repository
   // or a copy of this cluster uses it, and the errors of Storage.
-  Result<void> look(Storage& storage);
+  Result<void> inspect(Storage& storage);
   // Returns true if the last claim is this instance's. Otherwise, the caller must commit
   // remembered() to the cluster and then call claim().
   bool has_claim() const { return mine_ && mine_ == last_ && !parts_.remembered.needs_backup; }
@@ -71,11 +71,11 @@ class Guard {
   // Returns true if a copy of the cluster has claimed the repository while this instance was
   // writing to it.
   bool is_challenged() const { return is_challenged_; }
-  // Returns true if the data of another cluster with this ID was found since the last `look()`
+  // Returns true if the data of another cluster with this ID was found since the last `inspect()`
   // began.
   bool is_diverged() const { return is_diverged_; }
   // Writes a claim. `applied` is the last entry that the node has applied. Returns true if the
-  // caller must wait and call `look()` again before it writes.
+  // caller must wait and call `inspect()` again before it writes.
   Result<bool> claim(Storage& storage, consensus::Index applied);
 
   // Returns Claim::sets_from of this instance's claim. REQUIRES for this and the following
@@ -83,7 +83,7 @@ class Guard {
   consensus::Index sets_from() const { return mine_ ? mine_->sets_from : 0; }
   Result<void> require_sets_from(Storage& storage, consensus::Index entry);
   // Two quick checks that the claim still holds. If either returns false, the caller must call
-  // `look()` again.
+  // `inspect()` again.
   Result<bool> finds_own_claim(Storage& storage) const;
   Result<bool> finds_no_later_claim(Storage& storage) const;
 

@@ -68,8 +68,8 @@ ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_
   return parts;
 }
 
-Result<RepositorySession::Seen> RepositorySession::look() {
-  TRY(guard_->look(*storage_));
+Result<RepositorySession::Seen> RepositorySession::inspect() {
+  TRY(guard_->inspect(*storage_));
   Seen seen;
   TRY_ASSIGN(seen.other_keys, guard_->find_other_keys(*storage_));
   TRY_ASSIGN(SetListing listing, list_sets_of(*storage_, cluster_));
@@ -226,7 +226,7 @@ Result<RepositorySession::Step> RepositorySession::save() {
     if (must_wait) return Step{Next::wait_a_bit};
   }
   TRY_ASSIGN(const bool undisturbed, is_undisturbed());
-  if (!undisturbed) return Step{Next::look};
+  if (!undisturbed) return Step{Next::inspect};
   const Index before = archiver_.log().end.entry;
   const auto saved = archiver_.save();
   guard_->note_head(archiver_.log().end.entry);
@@ -237,7 +237,7 @@ Result<RepositorySession::Step> RepositorySession::save() {
     // The claim is checked again, because a network share may have been unmounted while the files
     // were written.
     TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*storage_));
-    if (!has_claim) return Step{Next::look};
+    if (!has_claim) return Step{Next::inspect};
   }
   return Step{saved->complete ? Next::promise : Next::save, *saved};
 }

@@ -33,21 +33,21 @@ class RepositorySession {
     bool needs_claim = false;  // True if State::remembered must be committed before save().
   };
   // Inspects the repository. Call it first, and then from time to time. Errors: those of
-  // `Guard::look()`.
-  Result<Seen> look();
+  // `Guard::inspect()`.
+  Result<Seen> inspect();
 
   // The caller's next step after save().
   enum class Next : std::uint8_t {
     promise,     // Report success. All entries up to the read point are in the repository.
     save,        // Call save() again. It needs no further read point.
-    look,        // Call `look()`, because the repository has changed.
-    wait_a_bit,  // Wait and then call `look()`, because a claim was written.
+    inspect,     // Call `inspect()`, because the repository has changed.
+    wait_a_bit,  // Wait and then call `inspect()`, because a claim was written.
   };
   struct Step {
     Next next = Next::promise;
     Archiver::Saved saved = {};
   };
-  // Archives the next part of the log. REQUIRES: a read point was requested after `look()`
+  // Archives the next part of the log. REQUIRES: a read point was requested after `inspect()`
   // returned, and the node has reached it. Errors: conflict, if the repository holds the log of
   // another cluster, and the errors of Storage.
   Result<Step> save();
@@ -83,7 +83,7 @@ class RepositorySession {
   SizeCheck size_check_;
   std::string last_receipt_;
 
-  // The data that `look()` has collected for check_content().
+  // The data that `inspect()` has collected for check_content().
   std::vector<std::pair<SegmentName, Mark>> marks_;
   std::optional<SetName> base_;
   // The entry before the first segment that another writer has added.

@@ -381,7 +381,7 @@ class InstructionBuilder {
 
   void use_items_of(const Share& share) {
     const Fact* order = share.related.order();
-    units_.look_at(view_, order != nullptr ? order->key : record_.key);
+    units_.use_view(view_, order != nullptr ? order->key : record_.key);
   }
 
   void add_moved_line(Share& share, const Value& stated) {

@@ -95,7 +95,7 @@ WallTime fact_time(const json::Value& fact, const record::Record& stored) {
 ItemUnits::ItemUnits(const record::StateReader& view, std::string_view key, bool uses_factors)
     : view_{&view}, system_{system_prefix(key)}, uses_factors_{uses_factors} {}
 
-void ItemUnits::look_at(const record::StateReader& view, std::string_view key) {
+void ItemUnits::use_view(const record::StateReader& view, std::string_view key) {
   view_ = &view;
   system_ = system_prefix(key);
 }

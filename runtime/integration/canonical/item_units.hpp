@@ -48,7 +48,7 @@ class ItemUnits {
   ItemUnits(const record::StateReader& view, std::string_view key, bool uses_factors = true);
 
   // Switches to another view or record, and keeps the cached items.
-  void look_at(const record::StateReader& view, std::string_view key = {});
+  void use_view(const record::StateReader& view, std::string_view key = {});
 
   // Returns whether the item exists in the record's own system, or in another system that also has
   // one of the items in `ordered`.

@@ -14,7 +14,7 @@ void scan_by(const record::StateReader& view, std::string_view collection, std::
                                       const record::Record& record)>& visit,
              std::string_view after) {
   // The index truncates long values, so each record's field is compared again.
-  const auto look = [&](std::string_view key, const record::Record& record) {
+  const auto examine = [&](std::string_view key, const record::Record& record) {
     if (record.tombstone) return true;
     const auto value = json::parse(record.value.view());
     const Value* found = value && value->is(Type::object) ? value->find(name) : nullptr;
@@ -25,14 +25,14 @@ void scan_by(const record::StateReader& view, std::string_view collection, std::
   if (!row) return;
   const record::IndexState* index =
       usable_index(view, collection, *row, std::string{name}, "/" + std::string{name});
-  if (index == nullptr) return view.scan_records(collection, prefix, after, look);
+  if (index == nullptr) return view.scan_records(collection, prefix, after, examine);
   const auto indexed = record::index_key(Value::string(wanted));
   if (!indexed) return;
   view.scan_index(row->id, index->id, *indexed, after,
                   [&](std::string_view value, std::string_view key) {
                     if (value != *indexed) return false;
                     const auto record = view.find_record(collection, key);
-                    return !record || look(key, *record);
+                    return !record || examine(key, *record);
                   });
 }
 

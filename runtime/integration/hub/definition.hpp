@@ -121,7 +121,7 @@ struct Definitions {
 using DefinitionsPtr = std::shared_ptr<const Definitions>;
 // Returns the current definitions, and never null. Unchanged definitions keep the same pointers.
 // Only one thread may call it.
-using LookAtDefinitions = std::function<DefinitionsPtr()>;
+using DefinitionsProvider = std::function<DefinitionsPtr()>;
 
 // Returns the text of a mapping file that a definition names.
 using ReadFile = std::function<Result<std::string>(const std::string& name)>;
@@ -130,4 +130,9 @@ using ReadFile = std::function<Result<std::string>(const std::string& name)>;
 Result<AdapterDefinition> parse_definition(const std::string& name, const json::Value& text,
                                            const ReadFile& read);
 
+}  // namespace mainstay::integration
+
+// Released names that remain for compatibility.
+namespace mainstay::integration {
+using LookAtDefinitions = DefinitionsProvider;
 }  // namespace mainstay::integration

@@ -95,7 +95,7 @@ std::vector<record::Revision> canonical_revisions(const record::StateReader& vie
 
 }  // namespace
 
-LookAtDefinitions with_name_clashes(LookAtDefinitions definitions, LookAtRecords records) {
+DefinitionsProvider with_name_clashes(DefinitionsProvider definitions, RecordsProvider records) {
   struct Known {
     DefinitionsPtr given, checked;
     std::vector<record::Revision> revisions;

@@ -11,11 +11,11 @@
 
 namespace mainstay::integration {
 
-using LookAtRecords = std::function<Result<std::shared_ptr<const record::StateReader>>()>;
+using RecordsProvider = std::function<Result<std::shared_ptr<const record::StateReader>>()>;
 
 // Wraps `definitions` so that such an adapter has a configuration error while the clash lasts. A
 // collection clashes only if it cannot hold any canonical record, so that operators can customize
 // the standard collections. Call the returned function from only one thread.
-LookAtDefinitions with_name_clashes(LookAtDefinitions definitions, LookAtRecords records);
+DefinitionsProvider with_name_clashes(DefinitionsProvider definitions, RecordsProvider records);
 
 }  // namespace mainstay::integration

@@ -21,12 +21,12 @@ std::uint64_t count_lossy(const StateReader& state, RecordForms forms, ClusterVe
     count = conflicts.open + conflicts.expiring;
   }
   if (to >= from || !forms_differ(forms, from, to)) return count;
-  const auto look = [&](std::string_view, std::string_view, Record record) {
+  const auto examine = [&](std::string_view, std::string_view, Record record) {
     count += convert(record, forms, from, to) ? 1 : 0;
     return true;
   };
-  state.scan_all_records(look);
-  state.scan_all_history(look);
+  state.scan_all_records(examine);
+  state.scan_all_history(examine);
   return count;
 }
 

@@ -15,7 +15,7 @@ namespace {
 
 // A newly deployed kind or method becomes available within this time, so calls retry `not_found`
 // for that long.
-constexpr Millis deployed_within{3'000}, deployed_look_every{250};
+constexpr Millis deployed_within{3'000}, deployed_poll_interval{250};
 constexpr int deletion_attempts_max = 10;
 
 struct ActorOptions {
@@ -47,8 +47,8 @@ Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
   auto reply = run.ask(call);
   for (Millis waited{0};
        !reply && reply.error().code == Errc::not_found && waited < deployed_within;
-       waited += deployed_look_every) {
-    run.world.pause(deployed_look_every);
+       waited += deployed_poll_interval) {
+    run.world.pause(deployed_poll_interval);
     reply = run.ask(call);
   }
   if (!reply && reply.error().code == Errc::outcome_unknown)

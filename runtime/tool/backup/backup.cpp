@@ -40,7 +40,7 @@ Result<int> make_recovery_key(const Run& run, const BackupOptions& options) {
 // The dry run of `backup rescue`. It does not open the original store, because that would write to
 // the data directory as a start of the node does.
 Result<int> plan_rescue(const Run& run, const BackupOptions& options) {
-  const doctor::DirectorySeen seen = doctor::look_at_directory(options.data);
+  const doctor::DirectorySeen seen = doctor::inspect_directory(options.data);
   if (!seen.denied.empty()) return fail(Errc::forbidden, seen.denied);
   if (!seen.exists || seen.node == 0)
     return fail(Errc::not_found, "'" + options.data + "' is not the data directory of a node");

@@ -77,7 +77,7 @@ Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
 
 // Fills in the repository's newest backup and its latest restorable time. If `cluster` is empty, it
 // is set to that backup's cluster.
-Result<void> look_at(KitRepository& one, std::string& cluster) {
+Result<void> inspect_repository(KitRepository& one, std::string& cluster) {
   TRY_ASSIGN(const auto storage, backup::open_storage(one.storage));
   std::vector<ClusterId> closed;
   TRY_ASSIGN(std::vector<backup::SetName> sets, backup::list_sets(*storage, &closed));
@@ -126,7 +126,7 @@ KitRepository repository_of(const NamedDefinition& service, const std::vector<Ki
                                  [&text](const KitKey& key) { return key.recipient == text; });
     one.keys.push_back({text, at == known.end() ? "" : at->file});
   }
-  if (const auto seen = look_at(one, cluster); !seen) one.problem = seen.error().message;
+  if (const auto seen = inspect_repository(one, cluster); !seen) one.problem = seen.error().message;
   return one;
 }
 
@@ -143,7 +143,7 @@ Result<Kit> kit_of(const Run& run, const std::string& file) {
   kit.made_at = time_text(run.world.clock.wall());
   kit.release = run.version;
   kit.cluster_name = config.cluster_name;
-  kit.cluster = doctor::look_at_directory(config.data_directory).cluster;
+  kit.cluster = doctor::inspect_directory(config.data_directory).cluster;
   kit.node = config.node_id;
   kit.nodes = nodes_of(config);
   const std::string given = configuration_file(file, run.world.environment);

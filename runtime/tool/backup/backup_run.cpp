@@ -141,9 +141,9 @@ Result<json::Value> service_named(Run& run, const std::string& name) {
 // Waits until the service has finished or failed the backup request `operation`.
 Result<int> wait_for_set(Run& run, const std::string& name, const std::string& operation,
                          Millis longest) {
-  Millis down{}, look_every{};
-  for (Millis waited{}; waited < longest; waited += look_every) {
-    look_every = std::clamp(waited / 20, set_poll_min, set_poll_max);
+  Millis down{}, interval{};
+  for (Millis waited{}; waited < longest; waited += interval) {
+    interval = std::clamp(waited / 20, set_poll_min, set_poll_max);
     TRY_ASSIGN(const json::Value service, service_named(run, name));
     const json::Value* request = service.find("request");
     if (request != nullptr && text_of(*request, "operation") == operation) {
@@ -152,7 +152,7 @@ Result<int> wait_for_set(Run& run, const std::string& name, const std::string& o
       if (state == "done") return print(run, *request, "made " + detail);
     }
     const std::string state = text_of(service, "state");
-    down = state == "running" ? Millis{} : down + look_every;
+    down = state == "running" ? Millis{} : down + interval;
     if (state == "paused" || down > down_max)
       return fail(Errc::unavailable,
                   fmt::format("service {} is {}. It will take the backup when it runs again. Run "
@@ -163,7 +163,7 @@ Result<int> wait_for_set(Run& run, const std::string& name, const std::string& o
       return fail(Errc::conflict,
                   "a newer backup request has replaced your request. Run `mainstay backup status` "
                   "to follow the newer backup");
-    run.world.pause(look_every);
+    run.world.pause(interval);
   }
   return fail(Errc::deadline_exceeded,
               "the backup did not finish within the time set by --wait-max, but it may still "

@@ -58,7 +58,7 @@ Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& vi
   const NodeId node{options.node};
   if (std::ranges::find(view.members, node, &cluster::MemberView::id) == view.members.end())
     return Incarnation{};
-  return incarnation_at(run, options.api_address, node, run.look_wait());
+  return incarnation_at(run, options.api_address, node, run.status_wait());
 }
 
 Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options) {
@@ -76,7 +76,7 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
     else
       TRY(fail_if_rejected(run, incarnation.error()));
   }
-  const auto plan = plan_cluster_action(look(*session, run.look_wait()), request);
+  const auto plan = plan_cluster_action(query_cluster(*session, run.status_wait()), request);
   // The tool sends the end of a drain directly to the node, so it succeeds even if a forwarded
   // request would be rejected.
   if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
@@ -98,7 +98,7 @@ Result<void> prefer_ready_node(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() > 1)
     static_cast<void>(session->seek({http::Method::get, "/readyz"},
-                                    {.deadline = std::min(run.deadline, look_wait_max)}));
+                                    {.deadline = std::min(run.deadline, status_wait_max)}));
   return {};
 }
 
@@ -158,7 +158,7 @@ Result<int> add_member(Run& run, const ClusterOptions& options) {
 void warn_if_none_is_ready(Run& run, NodeId drained) {
   const auto view = cluster_view(run);
   if (!view || view->voters == 0) return;
-  const auto seen = look_at_cluster(run);
+  const auto seen = fetch_cluster_status(run);
   if (!seen || std::ranges::any_of(seen->nodes, [drained](const NodeStatus& node) {
         return node.ready && node.id != drained;
       }))

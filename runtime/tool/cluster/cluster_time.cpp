@@ -20,8 +20,8 @@ namespace {
 constexpr const char* cluster_time_target = "/v1/cluster/time";
 // The polling must last more than ten seconds. Nodes of release 0.5 report their clocks every five
 // seconds, and the cluster time moves back only after two reports.
-constexpr int time_looks_max = 24;
-constexpr Millis time_look_pause{500};
+constexpr int time_polls_max = 24;
+constexpr Millis time_poll_interval{500};
 // Every node notices a reset in its records within a second.
 constexpr Millis reset_spreads_within{1'500};
 
@@ -74,19 +74,19 @@ Result<int> show_time_status(Run& run) {
 
 // The nodes need a few seconds to notice that their clocks were corrected.
 Result<json::Value> await_right_clocks(Run& run, const TimeResetOptions& options) {
-  for (int looks = 1;; ++looks) {
+  for (int polls = 1;; ++polls) {
     TRY_ASSIGN(json::Value status, get_time_status(run));
     const auto time = mainstay::time_of(text_of(status, "time"));
     const WallTime here = run.world.clock.wall();
     if (options.force || (time && std::chrono::abs(*time - here) <= host_clock_error_max))
       return status;
-    if (looks == time_looks_max)
+    if (polls == time_polls_max)
       return fail(Errc::conflict,
                   fmt::format("the cluster time is {}, but this machine's clock shows {}. Correct "
                               "the nodes' clocks first. If this machine's clock is the wrong one, "
                               "repeat the command with --force",
                               time_cell(status, "time", "unknown"), time_text(here)));
-    run.world.pause(time_look_pause);
+    run.world.pause(time_poll_interval);
   }
 }
 
@@ -114,8 +114,8 @@ Result<void> raise_version_for_reset(Run& run) {
   call.headers.emplace_back("Content-Type", "application/json");
   call.body = Bytes{fmt::format(R"({{"to":{}}})", record::majority_time_version)};
   TRY(run.ask(call));
-  for (int looks = 0; looks < time_looks_max && !raised; ++looks) {
-    run.world.pause(time_look_pause);
+  for (int polls = 0; polls < time_polls_max && !raised; ++polls) {
+    run.world.pause(time_poll_interval);
     TRY_ASSIGN(raised, is_raised());
   }
   return {};

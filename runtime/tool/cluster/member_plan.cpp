@@ -4,8 +4,8 @@
 
 namespace mainstay::tool {
 
-doctor::ActionPlan plan_cluster_action(const Look& seen, wire::AdminRequest request) {
-  Look own = seen;
+doctor::ActionPlan plan_cluster_action(const ClusterStatus& seen, wire::AdminRequest request) {
+  ClusterStatus own = seen;
   std::erase_if(own.nodes, [](const NodeStatus& node) { return node.of_another_cluster; });
   doctor::Evidence evidence;
   evidence.nodes = doctor::nodes_seen(own, own);

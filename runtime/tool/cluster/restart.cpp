@@ -62,7 +62,7 @@ Result<std::string> host_for_shell(const cluster::MemberView& member) {
                           member.id.value, member.peer_address));
 }
 
-Result<RestartStep> restart_step(const Look& seen, const cluster::MemberView& member,
+Result<RestartStep> restart_step(const ClusterStatus& seen, const cluster::MemberView& member,
                                  const RestartOptions& options) {
   const NodeStatus* node = responding_node(seen, member.id);
   if (node == nullptr)
@@ -84,7 +84,8 @@ Result<RestartStep> restart_step(const Look& seen, const cluster::MemberView& me
 
 // Orders the restarts. Nodes that are not ready voters come first, because their restart does not
 // affect the quorum and may repair them. The leader comes last, so that leadership moves only once.
-Result<std::vector<RestartStep>> plan_restart(const Look& seen, const RestartOptions& options) {
+Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
+                                              const RestartOptions& options) {
   const cluster::ClusterView* view = seen.newest();
   if (view == nullptr || !view->leader)
     return fail(Errc::not_ready,
@@ -142,7 +143,7 @@ Result<void> restart_and_verify(Run& run, const RestartStep& step, std::uint64_t
   const MonotonicTime began = run.world.clock.monotonic();
   TRY(run_restart_step(step));
   TRY_ASSIGN(const bool restarted, poll_until(run, wait, [&](Millis) -> Result<bool> {
-               TRY_ASSIGN(const Look seen, look_at_cluster(run, boot_before == 0));
+               TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run, boot_before == 0));
                const NodeStatus* node = responding_node(seen, step.node);
                return node != nullptr &&
                       has_restarted(*node, boot_before, run.world.clock.monotonic() - began);
@@ -156,7 +157,7 @@ Result<void> restart_and_verify(Run& run, const RestartStep& step, std::uint64_t
 
 Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions& options,
                          Millis wait) {
-  TRY_ASSIGN(const Look seen, look_at_cluster(run));
+  TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
   const NodeStatus* before = responding_node(seen, step.node);
   if (before == nullptr)
     return fail(Errc::not_ready,
@@ -175,7 +176,7 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
 
 Result<int> restart_rolling(Run& run, const RestartOptions& options) {
   TRY_ASSIGN(const Millis wait, config::parse_duration(options.wait));
-  TRY_ASSIGN(const Look seen, look_at_cluster(run, true));
+  TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run, true));
   TRY_ASSIGN(const std::vector<RestartStep> steps, plan_restart(seen, options));
   std::vector<std::uint64_t> left;
   std::string commands;

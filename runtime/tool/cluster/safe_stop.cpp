@@ -16,14 +16,14 @@ constexpr Millis leaderless_max{30'000};
 // indexes always differ under load.
 constexpr std::uint64_t entries_under_way_max = 32;
 
-const cluster::ClusterView* view_of_leader(const Look& seen) {
+const cluster::ClusterView* view_of_leader(const ClusterStatus& seen) {
   const cluster::ClusterView* newest = seen.newest();
   const NodeStatus* leader = newest == nullptr ? nullptr : responding_node(seen, newest->leader);
   return leader != nullptr && leader->view && leader->view->role == "leader" ? &*leader->view
                                                                              : nullptr;
 }
 
-bool voter_takes_part(const Look& seen, const cluster::ClusterView& leader,
+bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& leader,
                       const cluster::MemberView& member) {
   const NodeStatus* node = responding_node(seen, member.id);
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
@@ -37,7 +37,7 @@ bool voter_takes_part(const Look& seen, const cluster::ClusterView& leader,
 
 // Returns true if the other voters with enough free disk space would not form a quorum without
 // `node`. A leader before release 0.6.0 does not report this, so the nodes' own reports count too.
-bool is_space_needed(const Look& seen, const cluster::ClusterView& leader, NodeId node) {
+bool is_space_needed(const ClusterStatus& seen, const cluster::ClusterView& leader, NodeId node) {
   std::uint64_t voters = 0, others_with_space = 0;
   for (const cluster::MemberView& member : leader.members) {
     const NodeStatus* own = responding_node(seen, member.id);
@@ -62,7 +62,7 @@ struct CanStopOptions {
   bool accept_gap = false;
 };
 
-cluster::StopSafety can_stop_and_rejoin(const Run& run, const Look& seen, NodeId node) {
+cluster::StopSafety can_stop_and_rejoin(const Run& run, const ClusterStatus& seen, NodeId node) {
   cluster::StopSafety answer = can_stop_safely(seen, node);
   for (const NodeStatus& one : seen.nodes)
     if (one.view)
@@ -72,13 +72,13 @@ cluster::StopSafety can_stop_and_rejoin(const Run& run, const Look& seen, NodeId
 
 // Also checks that the node could start again with its certificate files. Only the node itself can
 // check those files.
-Result<cluster::StopSafety> can_stop_and_restart(Run& run, const Look& seen, NodeId node) {
+Result<cluster::StopSafety> can_stop_and_restart(Run& run, const ClusterStatus& seen, NodeId node) {
   const cluster::StopSafety answer = can_stop_and_rejoin(run, seen, node);
   const NodeStatus* own = responding_node(seen, node);
   if (!answer.ok() || own == nullptr) return answer;
   TRY_ASSIGN(client::Session * session, run.session());
   TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(own->address));
-  const auto reply = session->ask_each({{endpoint, "/sparez"}}, run.look_wait())[0];
+  const auto reply = session->ask_each({{endpoint, "/sparez"}}, run.status_wait())[0];
   if (!reply) return answer;
   const json::Value said = object_of(*reply).value_or(json::Value::object());
   if (!json::flag_at(said, "certificate_unusable")) return answer;
@@ -86,7 +86,7 @@ Result<cluster::StopSafety> can_stop_and_restart(Run& run, const Look& seen, Nod
 }
 
 Result<cluster::StopSafety> ask_cluster(Run& run, NodeId node) {
-  TRY_ASSIGN(const Look seen, look_at_cluster(run));
+  TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
   const cluster::ClusterView* leader = view_of_leader(seen);
   const bool known = std::ranges::count(seen.nodes, node, &NodeStatus::id) != 0;
   if (leader != nullptr && !known)
@@ -114,7 +114,7 @@ Result<cluster::StopSafety> ask_endpoint(Run& run) {
                 "several endpoints are configured, so name the node that you want to stop, as in "
                 "`mainstay can-stop 2`");
   const auto reply =
-      session->ask_each({{session->endpoints().front(), "/sparez"}}, run.look_wait())[0];
+      session->ask_each({{session->endpoints().front(), "/sparez"}}, run.status_wait())[0];
   if (!reply && reply.error().code == Errc::unauthorized) return Failure{reply.error()};
   if (!reply)
     return cluster::StopSafety{
@@ -148,14 +148,14 @@ Result<int> can_stop(Run& run, const CanStopOptions& options) {
 
 }  // namespace
 
-const NodeStatus* responding_node(const Look& seen, NodeId node) {
+const NodeStatus* responding_node(const ClusterStatus& seen, NodeId node) {
   const auto at = std::ranges::find_if(seen.nodes, [node](const NodeStatus& status) {
     return status.id == node && status.view && !status.of_another_cluster;
   });
   return at == seen.nodes.end() ? nullptr : &*at;
 }
 
-bool takes_part(const Look& seen, NodeId node) {
+bool takes_part(const ClusterStatus& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) return false;
   return std::ranges::any_of(leader->members, [&](const cluster::MemberView& member) {
@@ -163,7 +163,7 @@ bool takes_part(const Look& seen, NodeId node) {
   });
 }
 
-cluster::StopSafety can_stop_safely(const Look& seen, NodeId node) {
+cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) {
     const NodeStatus* own = responding_node(seen, node);
@@ -194,9 +194,9 @@ cluster::StopSafety can_stop_safely(const Look& seen, NodeId node) {
   return answer;
 }
 
-Result<Look> look_at_cluster(Run& run, bool metrics) {
+Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics) {
   TRY_ASSIGN(client::Session * session, run.session());
-  Look seen = look(*session, run.look_wait(), metrics);
+  ClusterStatus seen = query_cluster(*session, run.status_wait(), metrics);
   if (seen.refused())
     return fail(Errc::unauthorized,
                 "cannot read the state of the cluster: " + seen.nodes.front().problem);
@@ -238,7 +238,7 @@ Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap
 Result<void> wait_until_safe_to_stop(Run& run, NodeId node, Millis longest, bool accept_gap) {
   TRY_ASSIGN(const StopDecision decision,
              decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::StopSafety> {
-               TRY_ASSIGN(const Look seen, look_at_cluster(run));
+               TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
                return can_stop_and_restart(run, seen, node);
              }));
   if (!decision.allowed) return stop_refused(decision.answer);
@@ -247,7 +247,7 @@ Result<void> wait_until_safe_to_stop(Run& run, NodeId node, Millis longest, bool
 
 Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest) {
   TRY_ASSIGN(const bool done, poll_until(run, longest, [&run, node](Millis) -> Result<bool> {
-               TRY_ASSIGN(const Look seen, look_at_cluster(run));
+               TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
                return takes_part(seen, node);
              }));
   if (done) return {};

@@ -5,25 +5,25 @@
 #include <functional>
 
 #include "runtime/cluster/safe_stop.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
 // Returns the node with this ID if it has responded and belongs to this cluster, and otherwise
 // null.
-const NodeStatus* responding_node(const Look& seen, NodeId node);
+const NodeStatus* responding_node(const ClusterStatus& seen, NodeId node);
 
 // Returns true if the node is a voter that responds to the leader, has caught up and is not
 // draining.
-bool takes_part(const Look& seen, NodeId node);
+bool takes_part(const ClusterStatus& seen, NodeId node);
 
 // Decides whether the node is safe to stop, and gives the reason.
-cluster::StopSafety can_stop_safely(const Look& seen, NodeId node);
+cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node);
 
 // Collects the status of all nodes once. Fails with `unauthorized`, or with an error of
 // find_context().
-Result<Look> look_at_cluster(Run& run, bool metrics = false);
+Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics = false);
 
 // Calls `attempt` until it returns true or fails, for at most `longest`. It is called at least
 // once, and receives the elapsed time. Returns the last result.

@@ -7,7 +7,7 @@
 #include "runtime/cluster/node_report.hpp"
 #include "runtime/cluster/zones.hpp"
 #include "runtime/record/regions/pairing.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/cluster/status_tree.hpp"
 #include "runtime/tool/commands.hpp"
@@ -72,7 +72,7 @@ bool awaits_first_comparison(const NodeStatus& node) {
 
 // Returns true if too few voters have enough disk space to form a quorum. All writes except deletes
 // then fail, although the nodes are ready.
-bool is_storage_full(const Look& seen) {
+bool is_storage_full(const ClusterStatus& seen) {
   const ClusterView* newest = seen.newest();
   if (newest == nullptr) return false;
   std::uint64_t voters = 0, low = 0, down = 0;
@@ -102,7 +102,7 @@ Row row_of(const NodeStatus& node, std::uint64_t commit) {
 }
 
 // Adds the ZONE and PRIORITY columns, unless no member has such labels.
-void add_zone_columns(const Look& seen, std::vector<Row>& rows) {
+void add_zone_columns(const ClusterStatus& seen, std::vector<Row>& rows) {
   if (seen.newest() == nullptr) return;
   std::vector<cluster::MemberView> members = seen.newest()->members;
   for (const NodeStatus& node : seen.nodes)
@@ -166,7 +166,7 @@ std::string remark_of(const NodeStatus& node) {
          (causes.empty() ? "" : causes + ". Run `mainstay doctor` for details.");
 }
 
-std::string screen(const Look& seen) {
+std::string screen(const ClusterStatus& seen) {
   std::string result;
   std::uint64_t commit = 0;
   for (const NodeStatus& node : seen.nodes)
@@ -188,7 +188,7 @@ std::string screen(const Look& seen) {
   return result + (result.back() == '\n' ? "" : "\n");
 }
 
-json::Value document(const Look& seen) {
+json::Value document(const ClusterStatus& seen) {
   json::Array nodes;
   for (const NodeStatus& node : seen.nodes) {
     json::Value object = json::Value::object({{"address", text(node.address)},
@@ -211,7 +211,7 @@ json::Value document(const Look& seen) {
 
 // Chooses the node to query about the whole cluster, and prefers a ready one. Returns null if no
 // node responds.
-const NodeStatus* best_informed(const Look& seen) {
+const NodeStatus* best_informed(const ClusterStatus& seen) {
   const NodeStatus* asked = nullptr;
   for (const NodeStatus& node : seen.nodes)
     if (node.view && !node.of_another_cluster && (asked == nullptr || !asked->ready)) asked = &node;
@@ -223,14 +223,14 @@ Result<json::Value> read_from(const Run& run, client::Session& session, const No
   if (node == nullptr) return fail(Errc::unavailable, "no node responds");
   TRY_ASSIGN(const auto endpoint, config::parse_endpoint(node->address));
   TRY_ASSIGN(const auto reply,
-             session.ask_node(endpoint, {http::Method::get, path}, run.look_wait()));
+             session.ask_node(endpoint, {http::Method::get, path}, run.status_wait()));
   return object_of(reply);
 }
 
 // Returns the state of the pair of regions, or nullopt if the cluster is not paired with another
 // region.
 std::optional<json::Value> paired_region_of(const Run& run, client::Session& session,
-                                            const Look& seen) {
+                                            const ClusterStatus& seen) {
   const NodeStatus* asked = best_informed(seen);
   if (asked == nullptr || asked->view->cluster_version < record::regions_version) return {};
   auto region = read_from(run, session, asked, "/v1/region?level=local");
@@ -238,7 +238,8 @@ std::optional<json::Value> paired_region_of(const Run& run, client::Session& ses
   return *std::move(region);
 }
 
-std::string status_output(const Run& run, client::Session& session, const Look& seen, bool tree) {
+std::string status_output(const Run& run, client::Session& session, const ClusterStatus& seen,
+                          bool tree) {
   const auto region = paired_region_of(run, session, seen);
   const auto nodes =
       tree ? read_from(run, session, best_informed(seen), "/v1/nodes") : json::Value{};
@@ -269,14 +270,14 @@ bool has_expired_certificate(const Run& run, const NodeStatus& node) {
              std::chrono::system_clock::to_time_t(run.world.clock.wall());
 }
 
-int exit_code_for(const Run& run, const Look& seen) {
+int exit_code_for(const Run& run, const ClusterStatus& seen) {
   if (!seen.whole()) return exit_code_of(seen.refused() ? Errc::unauthorized : Errc::not_ready);
   for (const NodeStatus& node : seen.nodes)
     if (has_expired_certificate(run, node)) return exit_code_of(Errc::not_ready);
   return is_storage_full(seen) ? exit_code_of(Errc::storage_full) : 0;
 }
 
-void print_expired_certificates(Run& run, const Look& seen) {
+void print_expired_certificates(Run& run, const ClusterStatus& seen) {
   for (const NodeStatus& node : seen.nodes)
     if (has_expired_certificate(run, node))
       print_notice(
@@ -291,11 +292,11 @@ Result<int> show(Run& run, const StatusOptions& options) {
   TRY_ASSIGN(const Millis interval, config::parse_duration(options.interval));
   TRY_ASSIGN(client::Session * session, run.session());
   for (std::uint64_t shown = 1;; ++shown) {
-    Look seen;
+    ClusterStatus seen;
     const bool may_wait = !options.watch && !run.json;
     TRY(poll_until(run, may_wait ? std::min(deadline, first_comparison_wait) : Millis{0},
                    [&](Millis) -> Result<bool> {
-                     seen = look(*session, run.look_wait());
+                     seen = query_cluster(*session, run.status_wait());
                      return std::ranges::none_of(seen.nodes, awaits_first_comparison);
                    }));
     const std::string output = status_output(run, *session, seen, options.tree);

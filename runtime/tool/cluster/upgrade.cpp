@@ -16,7 +16,7 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr Millis look_every{500};
+constexpr Millis upgrade_poll_interval{500};
 // How long `upgrade finalize` waits for the cluster version to change. That normally takes only a
 // moment, so after this time the operator should investigate.
 constexpr Millis finalize_max{10'000};
@@ -227,7 +227,7 @@ Result<int> compare_releases(Run& run) {
 // Waits until the upgrade has ended or needs a decision by the operator.
 Result<int> wait_for_upgrade(Run& run, Millis longest) {
   std::string printed, noted;
-  for (Millis waited{}; waited < longest; waited += look_every) {
+  for (Millis waited{}; waited < longest; waited += upgrade_poll_interval) {
     TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
     const json::Value& plan = *answer.find("upgrade");
     const std::string now = sentence_of(plan), state = text_of(plan, "state");
@@ -238,7 +238,7 @@ Result<int> wait_for_upgrade(Run& run, Millis longest) {
     const std::string why = text_of(plan, "why");
     if (state == "ended" && why.empty()) return print(run, plan, now);
     if (state == "ended" || flag_at(plan, "paused")) return fail(Errc::conflict, now);
-    run.world.pause(look_every);
+    run.world.pause(upgrade_poll_interval);
   }
   return fail(Errc::deadline_exceeded,
               "the upgrade is still in progress. Run `mainstay upgrade status` to follow it");

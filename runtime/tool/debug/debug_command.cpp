@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "runtime/sys/file.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/debug/archive.hpp"
 #include "runtime/tool/debug/redact.hpp"
@@ -78,7 +78,7 @@ class Bundle {
       return {};
     }
     evidence_.has_token = run_.has_token;
-    const Look seen = look(**session, run_.look_wait(), true);
+    const ClusterStatus seen = query_cluster(**session, run_.status_wait(), true);
     evidence_.nodes = doctor::nodes_seen(seen, seen);
     for (const NodeStatus& node : seen.nodes) {
       const std::string prefix =
@@ -97,13 +97,13 @@ class Bundle {
   Result<void> add_host() {
     std::string data = options_.data;
     for (const std::string& file : run_.flags.configurations) {
-      evidence_.hosts.push_back(doctor::look_at_host(file, run_.world.environment));
+      evidence_.hosts.push_back(doctor::inspect_host(file, run_.world.environment));
       const doctor::HostSeen& host = evidence_.hosts.back();
       if (!file.empty()) TRY(add_file("host/mainstayd.toml", file));
       if (data.empty() && host.config) data = host.config->data_directory;
     }
     if (!data.empty()) {
-      if (evidence_.hosts.empty()) evidence_.hosts.push_back(doctor::look_at_data(data));
+      if (evidence_.hosts.empty()) evidence_.hosts.push_back(doctor::inspect_data(data));
       TRY(add_directory(data));
     }
     TRY(add_file("host/limits.txt", "/proc/self/limits"));
@@ -129,7 +129,7 @@ class Bundle {
   }
 
   Result<void> add_directory(const std::string& data) {
-    const doctor::DirectorySeen seen = doctor::look_at_directory(data);
+    const doctor::DirectorySeen seen = doctor::inspect_directory(data);
     if (!seen.exists) {
       miss(data, "the directory does not exist");
       return {};

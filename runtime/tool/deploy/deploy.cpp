@@ -86,7 +86,7 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
 
 // Prepares a deployment of the other region, which gets the same definitions. It does not start
 // that region's stopped nodes, because they may have to stay stopped.
-Result<std::optional<Deployment>> look_at_other_region(const Run& run, const DeployedSite& site) {
+Result<std::optional<Deployment>> inspect_other_region(const Run& run, const DeployedSite& site) {
   if (site.peer.empty()) return std::optional<Deployment>{};
   TRY_ASSIGN(const DeployedSite other, DeployedSite::read(site.peer));
   if (other.hosts.empty())
@@ -95,7 +95,7 @@ Result<std::optional<Deployment>> look_at_other_region(const Run& run, const Dep
                                      (site.directory / "services/region.toml").string());
   TRY_ASSIGN(Deployment peer, Deployment::prepare(run, other, {}, run.plan));
   peer.leave_out_lost_hosts();
-  TRY(peer.look_at_hosts(NodeStart::running));
+  TRY(peer.inspect_hosts(NodeStart::running));
   return std::optional{std::move(peer)};
 }
 
@@ -117,9 +117,9 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
                         const backup::StorageOptions& storage) {
   const bool has_backup = !storage.url.empty();
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
-  TRY(own.look_at_hosts(NodeStart::all, true));
+  TRY(own.inspect_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site));
-  auto other = look_at_other_region(run, site);
+  auto other = inspect_other_region(run, site);
   if (!other && !own.is_repair()) return Failure{other.error()};
   Deployment* peer = other && *other ? &**other : nullptr;
   if (!run.plan) {

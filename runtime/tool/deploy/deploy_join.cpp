@@ -79,7 +79,7 @@ class SiteJoin {
 
   Result<int> run() {
     TRY(relate_sites());
-    TRY(look());
+    TRY(inspect());
     const bool is_new = !has_joined();
     if (is_new) TRY(check_join());
     if (arbiter_)
@@ -126,7 +126,7 @@ class SiteJoin {
     return {};
   }
 
-  Result<void> look() {
+  Result<void> inspect() {
     TRY_ASSIGN(backup_, backup_in(peer_.directory));
     if (rebuild_.settings.backup.url.empty()) TRY(backup_in(site_.directory));
     TRY_ASSIGN(status_, get_region(client_.run()));
@@ -135,7 +135,7 @@ class SiteJoin {
     if (arbiter_) {
       TRY_ASSIGN(Deployment arbiter,
                  Deployment::prepare(run_, *arbiter_, arbiter_settings(), true));
-      TRY(arbiter.look_at_hosts(NodeStart::all));
+      TRY(arbiter.inspect_hosts(NodeStart::all));
       TRY_ASSIGN(others_, arbiter.survey(&addresses));
       addresses.push_back(others_.front().node.api_address());
     }
@@ -150,8 +150,8 @@ class SiteJoin {
       addresses.push_back(each.node.api_address());
       others_.push_back(std::move(each));
     }
-    TRY(peer.look_at_hosts(NodeStart::running));
-    return rebuild_.look(addresses);
+    TRY(peer.inspect_hosts(NodeStart::running));
+    return rebuild_.inspect(addresses);
   }
 
   // Returns true if the hosts already hold the joined region. Even with --replace, a region that is

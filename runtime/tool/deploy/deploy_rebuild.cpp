@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "runtime/backup/format/catalogue.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 
@@ -15,11 +15,11 @@ namespace {
 
 constexpr Millis become_voters_max{120'000};
 
-Look look_at_site(const Run& run, const sys::Path& folder) {
+ClusterStatus query_site(const Run& run, const sys::Path& folder) {
   const auto client = SiteClient::open(run, folder);
   if (!client) return {};
   const auto session = client->run().session();
-  return session ? look(**session, look_wait_max) : Look{};
+  return session ? query_cluster(**session, status_wait_max) : ClusterStatus{};
 }
 
 std::string logins_with_data(const HostSurveys& hosts) {
@@ -42,7 +42,7 @@ Result<void> check_host_releases(const Run& run, const HostSurveys& hosts) {
 }
 
 Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
-  const Look seen = look_at_site(run, site.directory);
+  const ClusterStatus seen = query_site(run, site.directory);
   if (seen.refused())
     return fail(Errc::unauthorized,
                 "the token or the API certificate was rejected. If another CA has issued that "
@@ -92,24 +92,24 @@ Result<RepositoryReach> repository_reach(const SiteRebuild& rebuild, const SiteB
 }  // namespace
 
 bool is_site_running(const Run& run, const sys::Path& folder) {
-  return std::ranges::any_of(look_at_site(run, folder).nodes,
+  return std::ranges::any_of(query_site(run, folder).nodes,
                              [](const NodeStatus& node) { return node.answer != Answer::none; });
 }
 
-Result<void> SiteRebuild::look(const std::vector<std::string>& others) {
+Result<void> SiteRebuild::inspect(const std::vector<std::string>& others) {
   print_notice(run, "checking the hosts");
   TRY_ASSIGN(draft, Deployment::prepare(run, site, settings, true));
   draft->print_warnings();
   TRY_ASSIGN(hosts, draft->survey(&others));
   // The command can stop only the nodes on its own hosts.
-  for (const NodeStatus& old : look_at_site(run, site.directory).nodes)
+  for (const NodeStatus& old : query_site(run, site.directory).nodes)
     if (old.answer != Answer::none && std::ranges::none_of(hosts, [&old](const HostSurvey& each) {
           return each.node.api_address() == old.address;
         }))
       return fail(Errc::conflict, "a node of this cluster still responds at " + old.address +
                                       ", which is not in --hosts. Stop that node first. To test a "
                                       "restore, use `mainstay drill site` instead");
-  return draft->look_at_hosts(NodeStart::none);
+  return draft->inspect_hosts(NodeStart::none);
 }
 
 Result<void> SiteRebuild::check_hosts(const HostSurveys& others) const {

@@ -36,7 +36,7 @@ struct SiteRebuild {
 
   // Inspects the hosts, which must be able to connect to the addresses `others`. Call it before the
   // other checks. None of the checks changes a host.
-  Result<void> look(const std::vector<std::string>& others);
+  Result<void> inspect(const std::vector<std::string>& others);
   // Checks that the hosts may receive new data.
   Result<void> check_hosts(const HostSurveys& others) const;
   // Returns the repository and the key for reading the backups of a cluster.

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "runtime/tool/backup/kit_page.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 #include "runtime/tool/restore/restore_cluster.hpp"
@@ -29,7 +29,7 @@ std::string restore_request_of(const RestoreSource& source) {
 // query may be healthy.
 Result<void> check_needs_no_restore(const SiteClient& client) {
   const auto session = client.run().session();
-  const Look seen = session ? look(**session, look_wait_max) : Look{};
+  const ClusterStatus seen = session ? query_cluster(**session, status_wait_max) : ClusterStatus{};
   const auto idle = std::ranges::count_if(
       seen.nodes, [](const NodeStatus& node) { return node.view && !node.ready; });
   if (seen.ready() == 0 && 2 * idle > std::ssize(seen.nodes))
@@ -143,7 +143,7 @@ Result<int> restore_site(SiteRebuild& rebuild) {
                                      site.directory.string() + " has no " + first +
                                      ". Check --cluster, --directory and --hosts");
   if (rebuild.settings.backup.url.empty()) TRY(backup_in(site.directory));
-  TRY(rebuild.look({}));
+  TRY(rebuild.inspect({}));
   const std::string request = restore_request_of(rebuild.options.source);
   const std::string& name = rebuild.draft->name();
   const bool resumes = rebuild.options.resume;

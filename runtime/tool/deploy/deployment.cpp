@@ -236,7 +236,7 @@ std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& truste
   return {};
 }
 
-Result<void> Deployment::look_at_hosts(NodeStart start, bool may_leave_out) {
+Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
   start_ = start;
   std::string problems;
   Errc code{};
@@ -261,7 +261,7 @@ Result<void> Deployment::look_at_hosts(NodeStart start, bool may_leave_out) {
   // cluster ID.
   if (has_other_ca && cluster_.empty()) {
     cluster_ = cluster_of_majority(reached);
-    if (!cluster_.empty()) return look_at_hosts(start, may_leave_out);
+    if (!cluster_.empty()) return inspect_hosts(start, may_leave_out);
   }
   if (problems.empty()) return {};
   if (needs_all || 2 * reached.size() <= hosts_.size())
@@ -308,7 +308,7 @@ bool Deployment::is_repair() const {
 }
 
 Result<void> Deployment::roll_out(NodeStart start) {
-  TRY(look_at_hosts(start));
+  TRY(inspect_hosts(start));
   TRY(carry_out());
   // The warnings are printed here, because a rebuild prints no report of these steps.
   for (const HostSteps& each : hosts_)
@@ -362,7 +362,7 @@ Result<void> Deployment::wait_until_ready() const {
   command += " --ca " + flags.ca + " --token-file " + flags.token_file;
   TRY_ASSIGN(client::Session * session, site.run().session());
   for (int second = 0; second < ready_seconds; ++second) {
-    const Look seen = look(*session, look_wait_max);
+    const ClusterStatus seen = query_cluster(*session, status_wait_max);
     if (seen.whole() || seen.refused()) {
       print_notice(*run_, (seen.whole() ? "all nodes are ready: "
                                         : "cannot check the nodes from here, because the token or "
@@ -398,7 +398,7 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
 // /readyz, which ignores lag in that release. The tool has the token and can therefore see the lag.
 Result<void> Deployment::wait_until_old_leader_allows_stop(NodeId node) const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
-  const auto seen = look_at_cluster(site.run());
+  const auto seen = fetch_cluster_status(site.run());
   const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
   if (view == nullptr || !view->leader || view->voters != 0) return {};
   return wait_until_safe_to_stop(site.run(), node, std::chrono::seconds{ready_seconds}, false);

@@ -52,9 +52,9 @@ class Deployment {
   // Collects the planned steps from every host before any host is changed. The error has one line
   // for each host that rejects the deployment. With `may_leave_out`, an unreachable minority of
   // hosts is dropped, unless a node must start or restart.
-  Result<void> look_at_hosts(NodeStart start, bool may_leave_out = false);
+  Result<void> inspect_hosts(NodeStart start, bool may_leave_out = false);
   Result<void> carry_out();
-  // Plans the steps with `look_at_hosts()` and then calls carry_out().
+  // Plans the steps with `inspect_hosts()` and then calls carry_out().
   Result<void> roll_out(NodeStart start);
   // Returns true if the steps start a node that is stopped or not ready.
   bool is_repair() const;

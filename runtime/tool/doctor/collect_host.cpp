@@ -134,7 +134,7 @@ std::uint64_t who_answers(const Evidence& evidence, const config::Config& config
 
 }  // namespace
 
-HostSeen look_at_host(const std::string& file, const config::Settings& environment) {
+HostSeen inspect_host(const std::string& file, const config::Settings& environment) {
   HostSeen host;
   host.file = file.empty() ? "the environment" : file;
   host.denied = denial_of(file);
@@ -152,7 +152,7 @@ HostSeen look_at_host(const std::string& file, const config::Settings& environme
   read_named(host, "api.tls_key", config.api_tls_key, false);
   check_identity(host, config);
   check_node_access(host, file, config);
-  host.directory = look_at_directory(config.data_directory);
+  host.directory = inspect_directory(config.data_directory);
   find_local_repositories(host, config, host.directory->device);
   // The open file limit can be read only from a running node.
   if (host.directory->holder != 0) host.files_max = open_files_max(host.directory->holder);
@@ -178,10 +178,10 @@ void note_who_answers(Evidence& evidence) {
       host.answers = who_answers(evidence, *host.config);
 }
 
-HostSeen look_at_data(const std::string& data_directory) {
+HostSeen inspect_data(const std::string& data_directory) {
   HostSeen host;
   host.file = data_directory;
-  host.directory = look_at_directory(data_directory);
+  host.directory = inspect_directory(data_directory);
   if (!host.directory->exists && host.directory->denied.empty())
     host.problems.push_back("there is no data directory at " + data_directory);
   return host;

@@ -11,7 +11,7 @@ namespace mainstay::tool::doctor {
 
 // Examines the node that `file` configures. `file` is "" if only the environment configures the
 // node. `HostSeen::answers` stays 0 until note_who_answers() sets it.
-HostSeen look_at_host(const std::string& file, const config::Settings& environment);
+HostSeen inspect_host(const std::string& file, const config::Settings& environment);
 
 // Returns the configuration files to examine. These are the `given` files, or else the file of the
 // node that the environment configures, if there is one.
@@ -23,6 +23,12 @@ std::vector<std::string> configurations_to_examine(const std::vector<std::string
 void note_who_answers(Evidence& evidence);
 
 // Examines only a data directory, for a node whose configuration file is not available.
-HostSeen look_at_data(const std::string& data_directory);
+HostSeen inspect_data(const std::string& data_directory);
 
+}  // namespace mainstay::tool::doctor
+
+// Released names that remain for compatibility.
+namespace mainstay::tool::doctor {
+inline constexpr auto& look_at_data = inspect_data;
+inline constexpr auto& look_at_host = inspect_host;
 }  // namespace mainstay::tool::doctor

@@ -6,11 +6,12 @@ namespace mainstay::tool::doctor {
 
 namespace {
 
-const NodeStatus* same_node(const Look& look, const NodeStatus& node) {
-  const auto at = std::find_if(look.nodes.begin(), look.nodes.end(), [&](const NodeStatus& other) {
-    return node.id ? other.id == node.id : other.address == node.address;
-  });
-  return at == look.nodes.end() ? nullptr : &*at;
+const NodeStatus* same_node(const ClusterStatus& cluster_status, const NodeStatus& node) {
+  const auto at = std::find_if(
+      cluster_status.nodes.begin(), cluster_status.nodes.end(), [&](const NodeStatus& other) {
+        return node.id ? other.id == node.id : other.address == node.address;
+      });
+  return at == cluster_status.nodes.end() ? nullptr : &*at;
 }
 
 Barred barred_of(Answer answer) {
@@ -21,7 +22,7 @@ Barred barred_of(Answer answer) {
 
 }  // namespace
 
-std::vector<NodeSeen> nodes_seen(const Look& before, const Look& after) {
+std::vector<NodeSeen> nodes_seen(const ClusterStatus& before, const ClusterStatus& after) {
   std::vector<NodeSeen> nodes;
   for (const NodeStatus& node : after.nodes) {
     NodeSeen seen{node.address,           node.id,    node.view,   node.problem,

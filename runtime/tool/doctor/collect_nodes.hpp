@@ -3,13 +3,13 @@
 #pragma once
 
 #include "runtime/doctor/collect.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/doctor/evidence.hpp"
 
 namespace mainstay::tool::doctor {
 
 // `before` and `after` are two samples of the same cluster's status, taken with a pause between
 // them.
-std::vector<NodeSeen> nodes_seen(const Look& before, const Look& after);
+std::vector<NodeSeen> nodes_seen(const ClusterStatus& before, const ClusterStatus& after);
 
 }  // namespace mainstay::tool::doctor

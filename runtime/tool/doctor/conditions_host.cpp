@@ -70,13 +70,13 @@ void port_taken(const Evidence& evidence, Found& found) {
 void not_running(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts) {
     if (!host.config || host.answers != 0 || (host.directory && host.directory->locked)) continue;
-    const bool looked = host.directory && host.directory->denied.empty();
-    found.add(
-        host.file,
-        fmt::format("node {} is not running: nothing responds at {}{}", host.config->node_id,
-                    host.config->api_listen,
-                    looked ? ", and no process has locked " + host.config->data_directory : ""),
-        "systemctl start mainstayd; journalctl -u mainstayd -n 50");
+    const bool is_inspected = host.directory && host.directory->denied.empty();
+    found.add(host.file,
+              fmt::format(
+                  "node {} is not running: nothing responds at {}{}", host.config->node_id,
+                  host.config->api_listen,
+                  is_inspected ? ", and no process has locked " + host.config->data_directory : ""),
+              "systemctl start mainstayd; journalctl -u mainstayd -n 50");
   }
 }
 

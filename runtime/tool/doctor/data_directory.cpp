@@ -145,7 +145,7 @@ EnvironmentHeader read_environment(const fs::path& data_file) {
   return header;
 }
 
-DirectorySeen look_at_directory(const fs::path& directory) {
+DirectorySeen inspect_directory(const fs::path& directory) {
   DirectorySeen seen;
   seen.path = directory.string();
   seen.denied = denial_within(directory);

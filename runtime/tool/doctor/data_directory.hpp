@@ -14,7 +14,7 @@ namespace mainstay::tool::doctor {
 // the path. Returns "" if the path is readable or does not exist.
 std::string denial_of(const std::filesystem::path& path);
 
-DirectorySeen look_at_directory(const std::filesystem::path& directory);
+DirectorySeen inspect_directory(const std::filesystem::path& directory);
 
 // The contents of the more recent of an LMDB environment's two header pages.
 struct EnvironmentHeader {
@@ -27,4 +27,9 @@ struct EnvironmentHeader {
 };
 EnvironmentHeader read_environment(const std::filesystem::path& data_file);
 
+}  // namespace mainstay::tool::doctor
+
+// Released names that remain for compatibility.
+namespace mainstay::tool::doctor {
+inline constexpr auto& look_at_directory = inspect_directory;
 }  // namespace mainstay::tool::doctor

@@ -4,7 +4,7 @@
 #include <ostream>
 
 #include "runtime/doctor/diagnosis.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/doctor/collect_host.hpp"
 #include "runtime/tool/doctor/collect_nodes.hpp"
@@ -20,11 +20,11 @@ struct DoctorOptions {
   bool offline = false, list = false, strict = false;
 };
 
-void look_online(client::Session& session, const Run& run, Millis interval,
-                 doctor::Evidence& evidence) {
-  const Look before = look(session, run.look_wait(), true);
+void inspect_online(client::Session& session, const Run& run, Millis interval,
+                    doctor::Evidence& evidence) {
+  const ClusterStatus before = query_cluster(session, run.status_wait(), true);
   run.world.pause(interval);
-  evidence.nodes = doctor::nodes_seen(before, look(session, run.look_wait(), true));
+  evidence.nodes = doctor::nodes_seen(before, query_cluster(session, run.status_wait(), true));
 }
 
 // Fetches a node's own findings. The leader is preferred, because its copy of the stored state is
@@ -45,7 +45,7 @@ Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, 
 
 // Returns a node's findings. If the node provides none, as in release 0.5, the stored state is read
 // into `evidence`, so that the tool can check it by the same rules.
-std::vector<doctor::Problem> look_at_stored_state(client::Session& session, Run& run,
+std::vector<doctor::Problem> inspect_stored_state(client::Session& session, Run& run,
                                                   doctor::Evidence& evidence) {
   const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
   // The advice for a node that is down depends on whether an upgrade is in progress. A failure to
@@ -56,11 +56,11 @@ std::vector<doctor::Problem> look_at_stored_state(client::Session& session, Run&
   return {};
 }
 
-void look_at_hosts(const Run& run, const DoctorOptions& options, doctor::Evidence& evidence) {
+void inspect_hosts(const Run& run, const DoctorOptions& options, doctor::Evidence& evidence) {
   for (const std::string& file : run.flags.configurations)
-    evidence.hosts.push_back(doctor::look_at_host(file, run.world.environment));
+    evidence.hosts.push_back(doctor::inspect_host(file, run.world.environment));
   for (const std::string& directory : options.directories)
-    evidence.hosts.push_back(doctor::look_at_data(directory));
+    evidence.hosts.push_back(doctor::inspect_data(directory));
   doctor::note_who_answers(evidence);
 }
 
@@ -117,14 +117,14 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
   if (!options.offline) {
     TRY_ASSIGN(client::Session * session, run.session());
     evidence.has_token = run.has_token;
-    look_online(*session, run, interval, evidence);
+    inspect_online(*session, run, interval, evidence);
     // If the cluster does not respond or is not formed, only the status of its individual nodes is
     // checked.
     const cluster::ClusterView* view = doctor::newest_view(evidence);
-    if (view != nullptr && view->formed) from_node = look_at_stored_state(*session, run, evidence);
+    if (view != nullptr && view->formed) from_node = inspect_stored_state(*session, run, evidence);
   }
   if (!run.json) warn_if_time_is_unchecked(run, evidence);
-  look_at_hosts(run, options, evidence);
+  inspect_hosts(run, options, evidence);
   std::vector<doctor::Problem> own;
   for (const doctor::Finding& finding : doctor::examine(evidence))
     own.push_back(doctor::problem_of(finding));

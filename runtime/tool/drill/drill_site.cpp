@@ -15,7 +15,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/tls/digest.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/drill/drill_room.hpp"
@@ -63,7 +63,7 @@ Result<void> not_yet(const std::string& why) {
 
 // Checks that the cluster has `nodes` nodes, and that each of them responds, is ready and is a
 // voter.
-Result<void> check_votes(const Look& seen, std::size_t nodes) {
+Result<void> check_votes(const ClusterStatus& seen, std::size_t nodes) {
   if (seen.nodes.size() != nodes)
     return not_yet(
         fmt::format("the new cluster has {} of the expected {} nodes", seen.nodes.size(), nodes));
@@ -77,7 +77,7 @@ Result<void> check_votes(const Look& seen, std::size_t nodes) {
 
 // Checks that all nodes have compared their state hashes at the same log entry, and that the hashes
 // agree.
-Result<void> check_hashes(const Look& seen) {
+Result<void> check_hashes(const ClusterStatus& seen) {
   std::optional<std::uint64_t> checked;
   for (const NodeStatus& node : seen.nodes) {
     if (!node.view || !node.view->hashes_agree)
@@ -182,11 +182,11 @@ class Site {
     }
     const auto session = session_with(std::move(endpoints));
     TRY(wait("become a voter",
-             [&]() { return check_votes(look(*session, answer_within), lab_->nodes()); }));
+             [&]() { return check_votes(query_cluster(*session, answer_within), lab_->nodes()); }));
     figures_.set("nodes", number(options_.nodes));
     note("all_nodes_seconds");
     return wait("confirmed its state hash", [&]() -> Result<void> {
-      const Look seen = look(*session, answer_within);
+      const ClusterStatus seen = query_cluster(*session, answer_within);
       TRY(check_votes(seen, lab_->nodes()));
       return check_hashes(seen);
     });

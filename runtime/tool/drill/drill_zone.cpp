@@ -64,7 +64,7 @@ class ZoneDrill {
   // Writes the first test records and then isolates the zone. An error means that the drill could
   // not start, and that the zone is not isolated.
   Result<void> start() {
-    TRY_ASSIGN(const Look seen, look_at_cluster(run_));
+    TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run_));
     if (seen.newest() != nullptr) leader_before_ = seen.newest()->leader;
     for (const NodeStatus& node : seen.nodes) {
       addresses_[std::to_string(node.id.value)] = node.address;
@@ -183,7 +183,7 @@ class ZoneDrill {
         ++failed_;
         last_failure_ = done.error().message;
       } else if (!leader_during_) {
-        look_for_isolation();
+        check_isolation();
       }
       run_.world.pause(zone_write_every);
     }
@@ -191,7 +191,7 @@ class ZoneDrill {
 
   // Checks that the isolation is in effect, by querying the node that just accepted a write. That
   // node must have a leader outside the zone, and no connection to any node in the zone.
-  void look_for_isolation() {
+  void check_isolation() {
     const auto view = [this]() -> Result<cluster::ClusterView> {
       TRY_ASSIGN(const http::Reply reply,
                  session_.ask_node(survivors_[at_], http::Call{http::Method::get, "/v1/cluster"},

@@ -9,7 +9,7 @@ constexpr Millis poll{100};
 
 }  // namespace
 
-Result<int> print_when_started(Run& run, json::Value asked, const std::string& look) {
+Result<int> print_when_started(Run& run, json::Value asked, const std::string& hint) {
   const std::string adapter = text_of(asked, "adapter");
   const std::string target =
       record_target("hub-commands", adapter + "/" + text_of(asked, "command"));
@@ -28,7 +28,7 @@ Result<int> print_when_started(Run& run, json::Value asked, const std::string& l
                  "or it may not support this request. To check, run `mainstay flow status " +
                  adapter + "`");
   asked.set("state", text(state));
-  return print(run, asked, state + "; " + look);
+  return print(run, asked, state + "; " + hint);
 }
 
 }  // namespace mainstay::tool

@@ -8,10 +8,10 @@
 namespace mainstay::tool {
 
 // Waits a few seconds for an adapter to start a command, and prints the command's state. `asked` is
-// the API's response, which names the adapter and the command. `look` is a hint that is printed
+// the API's response, which names the adapter and the command. `hint` is a hint that is printed
 // after the state, such as where to follow the progress. If the command has failed, returns
 // `conflict` with the adapter's reason.
-Result<int> print_when_started(Run& run, json::Value asked, const std::string& look);
+Result<int> print_when_started(Run& run, json::Value asked, const std::string& hint);
 
 }  // namespace mainstay::tool
 

@@ -88,13 +88,13 @@ Result<int> change(Run& run, const FlowOptions& options, http::Method method,
 // Submits a command that the adapter runs asynchronously, and reports whether it has started.
 // `what` is the path after the adapter's URL.
 Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
-                const json::Value& body, const std::string& plan, const std::string& look) {
+                const json::Value& body, const std::string& plan, const std::string& hint) {
   if (run.plan)
     return print_action_preview(run, adapter_target(options, what), json::to_text(body),
                                 plan + " adapter " + options.adapter + ": " + json::to_text(body));
   TRY_ASSIGN(json::Value asked,
              send(run, options, http::Method::post, adapter_target(options, what), body));
-  return print_when_started(run, std::move(asked), look);
+  return print_when_started(run, std::move(asked), hint);
 }
 
 // --- Commands that only read ---
@@ -397,7 +397,7 @@ class Commands {
   const FlowOptionsPtr options_ = std::make_shared<FlowOptions>();
 };
 
-void add_looking(Commands& commands) {
+void add_inspection_commands(Commands& commands) {
   add_flow_status_command(commands.flow(), commands.run());
   add_trace_command(commands.flow(), commands.run());
   CLI::App* parked = commands.of_adapter(
@@ -515,7 +515,7 @@ void add_flow_commands(CLI::App& app, Run& run) {
   CLI::App* flow =
       add_group(app, "flow", "Monitor and control adapters, dead letters and reconciliation.");
   Commands commands{*flow, run};
-  add_looking(commands);
+  add_inspection_commands(commands);
   add_steering(commands);
   add_position_command(*flow, run);
 }

@@ -85,18 +85,18 @@ bool ImportSource::is_number_cell(const std::string& column) const {
   return at && *at < is_number_.size() && is_number_[*at];
 }
 
-const text::NumberLook& ImportSource::look_of(const std::string& column) const {
-  static const text::NumberLook plain;
-  if (looks_.empty()) return plain;
+const text::NumberDisplay& ImportSource::display_of(const std::string& column) const {
+  static const text::NumberDisplay plain;
+  if (displays_.empty()) return plain;
   const auto at = std::get<text::Table>(reader_).column(column);
-  return at ? looks_[*at] : plain;
+  return at ? displays_[*at] : plain;
 }
 
 // Parses a cell as a JSON value. A numeric cell of a workbook is parsed directly, because --decimal
 // applies only to numbers that are written as text.
 Result<json::Value> ImportSource::value_of_cell(const std::string& column,
                                                 const std::string& field) const {
-  if (const std::string& stored = look_of(column).unmasked; !stored.empty())
+  if (const std::string& stored = display_of(column).unmasked; !stored.empty())
     return json::parse(stored);
   return is_number_cell(column) ? json::parse(field) : typed(column, field);
 }
@@ -129,7 +129,7 @@ void ImportSource::note_conversion(const std::string& column, const std::string&
 }
 
 Result<void> ImportSource::read_quantity(const std::string& column, json::Value& cell) {
-  const std::string& unmasked = look_of(column).unmasked;
+  const std::string& unmasked = display_of(column).unmasked;
   std::string digits = unmasked.empty() ? cell.text() : unmasked;
   const bool is_padded =
       !json::is_number(digits) && options_.decimal != "comma" && Decimal::parse(digits);
@@ -140,7 +140,7 @@ Result<void> ImportSource::read_quantity(const std::string& column, json::Value&
   if (options_.declaration.ledger && is_number_cell(column)) {
     const unsigned scale = options_.declaration.ledger->scale;
     digits = without_binary_noise(digits, scale);
-    if (look_of(column).places <= scale && !integration::decimal_text(digits, {scale})) {
+    if (display_of(column).places <= scale && !integration::decimal_text(digits, {scale})) {
       note_cell(column, digits, fmt::format("is rounded to the ledger's {} decimal places", scale));
       digits = integration::decimal_text(digits, {scale, integration::Rounding::half_up})
                    .value_or(digits);
@@ -238,8 +238,8 @@ void ImportSource::check_text(const std::string& column, const std::string& fiel
         "name of the first column";
   if (!what.empty()) note_cell(column, field, what + repair_advice(options_));
   check_long_number(column, field);
-  if (looks_.empty()) return;
-  if (look_of(column).has_label)
+  if (displays_.empty()) return;
+  if (display_of(column).has_label)
     note_conversion(column, field,
                     "lacks the text that the cell's format adds. Enter codes in full, as text", 0);
   else if (field.find('.') != std::string::npos && is_number_cell(column))
@@ -293,14 +293,14 @@ void ImportSource::check_layout(const json::Value& row, bool is_sum) {
 }
 
 Result<void> ImportSource::read_cells(json::Value& row) {
-  const bool has_scaled = std::ranges::any_of(looks_, &text::NumberLook::is_scaled);
+  const bool has_scaled = std::ranges::any_of(displays_, &text::NumberDisplay::is_scaled);
   for (auto& [column, cell] : row.members()) {
     if (!(cell.is(json::Type::string) || cell.is(json::Type::number)) || cell.text().empty())
       continue;
     const ColumnKind kind = kind_of_column(options_, column);
     const bool is_read = std::ranges::count(options_.json_columns, column) != 0;
     const bool is_amount = is_read || kind == ColumnKind::quantity || kind == ColumnKind::typed;
-    if (has_scaled && look_of(column).is_scaled && (is_amount || is_number_cell(column)))
+    if (has_scaled && display_of(column).is_scaled && (is_amount || is_number_cell(column)))
       note_cell(column, cell.text(),
                 "the sheet shows as a percentage or in thousands. It is imported as stored, and "
                 "not as shown");

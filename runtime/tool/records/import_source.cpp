@@ -462,7 +462,7 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
                        "To date an entry, put the time into its `data`");
     check_dates(*row);
     check_separators(*row);
-    looks_ = row->looks;
+    displays_ = row->displays;
     line.number = row->line;
     is_number_ = row->is_number;
     // If the key cell is merged too, the rows are one record, so no quantity is duplicated.

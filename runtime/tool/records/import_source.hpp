@@ -152,7 +152,7 @@ class ImportSource {
   void check_code(const std::string& name, const std::string& code);
   void check_codes(const json::Value& value, bool has_dimensions);
   void check_separators(const text::TableRow& row);
-  const text::NumberLook& look_of(const std::string& column) const;
+  const text::NumberDisplay& display_of(const std::string& column) const;
   void check_dates(const text::TableRow& row);
   void check_thousands(const std::string& column, const std::string& field);
   // Adds a warning to notices(). If the topic already has one, only `line` is added to it, unless
@@ -178,7 +178,7 @@ class ImportSource {
   // The columns whose cells were converted to the type of the stored field.
   std::set<std::string> kept_types_;
   // For each column of the last row, the number format of its cell.
-  std::vector<text::NumberLook> looks_;
+  std::vector<text::NumberDisplay> displays_;
   std::set<std::string> code_columns_;  // The workbook columns that contain codes such as A-12.
   mutable bool has_decimal_comma_ = false;
   // The smallest number of extra fields in any row so far.

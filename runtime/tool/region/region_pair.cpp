@@ -109,13 +109,13 @@ Result<void> RegionPair::wait_for(
     const Side& side, const std::string& goal,
     const std::function<bool(const RegionStatus&)>& is_reached) const {
   RegionStatus last;
-  const auto look = [&](Millis) -> Result<bool> {
+  const auto has_reached = [&](Millis) -> Result<bool> {
     if (stops_on_signal_ && is_ended())
       return fail(Errc::unavailable, "the command was interrupted by a signal");
     TRY_ASSIGN(last, side.status());
     return is_reached(last);
   };
-  TRY_ASSIGN(const bool reached, poll_until(*here_.run, wait_max_, look));
+  TRY_ASSIGN(const bool reached, poll_until(*here_.run, wait_max_, has_reached));
   if (reached) return {};
   return fail(
       Errc::deadline_exceeded,

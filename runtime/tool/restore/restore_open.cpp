@@ -20,7 +20,7 @@ namespace {
 
 using record::Revision;
 
-constexpr Millis look_for_end_every{200};
+constexpr Millis end_poll_interval{200};
 
 struct OpenOptions {
   RestoreSource source;
@@ -183,7 +183,7 @@ Result<void> serve_until_ended(const Run& run, PastNode& past, const std::string
             " records, can be read until Ctrl-C: mainstay --endpoint " + address);
   run.world.out << std::flush;
   while (!is_ended()) {
-    run.world.pause(look_for_end_every);
+    run.world.pause(end_poll_interval);
     past.end_waits(run.world.clock.monotonic());
   }
   return {};

@@ -212,7 +212,7 @@ void warn_of_late_peer(const Run& run, const RecordsOptions& options,
 
 Result<std::optional<json::Value>> value_in_backup(const Run& run, const RecordsOptions& options) {
   std::optional<std::string> value;
-  TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
+  TRY(inspect_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
     warn_of_late_peer(run, options, view);
     const auto record = view.find_record(options.collection, options.key);
     if (record && !record->tombstone) value = std::string{record->value.view()};
@@ -336,7 +336,7 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
     if (found != now.end()) now.erase(found);
     return true;
   };
-  TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
+  TRY(inspect_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
     warn_of_late_peer(run, options, view);
     view.scan_records(options.collection, "", "", visit);
     // A named cluster may be the other region, which has its own revisions.

@@ -8,9 +8,9 @@ namespace mainstay::tool {
 
 namespace {
 
-Result<void> read_and_look(const Run& run, const RestoreSource& source, OpenedSource& opened,
-                           const store::StoreOptions& options,
-                           const std::function<void(const record::StateReader&)>& look) {
+Result<void> read_and_inspect(const Run& run, const RestoreSource& source, OpenedSource& opened,
+                              const store::StoreOptions& options,
+                              const std::function<void(const record::StateReader&)>& inspect) {
   TRY_ASSIGN(const backup::Rebuilt rebuilt, opened.rebuild.run([&] {
     return store::RowImport::begin(options, run.world.random);
   }));
@@ -21,11 +21,12 @@ Result<void> read_and_look(const Run& run, const RestoreSource& source, OpenedSo
   consensus::Member self;
   self.id = options.node;
   self.incarnation = rebuilt.import->incarnation();
-  const auto only_look = [&look](const record::StateReader& view) {
-    look(view);
+  const auto only_inspect = [&inspect](const record::StateReader& view) {
+    inspect(view);
     return std::vector<record::Action>{};
   };
-  TRY(rebuilt.import->finish(consensus::form_restored(self, {self}, run.world.random), only_look));
+  TRY(rebuilt.import->finish(consensus::form_restored(self, {self}, run.world.random),
+                             only_inspect));
   return {};
 }
 
@@ -52,23 +53,23 @@ Result<void> in_scratch(const Run& run, const RestoreSource& source, const std::
 
 }  // namespace
 
-Result<void> look_at_backup(const Run& run, const RestoreSource& source,
+Result<void> inspect_backup(const Run& run, const RestoreSource& source,
                             const std::string& directory,
-                            const std::function<void(const record::StateReader&)>& look) {
+                            const std::function<void(const record::StateReader&)>& inspect) {
   return in_scratch(run, source, directory,
                     [&](OpenedSource& opened, const store::StoreOptions& options) {
-                      return read_and_look(run, source, opened, options, look);
+                      return read_and_inspect(run, source, opened, options, inspect);
                     });
 }
 
 Result<void> open_backup(const Run& run, const RestoreSource& source, const std::string& directory,
-                         const std::function<Result<void>(store::NodeStore&)>& look) {
+                         const std::function<Result<void>(store::NodeStore&)>& inspect) {
   return in_scratch(
       run, source, directory,
       [&](OpenedSource& opened, const store::StoreOptions& options) -> Result<void> {
-        TRY(read_and_look(run, source, opened, options, [](const record::StateReader&) {}));
+        TRY(read_and_inspect(run, source, opened, options, [](const record::StateReader&) {}));
         TRY_ASSIGN(const auto node, store::NodeStore::open(options, run.world.random));
-        return look(*node);
+        return inspect(*node);
       });
 }
 

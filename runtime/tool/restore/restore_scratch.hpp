@@ -11,15 +11,20 @@
 
 namespace mainstay::tool {
 
-// Restores the backup and calls `look` with a view of its records. `directory` must have room for
-// all records. If it is empty, the system's temporary directory is used.
-Result<void> look_at_backup(const Run& run, const RestoreSource& source,
+// Restores the backup and calls `inspect` with a view of its records. `directory` must have room
+// for all records. If it is empty, the system's temporary directory is used.
+Result<void> inspect_backup(const Run& run, const RestoreSource& source,
                             const std::string& directory,
-                            const std::function<void(const record::StateReader&)>& look);
-// Like look_at_backup(), but passes a complete node store to `look`, for callers that run for a
-// long time or use several threads. `look` must return soon after a signal arrives (see
+                            const std::function<void(const record::StateReader&)>& inspect);
+// Like inspect_backup(), but passes a complete node store to `inspect`, for callers that run for a
+// long time or use several threads. `inspect` must return soon after a signal arrives (see
 // held_signals.hpp).
 Result<void> open_backup(const Run& run, const RestoreSource& source, const std::string& directory,
-                         const std::function<Result<void>(store::NodeStore&)>& look);
+                         const std::function<Result<void>(store::NodeStore&)>& inspect);
 
+}  // namespace mainstay::tool
+
+// Released names that remain for compatibility.
+namespace mainstay::tool {
+inline constexpr auto& look_at_backup = inspect_backup;
 }  // namespace mainstay::tool

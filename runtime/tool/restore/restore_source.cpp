@@ -129,10 +129,10 @@ Result<void> keep_related(const backup::Storage& repository, const RestoreSource
 
 }  // namespace
 
-backup::Watcher watcher_of(const Run& run, const std::function<void()>& look) {
+backup::Watcher watcher_of(const Run& run, const std::function<void()>& on_progress) {
   const auto bars = std::make_shared<Bars>(run);
-  return {[bars, look](const char* what, std::uint64_t done, std::uint64_t goal) {
-            if (look) look();
+  return {[bars, on_progress](const char* what, std::uint64_t done, std::uint64_t goal) {
+            if (on_progress) on_progress();
             bars->show(what, done, goal);
           },
           [&run, bars](const Error& error) {
@@ -246,7 +246,7 @@ Result<std::vector<SetName>> sets_of(backup::Storage& repository, const RestoreS
 }
 
 Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
-                                 const std::function<void()>& look) {
+                                 const std::function<void()>& on_progress) {
   TRY_ASSIGN(const backup::Moment asked, moment_of(run, source));
   TRY_ASSIGN(std::vector<backup::SecretKey> keys, backup::read_key_file(source.selection.identity));
   TRY_ASSIGN(auto repository, backup::open_storage(source.selection.repository));
@@ -269,7 +269,7 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   if (!source.selection.set.empty() && is_set_alone) moment.entry = sets.front().entry;
   const auto last_entry = moment.entry;
   const auto damage = std::make_shared<std::string>();
-  backup::Watcher watcher = watcher_of(run, look);
+  backup::Watcher watcher = watcher_of(run, on_progress);
   watcher.damaged = [damage, pass_on = std::move(watcher.damaged)](const Error& error) {
     if (damage->empty())
       *damage = error.message +

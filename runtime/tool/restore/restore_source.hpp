@@ -54,9 +54,9 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
 Result<std::vector<backup::SetName>> sets_of(backup::Storage& repository,
                                              const RestoreSource& source);
 
-// Returns a watcher that shows progress bars and reports corrupted files. `look` is called at every
-// progress update, and may throw to abort the work.
-backup::Watcher watcher_of(const Run& run, const std::function<void()>& look);
+// Returns a watcher that shows progress bars and reports corrupted files. `on_progress` is called
+// at every progress update, and may throw to abort the work.
+backup::Watcher watcher_of(const Run& run, const std::function<void()>& on_progress);
 
 struct OpenedSource {
   std::unique_ptr<backup::Storage> repository;
@@ -73,7 +73,7 @@ struct OpenedSource {
 // by watcher_of(), also when the rebuild runs later. Fails with the errors of backup::Rebuild, or
 // with `invalid_argument` if the user must choose among several clusters.
 Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
-                                 const std::function<void()>& look = nullptr);
+                                 const std::function<void()>& on_progress = nullptr);
 
 // Describes the work of the restore, as in "1000 records as of entry 12, saved at …, and the next
 // 34 log entries (about 5 s)".

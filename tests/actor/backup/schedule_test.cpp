@@ -85,7 +85,7 @@ TEST(DueTest, ASetFromTheFutureIsToldAgainAndAgain) {
   EXPECT_TRUE(due.is_due(now));
 }
 
-TEST(DueTest, WithoutALastTimeItBeginsAtTheFirstLook) {
+TEST(DueTest, WithoutALastTimeItBeginsAtTheFirstCheck) {
   Due due{schedule("6h"), WallTime{}};
   EXPECT_FALSE(due.is_due(at("2026-01-10T12:00:00.000Z")));
   EXPECT_TRUE(due.is_due(at("2026-01-10T18:00:00.000Z")));

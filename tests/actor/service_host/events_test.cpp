@@ -33,7 +33,7 @@ class HostEventsTest : public ServiceHostTest {
     caf::anon_send(host, peer_link::PeerDown{NodeId{2}, {}, BootId{9}, "closed"});
     pass(Millis{50});
     backend.cluster_view.role = "leader";
-    caf::anon_send(host, LookSoon{});
+    caf::anon_send(host, CheckSoon{});
     run_for(Millis{15});
   }
 
@@ -54,7 +54,7 @@ TEST_F(HostEventsTest, AServiceStaysUntilItsNodeIsSilent) {
   pass(Millis{2'000});
   EXPECT_EQ(placed().node, 2U);
   backend.cluster_view.members.back().active = false;
-  caf::anon_send(host, LookSoon{});
+  caf::anon_send(host, CheckSoon{});
   run_for(Millis{15});
   EXPECT_EQ(seen.alive, 1);
   stop(host);
@@ -64,7 +64,7 @@ TEST_F(HostEventsTest, AfterAStartAShardWaitsForTheGracePeriod) {
   start_as_follower("actor");
   backend.cluster_view.members.back().active = false;
   backend.cluster_view.role = "leader";
-  caf::anon_send(host, LookSoon{});
+  caf::anon_send(host, CheckSoon{});
   pass(Millis{650});
   EXPECT_EQ(placed().node, 2U);
   pass(Millis{250});

@@ -27,7 +27,7 @@ class WorkloadWatchTest : public ::testing::Test {
         1, "b", false, {{"audit", "mine", "h", true, state, "", {0, stuck}}}, {}};
     apply(record::single(record::put_action(tables->nodes, "1", to_value(*tables, row))));
     for (; seconds > 0; --seconds, clock.passed += Millis{1'000})
-      if (auto update = watch.look(*backend.state, plan, clock.monotonic(), clock.wall()))
+      if (auto update = watch.observe(*backend.state, plan, clock.monotonic(), clock.wall()))
         apply(*std::move(update));
   }
   void upgrade_node() {

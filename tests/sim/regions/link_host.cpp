@@ -79,7 +79,7 @@ void LinkHost::continue_poll(Site* peer, bool is_over) {
   };
   if (peer == nullptr || !peer->is_up() || is_peer_cut || (stage_.is_stormy && stage_.chance(4)))
     return give_up(request_timeout, {region::Cause::unreachable});
-  const auto page = poll_->source.look(peer->state(), peer->facts(), is_over);
+  const auto page = poll_->source.poll(peer->state(), peer->facts(), is_over);
   if (!page) {
     stage_.note(peer->name(), "gives no page: {}", to_string(page.error()));
     return give_up(Millis{0}, region::fault_of_peer(page.error()));

@@ -107,14 +107,14 @@ TEST_F(ActorDraftTest, BeforeVersionFiveTurnsThatQueryExcludeEachOther) {
   EXPECT_FALSE(apply(first).refused);
   EXPECT_EQ(apply(second).refused, Errc::precondition_failed);
 
-  const auto looks = command_of("c", [](Draft& turn) {
+  const auto reading = command_of("c", [](Draft& turn) {
     turn.balance("stock", {{"at", "A"}}).value();
     EXPECT_EQ(turn.balance("stock", {}).error().code, Errc::not_ready);
     EXPECT_EQ(turn.balances("stock", {}).error().code, Errc::not_ready);
     EXPECT_EQ(turn.find("things", "n", Json(1)).error().code, Errc::not_ready);
   });
   post("A", "B");
-  EXPECT_EQ(apply(looks).refused, Errc::precondition_failed);
+  EXPECT_EQ(apply(reading).refused, Errc::precondition_failed);
 }
 
 TEST_F(ActorDraftTest, StepsRunOnceUpToARejectedOneAndExpire) {

@@ -93,11 +93,11 @@ TEST_F(AccessTest, UnknownTokensDoNotPileUp) {
   backend.hold_barriers = true;
   const std::string unknown = "mst_other000_" + std::string{secret};
   std::vector<std::shared_ptr<Recorder>> waiting;
-  for (std::size_t i = 0; i < limits::token_looks_max; ++i)
+  for (std::size_t i = 0; i < limits::token_rechecks_max; ++i)
     waiting.push_back(begin(Method::get, "/v1/cluster", "", with(unknown)));
-  EXPECT_LE(backend.last_deadline, clock.monotonic() + Millis{limits::token_look_ms_max});
+  EXPECT_LE(backend.last_deadline, clock.monotonic() + Millis{limits::token_recheck_ms_max});
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/cluster", "", with(unknown))), "busy");
-  EXPECT_EQ(backend.needs.size(), limits::token_looks_max);
+  EXPECT_EQ(backend.needs.size(), limits::token_rechecks_max);
   backend.end_barriers();
   for (const auto& each : waiting) {
     each->run();

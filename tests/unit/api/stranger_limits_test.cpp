@@ -8,13 +8,14 @@ namespace {
 constexpr MonotonicTime start = MonotonicTime{} + Millis{3'600'000};
 constexpr Millis one{limits::denial_entry_ms};
 
-TEST(StrangerLimits, LooksAreBounded) {
+TEST(StrangerLimits, RechecksAreBounded) {
   StrangerLimits strangers;
-  for (std::size_t i = 0; i < limits::token_looks_max; ++i) EXPECT_TRUE(strangers.begin_look());
-  EXPECT_FALSE(strangers.begin_look());
-  strangers.end_look();
-  EXPECT_TRUE(strangers.begin_look());
-  EXPECT_FALSE(strangers.begin_look());
+  for (std::size_t i = 0; i < limits::token_rechecks_max; ++i)
+    EXPECT_TRUE(strangers.begin_recheck());
+  EXPECT_FALSE(strangers.begin_recheck());
+  strangers.end_recheck();
+  EXPECT_TRUE(strangers.begin_recheck());
+  EXPECT_FALSE(strangers.begin_recheck());
 }
 
 TEST(StrangerLimits, DenialsAreToldAFewAtOnceThenOneAMinuteWithTheNumberOfTheOthers) {

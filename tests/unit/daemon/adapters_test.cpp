@@ -31,7 +31,7 @@ class AdaptersTest : public testing::Test {
   std::string refusal() {
     const auto files = AdapterFiles::open(directory, clock);
     if (!files) return files.error().message;
-    const auto& mistakes = (*files)->look()->mistakes;
+    const auto& mistakes = (*files)->poll()->mistakes;
     return mistakes.empty() ? "loaded" : mistakes.begin()->second;
   }
   std::string line_printer(const std::string& settings = "in = \"i\"\nout = \"o\"\n") {
@@ -51,11 +51,11 @@ class AdapterFilesTest : public AdaptersTest {
     write("wms.toml", line_printer());
     files = AdapterFiles::open(directory, clock).value();
   }
-  integration::DefinitionsPtr look(int times = 1) {
+  integration::DefinitionsPtr poll(int times = 1) {
     integration::DefinitionsPtr now;
     for (int i = 0; i < times; ++i) {
       clock.passed += Millis{1'000};
-      now = files->look();
+      now = files->poll();
     }
     return now;
   }
@@ -66,14 +66,14 @@ class AdapterFilesTest : public AdaptersTest {
 TEST_F(AdaptersTest, NoDirectoryGivesNone) {
   const auto files = AdapterFiles::open("", clock);
   ASSERT_TRUE(files);
-  EXPECT_TRUE((*files)->look()->usable.empty());
+  EXPECT_TRUE((*files)->poll()->usable.empty());
 }
 
 TEST_F(AdaptersTest, ADefinitionWithALibraryIsLoaded) {
   write("printer.toml", line_printer());
   const auto files = AdapterFiles::open(directory, clock);
   ASSERT_TRUE(files) << files.error().message;
-  const auto loaded = (*files)->look();
+  const auto loaded = (*files)->poll();
   ASSERT_EQ(loaded->usable.size(), 1u);
   EXPECT_EQ(loaded->usable[0]->name, "printer");
   integration::AdapterContext context;
@@ -102,35 +102,35 @@ TEST_F(AdaptersTest, ALibraryThatIsNoAdapterIsRefused) {
 }
 
 TEST_F(AdapterFilesTest, WhatHasChangedIsTakenWhenItStaysAsItIs) {
-  const auto before = look();
+  const auto before = poll();
   ASSERT_EQ(before->usable.size(), 2u);
-  EXPECT_EQ(look(), before);
+  EXPECT_EQ(poll(), before);
   write("shop.toml", line_printer("in = \"other\"\nout = \"o\"\n"));
-  EXPECT_EQ(look(), before) << "it may be half written";
-  const auto after = look();
+  EXPECT_EQ(poll(), before) << "it may be half written";
+  const auto after = poll();
   EXPECT_NE(after->usable[0]->hash, before->usable[0]->hash);
   EXPECT_EQ(after->usable[1], before->usable[1]) << "what is as it was goes on";
   write("m.json", R"({"mapping":"m","version":22,
       "records":[{"collection":"c","key":"/text","value":{"text":"/text"}}]})");
-  EXPECT_EQ(look(2)->usable[1]->source->types.at("line")->label(), "m@22");
+  EXPECT_EQ(poll(2)->usable[1]->source->types.at("line")->label(), "m@22");
   std::filesystem::remove(directory + "/shop.toml");
   write("new.toml", line_printer());
-  const auto last = look(2);
+  const auto last = poll(2);
   ASSERT_EQ(last->usable.size(), 2u);
   EXPECT_EQ(last->usable[0]->name + " " + last->usable[1]->name, "new wms");
 }
 
 TEST_F(AdapterFilesTest, AMistakeConcernsItsAdapterAloneWhichGoesOnAsItWas) {
-  const auto before = look();
+  const auto before = poll();
   write("shop.toml", "kind = ");
   write("new.toml", "kind = \"none\"\n[source]\ntypes = {line = \"m.json\"}\n");
-  const auto after = look(2);
+  const auto after = poll(2);
   EXPECT_EQ(after->usable, before->usable);
   EXPECT_THAT(after->mistakes.at("shop"), HasSubstr("shop.toml:1"));
   EXPECT_THAT(after->mistakes.at("new"), HasSubstr("unknown adapter kind 'none'"));
   write("shop.toml", line_printer());
   write("new.toml", line_printer());
-  const auto last = look(2);
+  const auto last = poll(2);
   EXPECT_TRUE(last->mistakes.empty());
   EXPECT_EQ(last->usable.size(), 3u);
 }
@@ -140,19 +140,19 @@ TEST_F(AdapterFilesTest, WhatADefinitionNamesMayComeLater) {
         "kind = \"line-printer\"\nlibrary = \"late.so\"\n"
         "[settings]\nin = \"i\"\nout = \"o\"\n"
         "[source]\ntypes = {line = \"late.json\"}\n");
-  EXPECT_THAT(look(2)->mistakes.at("new"), HasSubstr("late.json"));
+  EXPECT_THAT(poll(2)->mistakes.at("new"), HasSubstr("late.json"));
   std::filesystem::copy_file(directory + "/m.json", directory + "/late.json");
-  EXPECT_THAT(look(2)->mistakes.at("new"), HasSubstr("late.so"));
+  EXPECT_THAT(poll(2)->mistakes.at("new"), HasSubstr("late.so"));
   std::filesystem::copy_file(LINE_PRINTER, directory + "/late.so");
-  EXPECT_TRUE(look(11)->mistakes.empty());
+  EXPECT_TRUE(poll(11)->mistakes.empty());
 }
 
 TEST_F(AdapterFilesTest, WithoutTheirDirectoryAdaptersGoOn) {
-  const auto before = look();
+  const auto before = poll();
   std::filesystem::rename(directory, directory + ".away");
-  EXPECT_EQ(look(3), before);
+  EXPECT_EQ(poll(3), before);
   std::filesystem::rename(directory + ".away", directory);
-  EXPECT_EQ(look(3)->usable, before->usable);
+  EXPECT_EQ(poll(3)->usable, before->usable);
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ class CheckedProgramTest : public testing::Test {
     program.emplace(CheckedProgram::Options{root / "actors/kind.toml", root / "kept", read});
   }
   CheckedProgram::Current settle() {
-    for (int looks = 0; looks < 8; ++looks) program->look();
+    for (int round = 0; round < 8; ++round) program->refresh();
     return *program->current();
   }
 

@@ -5,11 +5,11 @@
 namespace mainstay::daemon {
 namespace {
 
-TEST(ServerMeter, AddsWhatCameSinceTheLastLook) {
+TEST(ServerMeter, AddsWhatCameSinceTheLastMeasurement) {
   metrics::NodeMetrics metrics{"test"};
   ServerMeter meter;
   http::ServerCounts counts;
-  meter.look_at([&counts] { return counts; });
+  meter.set_source([&counts] { return counts; });
   counts.connections_accepted = 5;
   counts.connections_open = 2;
   counts.timeouts = 1;
@@ -29,11 +29,11 @@ TEST(ServerMeter, WithoutAServerItLooksAtNothing) {
   metrics::NodeMetrics metrics{"test"};
   ServerMeter meter;
   meter.measure(metrics);
-  int looks = 0;
-  meter.look_at([&looks] { return ++looks, http::ServerCounts{}; });
-  meter.look_at(nullptr);
+  int calls = 0;
+  meter.set_source([&calls] { return ++calls, http::ServerCounts{}; });
+  meter.set_source(nullptr);
   meter.measure(metrics);
-  EXPECT_EQ(looks, 0);
+  EXPECT_EQ(calls, 0);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ class ServiceFilesTest : public ::testing::Test {
   std::string mistake() {
     const auto files = ServiceFiles::open(directory, clock);
     if (!files) return files.error().message;
-    const auto& mistakes = (*files)->look()->mistakes;
+    const auto& mistakes = (*files)->poll()->mistakes;
     return mistakes.empty() ? "none" : mistakes.begin()->second;
   }
 
@@ -38,7 +38,7 @@ class ServiceFilesTest : public ::testing::Test {
 TEST_F(ServiceFilesTest, ABuiltInKindNeedsNoLibrary) {
   write("buy.toml", "kind = \"low-stock\"\n[settings]\nledger = \"stock\"\n");
   const auto files = ServiceFiles::open(directory, clock).value();
-  const auto known = files->look();
+  const auto known = files->poll();
   ASSERT_EQ(known->usable.size(), 1u);
   EXPECT_EQ(known->usable[0]->name, "buy");
   EXPECT_TRUE(known->usable[0]->made_by.make);
@@ -47,16 +47,16 @@ TEST_F(ServiceFilesTest, ABuiltInKindNeedsNoLibrary) {
   write("buy.toml", "kind = \"low-stock\"\nplacement = \"each\"\n");
   for (int i = 0; i < 3; ++i) {
     clock.passed += Millis{1'000};
-    files->look();
+    files->poll();
   }
-  EXPECT_TRUE(files->look()->usable.at(0)->everywhere);
+  EXPECT_TRUE(files->poll()->usable.at(0)->everywhere);
   write("buy.toml", "kind = 1\n");
   for (int i = 0; i < 3; ++i) {
     clock.passed += Millis{1'000};
-    files->look();
+    files->poll();
   }
-  EXPECT_TRUE(files->look()->usable.at(0)->everywhere) << "it goes on as it was when it was right";
-  EXPECT_EQ(files->look()->mistakes.size(), 1u);
+  EXPECT_TRUE(files->poll()->usable.at(0)->everywhere) << "it goes on as it was when it was right";
+  EXPECT_EQ(files->poll()->mistakes.size(), 1u);
 }
 
 TEST_F(ServiceFilesTest, MistakesNameFileAndCause) {

@@ -9,7 +9,7 @@ namespace {
 
 class RegionWatchTest : public testing::Test {
  protected:
-  Lines look(Millis later = Millis{1'000}) {
+  Lines observe(Millis later = Millis{1'000}) {
     now_ += later;
     return lines_of(watch_.observe(status_, taken_, now_));
   }
@@ -24,7 +24,7 @@ class RegionWatchTest : public testing::Test {
   Lines link(region::LinkState state, std::optional<region::Cause> cause) {
     status_.link = state;
     status_.link_fault = cause ? std::optional{region::Fault{*cause}} : std::nullopt;
-    return look();
+    return observe();
   }
 
   RegionWatch watch_;
@@ -35,14 +35,14 @@ class RegionWatchTest : public testing::Test {
 
 TEST_F(RegionWatchTest, FollowsAPairFromItsBeginningToItsEnd) {
   using region::LinkState;
-  EXPECT_EQ(look(), Lines{});
+  EXPECT_EQ(observe(), Lines{});
   pair();
-  EXPECT_EQ(look(), Lines{"region_paired peer=south"});
+  EXPECT_EQ(observe(), Lines{"region_paired peer=south"});
   status_.pairing.heard_millis = 1;
   EXPECT_EQ(link(LinkState::up, {}), Lines{"region_joined peer=south"});
   EXPECT_EQ(link(LinkState::down, region::Cause::silent),
             Lines{"region_link_down peer=south reason=silent"});
-  EXPECT_EQ(look(), Lines{});
+  EXPECT_EQ(observe(), Lines{});
   EXPECT_EQ(link(LinkState::stopped, region::Cause::wrong_peer),
             Lines{"region_link_stopped peer=south reason=wrong_peer"});
   taken_.region = status_.homes[record::default_home].holder = 2;
@@ -50,18 +50,18 @@ TEST_F(RegionWatchTest, FollowsAPairFromItsBeginningToItsEnd) {
             (Lines{"region_link_recovered peer=south", "region_taken_over peer=south region=south",
                    "region_primary_changed peer=south region=south"}));
   status_.pairing.peer = 0;
-  EXPECT_EQ(look(), Lines{"region_removed peer=south"});
+  EXPECT_EQ(observe(), Lines{"region_removed peer=south"});
 }
 
 TEST_F(RegionWatchTest, TheFirstStateIsNoEventAndConflictsAreSummedUp) {
   pair();
   status_.conflicts.open = 5;
-  EXPECT_EQ(look(), Lines{});
+  EXPECT_EQ(observe(), Lines{});
   status_.conflicts.open = 6;
-  EXPECT_EQ(look(), Lines{"region_conflicts peer=south count=1"});
+  EXPECT_EQ(observe(), Lines{"region_conflicts peer=south count=1"});
   status_.conflicts.open = 8;
-  EXPECT_EQ(look(), Lines{});
-  EXPECT_EQ(look(RegionWatch::conflicts_reported_every),
+  EXPECT_EQ(observe(), Lines{});
+  EXPECT_EQ(observe(RegionWatch::conflicts_reported_every),
             Lines{"region_conflicts peer=south count=2"});
 }
 

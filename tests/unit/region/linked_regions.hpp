@@ -105,7 +105,7 @@ class LinkedRegions : public record::TwoRegions {
     if (!site.fetch) return false;
     Result<std::optional<record::Page>> page = fail(Errc::unavailable, "connection refused");
     if (site.reaches_peer && !other.is_down)
-      page = PageSource{site.fetch->request, site.fetch->after_millis}.look(
+      page = PageSource{site.fetch->request, site.fetch->after_millis}.poll(
           other.records.state, other.records.facts(), now >= site.fetch_ends);
     if (page && !*page) return false;
     const std::uint64_t ticket = std::exchange(site.fetch, std::nullopt)->ticket;

@@ -8,8 +8,8 @@ namespace {
 class SourceTest : public LinkedRegions {
  protected:
   SourceTest() { pull(south, north); }
-  std::optional<record::Page> look(PageSource& source, bool is_over = false) {
-    return source.look(north.state, north.facts(), is_over).value();
+  std::optional<record::Page> poll(PageSource& source, bool is_over = false) {
+    return source.poll(north.state, north.facts(), is_over).value();
   }
   record::PageRequest request() const { return {south.pairing().position, south.pairing().id}; }
 };
@@ -17,17 +17,17 @@ class SourceTest : public LinkedRegions {
 TEST_F(SourceTest, ARequestWaitsForAWriteAndThenCoversEverything) {
   PageSource source{request()};
   north.must(record::region_heartbeat());
-  EXPECT_FALSE(look(source));
+  EXPECT_FALSE(poll(source));
   EXPECT_EQ(source.scanned(), north.state.counters().revision);
   north.must(writing("orders", "k", "1"));
-  EXPECT_EQ(look(source), page_for(south, north).value());
+  EXPECT_EQ(poll(source), page_for(south, north).value());
 }
 
 TEST_F(SourceTest, AtTheEndOfTheWaitHeartbeatsAreSent) {
   PageSource source{request()};
   north.must(record::region_heartbeat());
-  EXPECT_FALSE(look(source));
-  EXPECT_EQ(look(source, true), page_for(south, north).value());
+  EXPECT_FALSE(poll(source));
+  EXPECT_EQ(poll(source, true), page_for(south, north).value());
 }
 
 TEST_F(SourceTest, ALongRunOfLocalCommitsIsSentBeforeItFillsAPage) {
@@ -36,14 +36,14 @@ TEST_F(SourceTest, ALongRunOfLocalCommitsIsSentBeforeItFillsAPage) {
   PageSource source{small};
   for (int commits = 1; commits <= 3; ++commits) {
     north.must(record::region_heartbeat());
-    EXPECT_EQ(look(source).has_value(), commits == 3);
+    EXPECT_EQ(poll(source).has_value(), commits == 3);
   }
 }
 
 TEST_F(SourceTest, ACommitWithAnotherTimeShowsAChangedHistory) {
   const std::uint64_t millis = north.state.counters().stamp.millis;
   const auto ask = [this](const record::PageRequest& wanted, std::uint64_t after_millis) {
-    return PageSource{wanted, after_millis}.look(north.state, north.facts(), true);
+    return PageSource{wanted, after_millis}.poll(north.state, north.facts(), true);
   };
   north.must(writing("orders", "k", "1"));
   record::PageRequest wanted = request();

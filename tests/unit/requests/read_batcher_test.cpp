@@ -99,7 +99,7 @@ TEST_F(ReadBatcherTest, ANewLeaderIsAskedAtOnce) {
   EXPECT_NE(*first, *second);
 }
 
-TEST_F(ReadBatcherTest, ARoundUsedLateGetsASecondLook) {
+TEST_F(ReadBatcherTest, ARoundUsedLateIsRepeated) {
   add("a");
   const auto first = reads.next_round(at(0));
   reads.read_point(*first, 7, at(1));
@@ -112,7 +112,7 @@ TEST_F(ReadBatcherTest, ARoundUsedLateGetsASecondLook) {
   EXPECT_EQ(ended, Names{"a"});
 }
 
-TEST_F(ReadBatcherTest, ThereIsNoThirdLook) {
+TEST_F(ReadBatcherTest, ThereIsNoThirdRound) {
   add("a");
   reads.read_point(*reads.next_round(at(0)), 7, at(1));
   reads.applied(7, at(300));

@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "runtime/tls/certificates.hpp"
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "tests/unit/client/skipping_clock.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -277,7 +277,7 @@ TEST_F(ToolTest, StatusWaitsForASlowNodeAsLongAsTheDeadlineSays) {
       http::Server::start(options, sys::system_clock(),
                           [this](http::Request request, const http::Responder& responder) {
                             if (request.target == "/v1/cluster")
-                              std::this_thread::sleep_for(look_wait_max + Millis{200});
+                              std::this_thread::sleep_for(status_wait_max + Millis{200});
                             node_.router(std::move(request), responder);
                           });
   const std::string address = to_string(slow.value()->endpoint());

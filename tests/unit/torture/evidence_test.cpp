@@ -9,12 +9,12 @@ TEST(EvidenceTest, AFindingFailsItsCheckAlone) {
   Evidence evidence;
   evidence.expect("first", "rows");
   evidence.expect("second", "calls");
-  evidence.looked("first", 3);
+  evidence.count_examined("first", 3);
   evidence.wrong("second", "it was 5");
   const auto checks = evidence.checks();
   ASSERT_EQ(checks.size(), 2U);
   EXPECT_TRUE(checks[0].passed());
-  EXPECT_EQ(checks[0].looked, 3U);
+  EXPECT_EQ(checks[0].examined, 3U);
   EXPECT_FALSE(checks[1].passed());
   EXPECT_EQ(checks[1].findings, std::vector<std::string>{"it was 5"});
 }

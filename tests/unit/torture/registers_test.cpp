@@ -50,7 +50,7 @@ TEST_F(RegistersTest, AnHonestHistoryPasses) {
   happen(Millis{4}, 0, {}, answer(200, 100, 110, 2, "8"));
   history_.judge_rest();
   EXPECT_TRUE(result().passed());
-  EXPECT_EQ(result().looked, 4U);
+  EXPECT_EQ(result().examined, 4U);
 }
 
 TEST_F(RegistersTest, AStaleReadIsFound) {
@@ -80,11 +80,11 @@ TEST_F(RegistersTest, AWriteThatTookEffectTwiceIsFound) {
 TEST_F(RegistersTest, AWindowIsJudgedWhenItsLastCallHasEnded) {
   const auto slow = history_.begin(Millis{1}, 0);
   happen(register_window + Millis{1}, 0, put(9), answer(201, 10, 20, 1));
-  EXPECT_EQ(result().looked, 0U) << "a call into the first one is open";
+  EXPECT_EQ(result().examined, 0U) << "a call into the first one is open";
   history_.end(slow, seen(put(7), answer(201, 5, 30, 1)));
-  EXPECT_EQ(result().looked, 1U);
+  EXPECT_EQ(result().examined, 1U);
   happen(2 * register_window + Millis{1}, 0, {}, answer(404, 40, 50, 0));
-  EXPECT_EQ(result().looked, 2U);
+  EXPECT_EQ(result().examined, 2U);
 }
 
 TEST_F(RegistersTest, RecordsAreJudgedApart) {

@@ -62,7 +62,7 @@ TEST(ReportTest, OneFindingFailsTheWholeAndTellsHowToRunItAgain) {
 
 TEST(ReportTest, ACheckThatLookedAtNothingFailsTheWhole) {
   Outcome idle = outcome();
-  idle.checks[0].looked = 0;
+  idle.checks[0].examined = 0;
   EXPECT_FALSE(idle.passed());
   const std::string text = verdict_text(idle);
   EXPECT_NE(text.find("NONE  no acknowledged write missing"), std::string::npos) << text;

@@ -126,8 +126,8 @@ class FingerprintUpdate {
 
   Compared run() {
     compared_.next = known_;
-    for (const auto& [pointer, seen] : shape_.fields) look_at(pointer, seen);
-    for (const auto& [pointer, field] : known_.fields_) look_for(pointer, field);
+    for (const auto& [pointer, seen] : shape_.fields) check_seen_field(pointer, seen);
+    for (const auto& [pointer, field] : known_.fields_) check_known_field(pointer, field);
     if (compared_.next.documents_ < limits::fingerprint_documents) ++compared_.next.documents_;
     return std::move(compared_);
   }
@@ -153,7 +153,7 @@ class FingerprintUpdate {
     return parents == shape_.objects.end() || parents->second == times;
   }
 
-  void look_at(const std::string& pointer, const Shape::Seen& seen) {
+  void check_seen_field(const std::string& pointer, const Shape::Seen& seen) {
     auto& fields = compared_.next.fields_;
     const auto at = fields.find(pointer);
     if (at == fields.end()) {
@@ -191,7 +191,7 @@ class FingerprintUpdate {
     field.types = both;
   }
 
-  void look_for(const std::string& pointer, const Field& field) {
+  void check_known_field(const std::string& pointer, const Field& field) {
     const auto seen = shape_.fields.find(pointer);
     if (everywhere(pointer, seen == shape_.fields.end() ? 0 : seen->second.times)) return;
     if (field.always && known_.documents_ >= limits::fingerprint_documents) {

@@ -35,7 +35,7 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
   name.id = text_of(message, "id");
   name.version = text_of(message, "version");
   std::optional<Arrival> arrival;
-  const auto look = [&](std::string_view, const record::Record& stored) {
+  const auto examine = [&](std::string_view, const record::Record& stored) {
     const Value row = json::parse(stored.value.view()).value_or(Value{});
     if (!stored.tombstone &&
         source_version(text_of(row, "version")) == source_version(name.version))
@@ -43,12 +43,13 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
                  stored.created_revision};
     return !arrival;
   };
-  if (const auto letter = view.find_record(hub::letters, plain_letter_key(name))) look("", *letter);
+  if (const auto letter = view.find_record(hub::letters, plain_letter_key(name)))
+    examine("", *letter);
   if (!arrival)
-    view.scan_records(hub::letters, letter_key(adapter, "in", name.id + "@="), "", look);
+    view.scan_records(hub::letters, letter_key(adapter, "in", name.id + "@="), "", examine);
   if (const auto row = view.find_record(hub::inbox, inbox_key(adapter, name.id, name.version));
       row && !arrival)
-    look("", *row);
+    examine("", *row);
   return arrival;
 }
 

@@ -17,7 +17,7 @@ bool is_passing(const Error& error) {
          error.code == Errc::busy;
 }
 
-void Review::look(const record::StateReader& view) {
+void Review::start_if_due(const record::StateReader& view) {
   ranges_ = begin(view);
   is_active_ = !ranges_.empty();
   failures_.clear();

@@ -29,7 +29,7 @@ class Review {
   virtual ~Review() = default;
 
   // Starts the review if it is due. The review must not be active.
-  void look(const record::StateReader& view);
+  void start_if_due(const record::StateReader& view);
   bool is_active() const { return is_active_; }
   // Does one piece of work. `catch_ups` is the number of times that the source has caught up.
   // Errors: those of the port.

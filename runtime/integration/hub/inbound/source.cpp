@@ -28,12 +28,12 @@ using json::Value;
 using record::Action;
 
 // How often the worker checks for operator commands and dead letters to retry.
-constexpr Millis look_every{500};
+constexpr Millis source_poll_interval{500};
 // The longest blocking wait, so that the worker notices a stop request promptly.
 constexpr Millis wait_at_a_time{50};
 constexpr Millis trim_every{5'000};
 constexpr std::size_t trim_rows = 64;
-constexpr std::size_t trim_looked_at = 2'000;
+constexpr std::size_t trim_examined_max = 2'000;
 constexpr Millis failure_pause_min{200};
 constexpr Millis failure_pause_max{10'000};
 
@@ -171,10 +171,10 @@ Result<Step> Source::step() {
     TRY_ASSIGN(const Step loaded, load());
     if (loaded == Step::ended) return loaded;
   }
-  if (port_.monotonic() >= next_look_) {
-    TRY_ASSIGN(const Step looked, look_for_requests());
-    if (looked != Step::idle) return looked;
-    next_look_ = port_.monotonic() + look_every;
+  if (port_.monotonic() >= next_poll_) {
+    TRY_ASSIGN(const Step polled, poll_requests());
+    if (polled != Step::idle) return polled;
+    next_poll_ = port_.monotonic() + source_poll_interval;
   }
   if (trouble_.empty() != path_.trouble.empty()) return report_trouble();
   if (files_ != nullptr && memory_.has_gaps && !memory_.knows_archive) return learn_archive();
@@ -186,7 +186,7 @@ Result<Step> Source::step() {
   return read_on();
 }
 
-void Source::look_for_reviews(const record::StateReader& view) {
+void Source::start_due_reviews(const record::StateReader& view) {
   std::optional<Beginning>& beginning = reviews_->beginning;
   if (!has_version_five_ || !has_version_five_())
     beginning.reset();
@@ -194,7 +194,7 @@ void Source::look_for_reviews(const record::StateReader& view) {
     beginning.emplace(reviews_->parts);
   for (Review* review : std::initializer_list<Review*>{
            &reviews_->letters, beginning ? &*beginning : nullptr, &reviews_->look_back})
-    if (review != nullptr && !review->is_active()) review->look(view);
+    if (review != nullptr && !review->is_active()) review->start_if_due(view);
 }
 
 // Selects the review to run, because an adapter can read only one range of old messages at a time.
@@ -236,7 +236,7 @@ Step Source::wait_for_news() {
   const auto until_next = [this] {
     return std::chrono::ceil<Millis>(next_fetch_ - port_.monotonic());
   };
-  pause_ = std::clamp(until_next(), Millis{1}, look_every);
+  pause_ = std::clamp(until_next(), Millis{1}, source_poll_interval);
   const auto news = adapter_.wait_for_news(std::min(pause_, wait_at_a_time));
   const bool has_gone = !news && news.error().code == Errc::unavailable && trouble_.empty();
   if (!news && !has_gone) return Step::idle;
@@ -341,7 +341,7 @@ Result<Step> Source::fetch() {
   return Step::idle;
 }
 
-Result<Step> Source::look_for_requests() {
+Result<Step> Source::poll_requests() {
   std::optional<CommandRow> asked;
   std::vector<Incoming> letters;
   bool has_returned = false;
@@ -350,7 +350,7 @@ Result<Step> Source::look_for_requests() {
     TRY_ASSIGN(const auto view, port_.view());
     intake_.follow(*view);
     letters = intake_.due(*view);
-    look_for_reviews(*view);
+    start_due_reviews(*view);
     after_take_over = watch_overlaps(*view, definition_, port_.wall());
     has_returned = return_watch_.is_due(*view, port_.monotonic());
     // The adapter host records the peer's return only once a minute. The home role may move back to
@@ -396,7 +396,7 @@ Result<Step> Source::trim() {
     const std::string before =
         time_text(record::expiry_time(*view, port_.wall()) - definition_.source->inbox_kept);
     for (Trim& trim : trims_) {
-      std::size_t looked_at = 0;
+      std::size_t examined = 0;
       std::string last;
       const std::size_t most = actions.size() + trim_rows;
       view->scan_records(
@@ -409,9 +409,9 @@ Result<Step> Source::trim() {
             if (!at.empty() && at < before && text_of(*value, "adapter") == epoch_.adapter)
               for (Action& action : expire_row(trim.collection, key, *value))
                 actions.push_back(std::move(action));
-            return ++looked_at < trim_looked_at && actions.size() < most;
+            return ++examined < trim_examined_max && actions.size() < most;
           });
-      const bool whole = looked_at < trim_looked_at && actions.size() < most;
+      const bool whole = examined < trim_examined_max && actions.size() < most;
       trim.trimmed_to = whole ? std::string{} : last;
     }
     if (actions.empty()) return Step::idle;

@@ -55,7 +55,7 @@ class Source {
   struct Reviews;
 
   Result<Step> load();
-  void look_for_reviews(const record::StateReader& view);
+  void start_due_reviews(const record::StateReader& view);
   Review* current_review();
   Result<Step> read_on();
   Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
@@ -63,7 +63,7 @@ class Source {
   void acknowledge();
   Result<Step> fetch();
   Step wait_for_news();
-  Result<Step> look_for_requests();
+  Result<Step> poll_requests();
   Result<Page> read_past(const CommandRow& command, const Range& range);
   Result<Step> backfill();
   Result<std::vector<Incoming>> incoming_of(std::vector<RawMessage> messages,
@@ -100,7 +100,7 @@ class Source {
   MonotonicTime next_fetch_{};
   // The earliest time for a fetch after a failure, even if the adapter signals data.
   MonotonicTime rested_{};
-  MonotonicTime next_look_{};
+  MonotonicTime next_poll_{};
   MonotonicTime next_trim_{};
   std::optional<CommandRow> backfill_;
   bool backfill_next_ = false;

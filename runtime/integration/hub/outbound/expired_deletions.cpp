@@ -53,7 +53,7 @@ bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
 }  // namespace
 
 bool Exporter::find_orphans(const record::StateReader& view) {
-  std::size_t looked_at = 0;
+  std::size_t examined = 0;
   view.scan_records(hub::effects, epoch_.adapter + "/", std::string{catch_up_key_},
                     [&](std::string_view key, const record::Record& row) {
                       catch_up_key_ = key;
@@ -66,9 +66,9 @@ bool Exporter::find_orphans(const record::StateReader& view) {
                         if (effect->source_order() >= newest.first)
                           newest = {effect->source_order(), catch_up_key_};
                       }
-                      return ++looked_at < effects_per_step;
+                      return ++examined < effects_per_step;
                     });
-  return looked_at < effects_per_step;
+  return examined < effects_per_step;
 }
 
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,

@@ -36,7 +36,7 @@ using json::Value;
 using record::Action;
 
 // How often the exporter checks for replayed dead letters.
-constexpr Millis look_every{500};
+constexpr Millis exporter_poll_interval{500};
 constexpr Millis shrink_every{5'000};
 constexpr Millis shrink_pause{100};         // The interval while there are operations to shrink.
 constexpr std::size_t changes_max = 5'000;  // The most changes to read in one step.
@@ -386,10 +386,10 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
 
 Result<Step> Exporter::step() {
   if (!loaded_) TRY(load());
-  if (port_.monotonic() >= next_look_) {
+  if (port_.monotonic() >= next_poll_) {
     TRY_ASSIGN(const Step tried, try_again());
     if (tried != Step::idle) return tried;
-    next_look_ = port_.monotonic() + look_every;
+    next_poll_ = port_.monotonic() + exporter_poll_interval;
   }
   if (!just_sent_.empty()) {
     TRY_ASSIGN(const Step compared, compare_partners());
@@ -436,7 +436,7 @@ Result<Step> Exporter::follow() {
   bool beats = false;
   const std::string own_path = path_key(epoch_.adapter, export_path);
   ExportPosition reached = cursor_;
-  std::size_t looked_at = 0;
+  std::size_t examined = 0;
   {
     TRY_ASSIGN(const auto view, port_.view());
     // The adapter host stops a paused adapter only at its next tick, so the exporter checks for
@@ -451,9 +451,9 @@ Result<Step> Exporter::follow() {
     const auto scanned = record::scan_changes_of(
         wants, *view, cursor_.revision, 0, [&](const record::ChangeView& seen) {
           const bool begins = seen.position == 0;
-          if (begins && (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max))
+          if (begins && (actions.size() >= commit_actions_max / 2 || examined >= changes_max))
             return false;
-          ++looked_at;
+          ++examined;
           has_new_context_ = has_new_context_ || gives_context(seen.change->collection);
           reached.revision = seen.commit->revision;
           beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
@@ -495,7 +495,7 @@ Result<Step> Exporter::follow() {
     actions.push_back(put_path(path_));
   }
   const bool due = !actions.empty() || cursor_.revision - committed_.revision >= lag_max;
-  if (!due) return looked_at >= changes_max ? Step::worked : Step::idle;
+  if (!due) return examined >= changes_max ? Step::worked : Step::idle;
   return write(std::move(actions), true);
 }
 
@@ -511,7 +511,7 @@ Result<Step> Exporter::catch_up() {
   const std::string from = catch_up_key_;
   std::vector<Action> actions;
   Followers followers;
-  std::size_t looked_at = 0;
+  std::size_t examined = 0;
   bool whole = true;
   {
     TRY_ASSIGN(const auto view, port_.view());
@@ -520,11 +520,11 @@ Result<Step> Exporter::catch_up() {
     const bool has_moved = placement::region_role(*view).moved_at != 0;
     view->scan_records(
         collection, "", catch_up_key_, [&](std::string_view key, const record::Record& record) {
-          if (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max) {
+          if (actions.size() >= commit_actions_max / 2 || examined >= changes_max) {
             whole = false;
             return false;
           }
-          ++looked_at;
+          ++examined;
           catch_up_key_ = key;
           const bool is_passed = record.revision <= committed_.revision;
           const bool only_added = !added_.empty();

@@ -119,7 +119,7 @@ class Exporter {
   const std::vector<std::string> read_;
   RowFeed letters_;
   std::set<std::string> asked_;  // The keys of the dead letters that an operator has replayed.
-  MonotonicTime next_look_{};
+  MonotonicTime next_poll_{};
   MonotonicTime next_heartbeat_{};
   PathRow path_;  // The export's heartbeat row, as last committed.
   bool catching_up_ = false;

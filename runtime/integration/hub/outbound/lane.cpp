@@ -158,11 +158,11 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
   // An earlier worker started a call without recording its result. The lookup must wait until that
   // call can no longer take effect.
   if (waiting.row.state != EffectState::intent) {
-    waiting.look = !MUTANT(unknown_repeated_blindly);
+    waiting.must_look_up = !MUTANT(unknown_repeated_blindly);
     if (!adapter_.traits().idempotent && !waiting.row.sent.empty())
       waiting.due = port_.monotonic() + left_of_call(view, key, waiting.row);
   } else {
-    waiting.look = may_have_been_sent(view, waiting.row);
+    waiting.must_look_up = may_have_been_sent(view, waiting.row);
   }
   waiting.due = std::max(waiting.due, quiet_at_);
   subjects_[waiting.row.subject].insert(position);
@@ -342,9 +342,10 @@ void Lane::keep_next(std::vector<QueuePosition>& positions) const {
   if (is_trial || now < take_turns_until_)
     std::ranges::stable_sort(
         positions, {},
-        [this, looks = !adapter_.traits().idempotent](const QueuePosition& position) {
+        [this, looks_up = !adapter_.traits().idempotent](const QueuePosition& position) {
           const Waiting& waiting = effects_.at(position);
-          return waiting.failures == 0 || (looks && waiting.look) ? MonotonicTime{} : waiting.due;
+          return waiting.failures == 0 || (looks_up && waiting.must_look_up) ? MonotonicTime{}
+                                                                             : waiting.due;
         });
   positions.resize(std::min(positions.size(), is_trial ? 1 : batch_));
 }
@@ -480,7 +481,7 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   for (const QueuePosition& position : positions) {
     Waiting& waiting = effects_.at(position);
     // A lookup has no side effects, and needs no commit.
-    if (!waiting.look || adapter_.traits().idempotent) {
+    if (!waiting.must_look_up || adapter_.traits().idempotent) {
       EffectRow row = waiting.row;
       row.state = EffectState::sent;
       row.attempt += 1;
@@ -503,20 +504,20 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   std::size_t called = 0;
   const std::uint64_t finished = counts_.acknowledged;
   for (Waiting* waiting : chosen) {
-    const bool looks = waiting->look && !adapter_.traits().idempotent;
+    const bool looks_up = waiting->must_look_up && !adapter_.traits().idempotent;
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
     paced = paced || (!stop && !take_call(port_.monotonic()));
     if (stop || paced) {
       // An operation that was not called returns to `intent`. One that awaits a lookup keeps its
       // state.
-      if (looks) continue;
+      if (looks_up) continue;
       waiting->row.state = EffectState::intent;
       waiting->row.attempt -= 1;
       after.push_back({put_action(hub::effects, key_of(*waiting), to_value(waiting->row))});
       continue;
     }
     ++called;
-    TRY(call_or_look(*waiting, after));
+    TRY(call_or_look_up(*waiting, after));
   }
   if (called == chosen.size())
     batch_ = std::max(batch_, std::min(2 * called, batch_max));

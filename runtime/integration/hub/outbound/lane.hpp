@@ -86,7 +86,7 @@ class Lane {
     EffectRow row;
     MonotonicTime due{};
     std::uint32_t failures = 0;  // The number of consecutive failures.
-    bool look = false;           // Whether it must be looked up before the next call.
+    bool must_look_up = false;   // Whether it must be looked up before the next call.
     bool timed_out = false;      // Whether the last call timed out and may still be running.
     // The result to write to the export's results collection with the next commit.
     std::optional<EffectRow> result = {};
@@ -120,11 +120,11 @@ class Lane {
   void map_posting_again(const record::StateReader& view, EffectRow& refused, ActionGroups& groups);
   Result<Step> report_breaker(bool open);
   Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
-  Result<void> call_or_look(Waiting& waiting, ActionGroups& after);
+  Result<void> call_or_look_up(Waiting& waiting, ActionGroups& after);
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
   void note_result(Waiting& waiting) const;
   Result<Step> work(const std::vector<QueuePosition>& positions);
-  void look_first(Waiting& waiting, std::vector<record::Action>& after);
+  void look_up_first(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
   void call_succeeded();
   bool fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const;

@@ -168,19 +168,19 @@ bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
 
 }  // namespace
 
-Result<void> Lane::call_or_look(Waiting& waiting, ActionGroups& after) {
+Result<void> Lane::call_or_look_up(Waiting& waiting, ActionGroups& after) {
   std::vector<Action> own;
-  const bool looks = waiting.look && !adapter_.traits().idempotent;
-  if (waiting.look && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
-                                            revision_number(waiting.row)))
+  const bool looks_up = waiting.must_look_up && !adapter_.traits().idempotent;
+  if (waiting.must_look_up && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
+                                                    revision_number(waiting.row)))
     number_on(waiting, Value::object(), own);
-  else if (looks)
-    look_first(waiting, own);
+  else if (looks_up)
+    look_up_first(waiting, own);
   else
     call(waiting, own);
   if (const auto result = std::exchange(waiting.result, std::nullopt)) {
     TRY_ASSIGN(const auto view, port_.view());
-    const bool is_looked_up = looks && result->state == EffectState::acknowledged;
+    const bool is_looked_up = looks_up && result->state == EffectState::acknowledged;
     for (Action& action : result_changes(*view, *result, time_text(port_.wall()), is_looked_up))
       own.push_back(std::move(action));
   }
@@ -227,7 +227,7 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
   return true;
 }
 
-void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
+void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   ++counts_.lookups;
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
                       waiting.row.attempt};
@@ -287,7 +287,7 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
           "the call timed out, had no effect within 'settle', and is repeated. If the "
           "external system has applied it twice, remove the duplicate and increase 'settle'",
           after);
-  waiting.look = false;
+  waiting.must_look_up = false;
   // The backoff continues, because a working lookup does not prove that calls work.
   if (waiting.failures > 0) waiting.due = port_.monotonic() + backoff_.after(waiting.failures - 1);
   waiting.row.state = EffectState::intent;
@@ -305,7 +305,7 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
   const MonotonicTime deadline = port_.monotonic() + definition_.effects.call_timeout * 9 / 10;
   const EffectResult result = adapter_.apply(effect);
   waiting.timed_out = result.verdict == Verdict::unknown && port_.monotonic() >= deadline;
-  const ExchangeFiles* files = waiting.look ? exchange_files_of(adapter_) : nullptr;
+  const ExchangeFiles* files = waiting.must_look_up ? exchange_files_of(adapter_) : nullptr;
   if (files != nullptr && files->may_repeat(result.receipt)) {
     const bool is_repeated = effect.attempt > 1 || is_repetition(waiting);
     const Notice notice{
@@ -442,7 +442,7 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
 // lost one of the same number, although later ones were sent too.
 bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
-  if (!waiting.look || !compares_content(definition_)) return false;
+  if (!waiting.must_look_up || !compares_content(definition_)) return false;
   if (const auto view = port_.view(); !view || !is_news(**view, row)) return false;
   const std::uint64_t next = revision_number(row) + 1;
   return has_revision(adapter_, row, row.type, next) ||
@@ -531,7 +531,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
       if (fails_too_often(waiting, conflicts_max))
         return park(waiting, LetterClass::conflict, detail, after);
       waiting.row.state = EffectState::unknown;
-      waiting.look = true;
+      waiting.must_look_up = true;
       waiting.due = now + conflict_pause;
       break;
     case Verdict::unknown:
@@ -544,7 +544,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
             "run the job, and discard the dead letter",
             after);
       waiting.row.state = EffectState::unknown;
-      waiting.look = !MUTANT(unknown_repeated_blindly);
+      waiting.must_look_up = !MUTANT(unknown_repeated_blindly);
       // The call has returned, but the external system may still be processing it.
       waiting.due = now + (adapter_.traits().idempotent ? backoff_.after(waiting.failures - 1)
                                                         : definition_.effects.settle);

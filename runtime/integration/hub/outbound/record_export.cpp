@@ -133,7 +133,7 @@ class LineCheck {
                                                    record_, number, plan_.adapter)
                                       .first->second;
     const Value* ordered = related.line_for(line).value_or(nullptr);
-    units_.look_at(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
+    units_.use_view(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
     if (reads(line, "order_line")) posts_to_order_lines_ = true;
     if (!reads(line, "unit")) check_unit(index, line, *quantity, ordered);
     if (related.order() != nullptr && reads(line, "order_line") && !reads(line, "item") &&

@@ -89,7 +89,7 @@ std::string overriding_key(const ExportPlan& plan, const Mapped& mapped, const E
     if (const auto known = plan.effect(effect.key))
       newest = std::max(newest, known->source_order());
   std::string found;
-  const auto look_at = [&](const EffectRow& other) {
+  const auto examine = [&](const EffectRow& other) {
     if (other.adapter == plan.adapter && is_of_export(plan, other) && other.content.empty() &&
         other.state != EffectState::refused && other.source_order() > newest &&
         !covers(plan.view, other, plan.version.record))
@@ -97,10 +97,10 @@ std::string overriding_key(const ExportPlan& plan, const Mapped& mapped, const E
     return found.empty();
   };
   for (const std::string& key : candidates)
-    if (const auto other = plan.effect(key); other && !look_at(*other)) return found;
+    if (const auto other = plan.effect(key); other && !examine(*other)) return found;
   scan_by(plan.view, hub::effects, "subject", sent.subject, plan.adapter + "/",
-          [&look_at](std::string_view, const Value& row, const record::Record&) {
-            return look_at(effect_row(row).value_or(EffectRow{}));
+          [&examine](std::string_view, const Value& row, const record::Record&) {
+            return examine(effect_row(row).value_or(EffectRow{}));
           });
   return found;
 }

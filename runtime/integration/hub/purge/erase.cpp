@@ -406,15 +406,15 @@ class Eraser {
 bool is_account(const record::StateReader& view, std::string_view text) {
   const std::string wanted = searchable(text);
   bool is_found = false;
-  const auto look = [&](std::string_view, const record::Record& stored) {
+  const auto examine = [&](std::string_view, const record::Record& stored) {
     if (wanted.empty() || stored.tombstone || !mentions(stored.value.view(), wanted)) return true;
     const Value row = json::parse(stored.value.view()).value_or(Value{});
     is_found =
         is_whole_name(text_of(row, text_of(row, "what") == "sign in" ? "who" : "name"), wanted);
     return !is_found;
   };
-  view.scan_records(record::people_collection, "", "", look);
-  if (!is_found) view.scan_records(record::system_collection::audit, "", "", look);
+  view.scan_records(record::people_collection, "", "", examine);
+  if (!is_found) view.scan_records(record::system_collection::audit, "", "", examine);
   return is_found;
 }
 

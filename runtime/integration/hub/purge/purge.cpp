@@ -263,18 +263,18 @@ class PurgePlanner {
   bool each_fact(const std::string& number, const Visit& visit) const {
     bool goes_on = true;
     if (number.empty()) return true;
-    const auto look = [&](const RecordVersion& fact) {
+    const auto examine = [&](const RecordVersion& fact) {
       return goes_on = goes_on && (going_.contains({fact.collection, fact.key}) || visit(fact));
     };
     for (const std::string& facts : fact_collections(selection_.collection)) {
       scan_by(view_, facts, by_, number, "",
               [&](std::string_view key, const Value&, const record::Record& stored) {
-                return look({facts, std::string{key}, stored});
+                return examine({facts, std::string{key}, stored});
               });
       for (const std::string& key : links_.keys(view_, facts, number))
         if (const auto fact = version_at(view_, facts, key);
             fact && std::ranges::count(texts_at(fact->value(), "/lines/*/order"), number) != 0)
-          look(*fact);
+          examine(*fact);
     }
     return goes_on;
   }

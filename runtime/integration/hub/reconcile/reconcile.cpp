@@ -66,8 +66,8 @@ Value progress_of(const RepairCounts& counts) {
 
 // Keeps only the differences of the second pass that were identical in the first pass, or that
 // already have a row. The others count as pending.
-void confirm(const Looked& first, const std::map<std::string, DiscrepancyRow>& known,
-             Looked& second) {
+void confirm(const PassResult& first, const std::map<std::string, DiscrepancyRow>& known,
+             PassResult& second) {
   std::erase_if(second.differences, [&](const auto& item) {
     const auto before = first.differences.find(item.first);
     if (before != first.differences.end() && before->second == item.second) return false;
@@ -80,23 +80,23 @@ void confirm(const Looked& first, const std::map<std::string, DiscrepancyRow>& k
 
 }  // namespace
 
-ReconciliationRow judged(const ReconcileDefinition& what, const Looked& looked,
+ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass_result,
                          std::uint64_t explained, ReconciliationRow before) {
   ReconciliationRow row = before;
   const bool first = before.cut.empty();
-  row.cut = time_text(looked.cut);
-  row.equal = looked.equal;
-  row.pending = looked.pending;
+  row.cut = time_text(pass_result.cut);
+  row.equal = pass_result.equal;
+  row.pending = pass_result.pending;
   row.explained = explained;
-  row.open = looked.differences.size() - explained;
-  row.compared = looked.equal + looked.pending + looked.differences.size();
+  row.open = pass_result.differences.size() - explained;
+  row.compared = pass_result.equal + pass_result.pending + pass_result.differences.size();
   row.accuracy = accuracy_text(row.equal, row.compared);
-  row.passed = row.open == 0 && !looked.skips_own_records;
-  row.detail = looked.skips_own_records ? unknown_origin : "";
+  row.passed = row.open == 0 && !pass_result.skips_own_records;
+  row.detail = pass_result.skips_own_records ? unknown_origin : "";
   const Millis apart = std::max(4 * what.every, runs_contiguous_min);
   const bool contiguous = first || MUTANT(mark_over_failed_window) ||
-                          (before.passed && !is_older(before.cut, looked.cut, apart));
-  if (row.passed && looked.held == 0 && contiguous) row.verified_through = row.cut;
+                          (before.passed && !is_older(before.cut, pass_result.cut, apart));
+  if (row.passed && pass_result.held == 0 && contiguous) row.verified_through = row.cut;
   return row;
 }
 
@@ -208,7 +208,7 @@ Result<Step> Reconciler::obey(CommandRow command) {
 // --- Running a reconciliation ---
 
 Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
-  TRY_ASSIGN(Looked looked, Look(definition_, what, adapter_, port_).run());
+  TRY_ASSIGN(PassResult pass_result, ReconcilePass(definition_, what, adapter_, port_).run());
   ReconciliationRow row;
   Known before;
   {
@@ -216,16 +216,16 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     row = row_before(*view, what);
     before = known(*view, what);
   }
-  const bool any_new =
-      std::any_of(looked.differences.begin(), looked.differences.end(), [&](const auto& item) {
+  const bool any_new = std::any_of(
+      pass_result.differences.begin(), pass_result.differences.end(), [&](const auto& item) {
         const auto row_of = before.find(item.first);
         return row_of == before.end() || row_of->second.difference != item.second;
       });
   if (any_new) {
     TRY(wait_settled(what));
-    TRY_ASSIGN(Looked second, Look(definition_, what, adapter_, port_).run());
-    confirm(looked, before, second);
-    looked = std::move(second);
+    TRY_ASSIGN(PassResult second, ReconcilePass(definition_, what, adapter_, port_).run());
+    confirm(pass_result, before, second);
+    pass_result = std::move(second);
     // An operator may have explained a discrepancy in the meantime.
     TRY_ASSIGN(const auto view, port_.view());
     before = known(*view, what);
@@ -235,9 +235,9 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     TRY_ASSIGN(const auto view, port_.view());
     actions = notice_changes(
         *view, epoch_.adapter,
-        {{"empty_reconciliation", what.name, looked.lacks_origin ? unknown_origin : ""}});
+        {{"empty_reconciliation", what.name, pass_result.lacks_origin ? unknown_origin : ""}});
   }
-  for (Action& action : row_changes(what, looked, std::move(before), row))
+  for (Action& action : row_changes(what, pass_result, std::move(before), row))
     actions.push_back(std::move(action));
   for (std::size_t from = 0; from < actions.size(); from += rows_at_once) {
     const std::size_t to = std::min(from + rows_at_once, actions.size());
@@ -290,8 +290,9 @@ ReconciliationRow Reconciler::row_before(const record::StateReader& view,
   return before;
 }
 
-std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, const Looked& looked,
-                                            Known before, ReconciliationRow& row) const {
+std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what,
+                                            const PassResult& pass_result, Known before,
+                                            ReconciliationRow& row) const {
   const WallTime now = port_.wall();
   std::vector<Action> actions;
   const auto put = [&](const DiscrepancyRow& discrepancy) {
@@ -300,7 +301,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
         to_value(discrepancy)));
   };
   std::uint64_t explained = 0;
-  for (const auto& [key, difference] : looked.differences) {
+  for (const auto& [key, difference] : pass_result.differences) {
     const auto known = before.find(key);
     DiscrepancyRow discrepancy;
     if (known != before.end()) discrepancy = std::move(known->second);
@@ -327,7 +328,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what, con
     discrepancy.last = time_text(now);
     put(discrepancy);
   }
-  row = judged(what, looked, explained, std::move(row));
+  row = judged(what, pass_result, explained, std::move(row));
   row.last_run = time_text(now);
   // The summary row is written last, so that an interrupted run does not count.
   actions.push_back(put_action(hub::reconciliations, reconciliation_key(epoch_.adapter, what.name),

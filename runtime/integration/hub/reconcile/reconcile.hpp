@@ -22,7 +22,7 @@
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
-#include "runtime/integration/hub/reconcile/look.hpp"
+#include "runtime/integration/hub/reconcile/pass.hpp"
 #include "runtime/integration/hub/rows.hpp"
 
 namespace mainstay::integration {
@@ -71,8 +71,9 @@ class Reconciler {
                                const ReconcileDefinition& what) const;
   Result<void> write(std::vector<record::Action> actions,
                      std::vector<record::RecordCheck> checks = {});
-  std::vector<record::Action> row_changes(const ReconcileDefinition& what, const Looked& looked,
-                                          Known before, ReconciliationRow& row) const;
+  std::vector<record::Action> row_changes(const ReconcileDefinition& what,
+                                          const PassResult& pass_result, Known before,
+                                          ReconciliationRow& row) const;
   Result<void> record_failure(const ReconcileDefinition& what, const Error& error);
   Result<bool> ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row);
   Result<bool> repeat_effect(const DiscrepancyRow& row, const std::string& key,
@@ -94,7 +95,7 @@ class Reconciler {
 // `verified_through` advances to the run's `cut` time only if no discrepancy is open, no difference
 // waits for a dead letter or an operation, and the previous run was recent and passed too. An
 // intermittent difference or a gap in the runs therefore delays it by one more run.
-ReconciliationRow judged(const ReconcileDefinition& what, const Looked& looked,
+ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass_result,
                          std::uint64_t explained, ReconciliationRow before);
 
 }  // namespace mainstay::integration

@@ -313,7 +313,7 @@ class Tracer {
     const auto row = view_.find_collection(field.collection);
     const bool own = field.collection.starts_with(hub_prefix);
     if (!row || (!own && !may_see_(field.collection))) return found;
-    const auto look_at = [&](std::string_view key) {
+    const auto examine = [&](std::string_view key) {
       const auto value = value_of(field.collection, key);
       if (value && has_text(*value, field, wanted)) found.emplace_back(key);
       if (found.size() >= rows_max) complete_ = false;
@@ -324,7 +324,7 @@ class Tracer {
       const auto value = record::index_key(text(wanted));
       view_.scan_index(
           row->id, index->id, *value, "",
-          [&](std::string_view at, std::string_view key) { return at == *value && look_at(key); });
+          [&](std::string_view at, std::string_view key) { return at == *value && examine(key); });
       return found;
     }
     const std::string quoted = '"' + wanted + '"';
@@ -336,7 +336,7 @@ class Tracer {
                          // An escape sequence can hide the text.
                          const bool may_match = stored.find(quoted) != std::string_view::npos ||
                                                 stored.find('\\') != std::string_view::npos;
-                         return !may_match || (!is_full() && look_at(key));
+                         return !may_match || (!is_full() && examine(key));
                        });
     return found;
   }

@@ -24,7 +24,7 @@ class ArchiveTest : public FolderTest {
     write("quarantine/none", "");
   }
   FolderEntry entry(const std::string& name) {
-    return {name, 0, folder_.look("in/" + name).value()};
+    return {name, 0, folder_.stamp_at("in/" + name).value()};
   }
   // Delivers a file and moves it to the archive. Returns the file's version.
   std::string take(Archive& archive, const std::string& name, const std::string& content) {
@@ -109,8 +109,8 @@ TEST_F(ArchiveTest, AFileThatIsWrittenToInTheArchiveGoesBack) {
   EXPECT_EQ(read("in/a.csv"), "half and the rest");
 }
 
-// Imitates an SFTP folder, whose listings do not have the stamps that `look()` returns. The archive
-// must therefore read a file to check it. Reads time out while `is_away` is set.
+// Imitates an SFTP folder, whose listings do not have the stamps that `stamp_at()` returns. The
+// archive must therefore read a file to check it. Reads time out while `is_away` is set.
 struct FarFolder final : LocalFolder {
   using LocalFolder::LocalFolder;
   std::optional<std::filesystem::path> local_path(const std::string&) const override {

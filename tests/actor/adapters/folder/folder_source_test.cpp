@@ -25,7 +25,7 @@ struct CoarseFolder final : LocalFolder {
   Result<std::string> move(const std::string& from, const std::string&,
                            const std::string& to) override {
     if (before_move) std::exchange(before_move, nullptr)();
-    TRY_ASSIGN(const std::string stamp, look(from));
+    TRY_ASSIGN(const std::string stamp, stamp_at(from));
     auto moved = LocalFolder::move(from, stamp, to);
     if (std::exchange(loses_answer, false)) return fail(Errc::unavailable, "connection lost");
     return moved;

@@ -383,7 +383,7 @@ TEST_F(HttpAdapterTest, TheExampleIsGood) {
 
 // The response {"value": []} means "not found". Without the setting `lookup_items`, it could be
 // mistaken for the found record, so the lookup fails instead.
-TEST_F(HttpAdapterTest, ALookThatFindsAnEmptyListWantsToKnowWhereItStands) {
+TEST_F(HttpAdapterTest, ALookupThatFindsAnEmptyListWantsToKnowWhereItStands) {
   std::string answer;
   Counterpart erp{[&answer](const http::Request&) { return http::json_response(200, answer); }};
   const auto adapter = make(R"({"url":")" + erp.url() + R"(","out":[{"type":"order",

@@ -65,9 +65,9 @@ TEST_F(TrytonEffectsTest, ALostAnswerIsUnknownAndTheRepeatGoesOn) {
     Effect one = transfer_;
     one.key = step;
     EXPECT_EQ(effects_.apply(one).verdict, Verdict::unknown) << step;
-    const auto looked = effects_.lookup(one);
-    ASSERT_TRUE(looked);
-    EXPECT_EQ(looked->has_value(), std::string_view{step} == "done");
+    const auto found = effects_.lookup(one);
+    ASSERT_TRUE(found);
+    EXPECT_EQ(found->has_value(), std::string_view{step} == "done");
     EXPECT_EQ(effects_.apply(one).verdict, Verdict::done) << step;
   }
   EXPECT_EQ(erp_.rows("stock.shipment.internal"), 4U);

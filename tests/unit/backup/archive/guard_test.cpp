@@ -19,7 +19,8 @@ class GuardTest : public BackupTest {
   Guard claimed(const Remembered& remembered, consensus::Index applied,
                 const std::string& recipient = "age1a") {
     Guard guard = instance(remembered, recipient);
-    EXPECT_TRUE(guard.look(storage_) && guard.claim(storage_, applied) && guard.look(storage_));
+    EXPECT_TRUE(guard.inspect(storage_) && guard.claim(storage_, applied) &&
+                guard.inspect(storage_));
     EXPECT_TRUE(guard.has_claim());
     return guard;
   }
@@ -39,7 +40,7 @@ TEST_F(GuardTest, ManyInstancesThatNeverClaimDoNotDisplaceTheLastWriter) {
   Remembered remembered = claimed({}, 10).remembered();
   for (int i = 0; i < 20; ++i) {
     Guard guard = instance(remembered);
-    ASSERT_TRUE(guard.look(storage_)) << i;
+    ASSERT_TRUE(guard.inspect(storage_)) << i;
     remembered = guard.remembered();
   }
   EXPECT_LE(remembered.writers.size(), 8U);
@@ -48,17 +49,17 @@ TEST_F(GuardTest, ManyInstancesThatNeverClaimDoNotDisplaceTheLastWriter) {
 TEST_F(GuardTest, ACopyIsRefusedOnceTheOriginalHasAnswered) {
   Guard original = claimed({}, 10);
   Guard copy = instance(original.remembered());
-  ASSERT_TRUE(copy.look(storage_));
+  ASSERT_TRUE(copy.inspect(storage_));
   EXPECT_TRUE(copy.claim(storage_, 12).value()) << "it must wait";
-  ASSERT_TRUE(original.look(storage_));
+  ASSERT_TRUE(original.inspect(storage_));
   EXPECT_TRUE(original.is_challenged());
   EXPECT_FALSE(original.claim(storage_, 11).value());
   EXPECT_EQ(original.sets_from(), 10U);
-  const auto refused = copy.look(storage_);
+  const auto refused = copy.inspect(storage_);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::conflict);
   copy.forget();
-  EXPECT_FALSE(copy.look(storage_)) << "accepting a new repository does not override a claim";
+  EXPECT_FALSE(copy.inspect(storage_)) << "accepting a new repository does not override a claim";
 }
 
 }  // namespace

@@ -27,13 +27,13 @@ class NameClashTest : public ::testing::Test {
     EXPECT_FALSE(
         replica_->one(1, record::declaration(std::to_string(++declared_), name, declaration))
             .refused);
-    return look_();
+    return provider_();
   }
 
   int declared_ = 0;
   std::shared_ptr<record::Replica> replica_ = std::make_shared<record::Replica>();
   std::shared_ptr<Definitions> given_ = std::make_shared<Definitions>();
-  LookAtDefinitions look_ = with_name_clashes(
+  DefinitionsProvider provider_ = with_name_clashes(
       [this] { return given_; },
       [this] {
         return std::shared_ptr<const record::StateReader>{replica_, &replica_->state};
@@ -53,7 +53,7 @@ TEST_F(NameClashTest, OnlyTheAdapterThatWritesThereStopsAndOnlyWhileTheClashLast
   const DefinitionsPtr checked = after("orders", R"({"schema":{"required":["item"]}})");
   EXPECT_THAT(checked->mistakes.at("orders"), ::testing::HasSubstr("requires the field 'item'"));
   EXPECT_THAT(checked->usable, ::testing::ElementsAre(given_->usable[0], given_->usable[2]));
-  EXPECT_EQ(look_(), checked);
+  EXPECT_EQ(provider_(), checked);
   EXPECT_THAT(
       after("orders", R"({"schema":{"additionalProperties":false}})")->mistakes.at("orders"),
       ::testing::HasSubstr("forbids the field 'order'"));

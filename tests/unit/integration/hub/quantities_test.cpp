@@ -358,9 +358,9 @@ TEST_F(Quantities, AReconciliationConvertsBalances) {
     Counterpart there;
     there.put("1", "BOLT", merged(R"({"item":"BOLT","location":"A"})", level));
     cluster.advance(Millis{60'000});
-    const Looked looked = Look{definition, what, there, cluster}.run().value();
+    const PassResult pass_result = ReconcilePass{definition, what, there, cluster}.run().value();
     std::string all;
-    for (const auto& [key, one] : looked.differences)
+    for (const auto& [key, one] : pass_result.differences)
       all += key + "=" + one.fields.at(0).here.text();
     return all;
   };

@@ -32,7 +32,7 @@ class MemberPlanTest : public ::testing::Test {
     return refusal ? std::string{to_string(refusal->code)} : "accepted";
   }
 
-  Look seen;
+  ClusterStatus seen;
 };
 
 TEST_F(MemberPlanTest, WithAllNodesUpAnyOfThemMayGo) {

@@ -67,7 +67,7 @@ class CollectTest : public ToolTest {
 TEST_F(CollectTest, ADeadNodesDirectoryIsReadAndLeftAlone) {
   const std::string data = dead_directory(2);
   const std::string before = read_file(data + "/identity.json");
-  const DirectorySeen seen = look_at_directory(data);
+  const DirectorySeen seen = inspect_directory(data);
   EXPECT_TRUE(seen.exists);
   EXPECT_EQ(seen.node, 2U);
   EXPECT_EQ(seen.cluster, "") << "not formed";
@@ -79,7 +79,7 @@ TEST_F(CollectTest, ADeadNodesDirectoryIsReadAndLeftAlone) {
   EXPECT_EQ(header.page_bytes, 4096U);
   EXPECT_GT(header.pages, 1U);
   EXPECT_EQ(read_file(data + "/identity.json"), before);
-  EXPECT_FALSE(look_at_directory(path("none")).exists);
+  EXPECT_FALSE(inspect_directory(path("none")).exists);
 }
 
 TEST_F(CollectTest, DamageOfADirectoryIsSeen) {
@@ -87,15 +87,15 @@ TEST_F(CollectTest, DamageOfADirectoryIsSeen) {
   const std::string identity = read_file(data + "/identity.json");
   std::filesystem::remove(data + "/identity-copy.json");
   std::ofstream{data + "/identity.json"} << identity.substr(0, identity.size() / 2);
-  EXPECT_NE(look_at_directory(data).damage, "");
+  EXPECT_NE(inspect_directory(data).damage, "");
   std::filesystem::remove(data + "/identity.json");
-  EXPECT_EQ(look_at_directory(data).damage,
+  EXPECT_EQ(inspect_directory(data).damage,
             "the directory contains data, but identity.json is missing");
   std::ofstream{data + "/identity.json"} << identity;
   std::ofstream{data + "/records/data.mdb", std::ios::trunc} << "junk";
-  EXPECT_THAT(look_at_directory(data).damage, HasSubstr("records/data.mdb: "));
+  EXPECT_THAT(inspect_directory(data).damage, HasSubstr("records/data.mdb: "));
   std::filesystem::remove(data + "/records/data.mdb");
-  EXPECT_EQ(look_at_directory(data).damage, "records/data.mdb is missing");
+  EXPECT_EQ(inspect_directory(data).damage, "records/data.mdb is missing");
   EXPECT_THAT(offline({"--data", data}), testing::ElementsAre("directory-damaged"));
 }
 
@@ -144,7 +144,7 @@ TEST_F(CollectTest, ALockIsSeenWithoutTakingIt) {
   SeededRandom random{7};
   const auto opened = store::NodeStore::open(options, random);
   ASSERT_TRUE(opened);
-  const DirectorySeen seen = look_at_directory(path("data"));
+  const DirectorySeen seen = inspect_directory(path("data"));
   EXPECT_TRUE(seen.locked);
   EXPECT_EQ(seen.holder, static_cast<std::uint64_t>(::getpid()));
   EXPECT_EQ(seen.holder_name, "collect_test");

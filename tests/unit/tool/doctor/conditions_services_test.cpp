@@ -23,7 +23,7 @@ TEST(ServiceConditions, EachFindsItsOwnProblemAndNoOther) {
   evidence.adapters[0].quarantine = "crash";
   for (const Condition& condition : service_conditions()) {
     Found found;
-    condition.look(evidence, found);
+    condition.detect(evidence, found);
     ASSERT_EQ(found.items().size(), 1U) << condition.name;
     EXPECT_THAT(found.items()[0].subject, testing::EndsWith(std::string{condition.name}));
   }

@@ -46,14 +46,14 @@ class RestoreOpenTest : public store::StoreTest {
   }
   std::string path(const std::string& name) const { return (directory_.path() / name).string(); }
 
-  // Runs `restore open`, and calls `look` whenever the tool waits. When that returns true, the tool
-  // is stopped with SIGINT.
-  Ran open(const std::string& listen, const std::function<bool()>& look) const {
+  // Runs `restore open`, and calls `is_done` whenever the tool waits. When that returns true, the
+  // tool is stopped with SIGINT.
+  Ran open(const std::string& listen, const std::function<bool()>& is_done) const {
     const auto before = std::signal(SIGINT, [](int) {});
     Ran ran = run_tool({"restore", "open", "--from", path("backups"), "--identity", path("key"),
                         "--scratch", path("scratch"), "--listen", listen},
-                       {}, "", false, [&look](Millis) {
-                         if (look()) std::raise(SIGINT);
+                       {}, "", false, [&is_done](Millis) {
+                         if (is_done()) std::raise(SIGINT);
                        });
     std::signal(SIGINT, before);
     return ran;

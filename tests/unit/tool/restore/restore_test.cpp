@@ -332,17 +332,17 @@ int signals_passed_on = 0;
 // An output buffer that simulates Ctrl-C as soon as the tool prints that it is reading the backup.
 class Interrupter final : public std::stringbuf {
  public:
-  explicit Interrupter(std::function<void()> look) : look_{std::move(look)} {}
+  explicit Interrupter(std::function<void()> on_call) : on_call_{std::move(on_call)} {}
 
  private:
   std::streamsize xsputn(const char* text, std::streamsize size) override {
     if (std::string_view{text, static_cast<std::size_t>(size)}.starts_with("reading ")) {
-      look_();
+      on_call_();
       std::raise(SIGINT);
     }
     return std::stringbuf::xsputn(text, size);
   }
-  const std::function<void()> look_;
+  const std::function<void()> on_call_;
 };
 
 TEST_F(RestoreTest, WhatIsReadLiesOpenToNobodyAndGoesWithASignal) {

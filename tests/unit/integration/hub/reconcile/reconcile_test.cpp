@@ -133,7 +133,7 @@ TEST_F(Reconcile, WhatChangedLatelyIsPending) {
   EXPECT_EQ(result->accuracy, "0.0");
 }
 
-TEST_F(Reconcile, WhatArrivesBetweenTheLooksIsNoDifference) {
+TEST_F(Reconcile, WhatArrivesBetweenThePassesIsNoDifference) {
   there.put("id-a", "a", R"({"n":1})");
   there.put("id-b", "b", R"({"n":1})");
   there.put("id-c", "c", R"({"n":1})");

@@ -1,5 +1,5 @@
 // Tests the rules of "Read the results" in docs/integration/reconciliation.md.
-#include "runtime/integration/hub/reconcile/look.hpp"
+#include "runtime/integration/hub/reconcile/pass.hpp"
 
 #include <optional>
 #include <string>
@@ -28,7 +28,7 @@ struct ExportedFile final : Adapter, ObservesPast {
   std::optional<WallTime> written;
 };
 
-struct LookTest : AuthoredLab {
+struct ReconcilePassTest : AuthoredLab {
   static constexpr Millis hour{3'600'000};
 
   void compare(const char* collection, const char* value) {
@@ -38,10 +38,10 @@ struct LookTest : AuthoredLab {
              "key":{{"$path":"/key","required":true}}}}]}})",
         collection, value));
   }
-  Result<Looked> look_at(const std::string& document) {
+  Result<PassResult> reconcile_with(const std::string& document) {
     file.page.items = {{"1", parsed(document)}};
     cluster.advance(hour);
-    return Look{definition, what, file, cluster}.run();
+    return ReconcilePass{definition, what, file, cluster}.run();
   }
 
   ReconcileDefinition what;
@@ -50,7 +50,7 @@ struct LookTest : AuthoredLab {
 
 // On 2024-10-04, ten bolts arrive at 01:00 and the stock file is written at 02:00. The tests start
 // at 03:00.
-struct StockFileTest : LookTest {
+struct StockFileTest : ReconcilePassTest {
   StockFileTest() {
     compare("stock_moves", R"({"item":"/key","location":{"$const":"A"},"quantity":"/quantity",
                                "unit":{"$const":"C62"}})");
@@ -75,11 +75,11 @@ struct StockFileTest : LookTest {
   std::vector<int> agreeing_levels() {
     std::vector<int> levels;
     for (int level = 0; level <= 10; ++level) {
-      const Looked looked =
-          look_at(fmt::format(R"({{"key":"BOLT","quantity":"{}"}})", level)).value();
-      EXPECT_EQ(looked.cut, file.written);
-      EXPECT_EQ(looked.equal + looked.differences.size(), 1U);
-      if (looked.equal == 1) levels.push_back(level);
+      const PassResult pass_result =
+          reconcile_with(fmt::format(R"({{"key":"BOLT","quantity":"{}"}})", level)).value();
+      EXPECT_EQ(pass_result.cut, file.written);
+      EXPECT_EQ(pass_result.equal + pass_result.differences.size(), 1U);
+      if (pass_result.equal == 1) levels.push_back(level);
     }
     return levels;
   }
@@ -102,36 +102,37 @@ TEST_F(StockFileTest, AMoveOfTheFilesDayIsLaterIfItArrivedAfterTheFile) {
   EXPECT_EQ(agreeing_levels(), (std::vector{6, 10}));
 }
 
-TEST_F(LookTest, AProductionOrderWithAnUnknownKeyIsFoundByItsNumber) {
+TEST_F(ReconcilePassTest, AProductionOrderWithAnUnknownKeyIsFoundByItsNumber) {
   compare("production_orders", R"({"order":"/order","quantity":"/quantity"})");
   put("production_orders", "erp/17",
       R"({"order":"J","item":"BOLT","quantity":"9","unit":"C62","status":"firm"})");
-  EXPECT_EQ(look_at(R"({"key":"erp/J","order":"J","quantity":"9"})").value().equal, 1U);
-  const Looked looked = look_at(R"({"key":"erp/J","order":"J","quantity":"8"})").value();
-  ASSERT_EQ(looked.differences.size(), 1U);
-  EXPECT_EQ(looked.differences.at("erp/17").kind, DifferenceKind::differs);
+  EXPECT_EQ(reconcile_with(R"({"key":"erp/J","order":"J","quantity":"9"})").value().equal, 1U);
+  const PassResult pass_result =
+      reconcile_with(R"({"key":"erp/J","order":"J","quantity":"8"})").value();
+  ASSERT_EQ(pass_result.differences.size(), 1U);
+  EXPECT_EQ(pass_result.differences.at("erp/17").kind, DifferenceKind::differs);
 }
 
-TEST_F(LookTest, AFilterByAnOriginThatNoRecordHasIsReported) {
+TEST_F(ReconcilePassTest, AFilterByAnOriginThatNoRecordHasIsReported) {
   compare("orders", R"({"order":"/order"})");
   put("orders", "erp/A",
       R"({"order":"A","status":"confirmed","lines":[],"origin":{"system":"erp"}})");
   const std::string order = R"({"key":"erp/A","order":"A"})";
   what.where = {{"/origin/system", "erp"}};
-  EXPECT_FALSE(look_at(order).value().lacks_origin);
+  EXPECT_FALSE(reconcile_with(order).value().lacks_origin);
   what.where = {{"/origin/system", "sap"}};
-  EXPECT_TRUE(look_at(order).value().lacks_origin);
-  EXPECT_FALSE(look_at(order).value().skips_own_records);
+  EXPECT_TRUE(reconcile_with(order).value().lacks_origin);
+  EXPECT_FALSE(reconcile_with(order).value().skips_own_records);
   definition.exports.clear();
-  EXPECT_TRUE(look_at(order).value().skips_own_records);
+  EXPECT_TRUE(reconcile_with(order).value().skips_own_records);
 }
 
-TEST_F(LookTest, AnAdapterThatRepeatsItsPageEndsTheRunWithAnError) {
+TEST_F(ReconcilePassTest, AnAdapterThatRepeatsItsPageEndsTheRunWithAnError) {
   compare("orders", R"({"order":"/key"})");
   file.page.next = "again";
-  const auto looked = look_at(R"({"key":"A"})");
-  ASSERT_FALSE(looked);
-  EXPECT_NE(looked.error().message.find("same page"), std::string::npos);
+  const auto pass_result = reconcile_with(R"({"key":"A"})");
+  ASSERT_FALSE(pass_result);
+  EXPECT_NE(pass_result.error().message.find("same page"), std::string::npos);
 }
 
 }  // namespace

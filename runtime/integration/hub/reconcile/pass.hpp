@@ -29,7 +29,7 @@
 namespace mainstay::integration {
 
 // The result of one comparison pass.
-struct Looked {
+struct PassResult {
   WallTime cut;  // Records that changed after this time are not reported as different.
   std::uint64_t equal = 0;
   std::uint64_t pending = 0;  // Objects that differ because a change is in transit.
@@ -43,16 +43,16 @@ struct Looked {
   bool skips_own_records = false;
 };
 
-class Look {
+class ReconcilePass {
  public:
   // All references must outlive this object, which is used for a single run.
-  Look(const AdapterDefinition& definition, const ReconcileDefinition& what, Adapter& adapter,
-       cluster::Port& port);
+  ReconcilePass(const AdapterDefinition& definition, const ReconcileDefinition& what,
+                Adapter& adapter, cluster::Port& port);
 
   // Runs the comparison. Errors: those of Adapter::observe() and of the port, too_large, not_found
   // (the collection does not exist) and invalid_argument (a balance lacks its quantity or
   // dimensions).
-  Result<Looked> run();
+  Result<PassResult> run();
 
  private:
   // The two sides of one balance. Its key in `sums_`, the joined dimensions, is called its group.
@@ -83,7 +83,7 @@ class Look {
   bool is_later_entry(const json::Value& data, const record::Record& stored) const;
   Result<void> undo_later_entries(const record::StateReader& view, WallTime time);
   Result<void> compare_balances(const record::StateReader& view, std::optional<WallTime> observed);
-  // These are in look_units.cpp.
+  // These are in pass_units.cpp.
   void find_warehouses(const record::StateReader& view);
   const std::string& compared_as(const std::string& dimension, const std::string& value) const;
   Sum& sum_at(const record::Dimensions& dimensions);
@@ -108,7 +108,7 @@ class Look {
   Adapter& adapter_;
   cluster::Port& port_;
   Where where_, except_;  // The filters, with all names as JSON pointers.
-  Looked looked_;
+  PassResult result_;
   WallTime summed_until_ = WallTime::max();  // The sums exclude entries after this time.
   std::optional<record::LedgerDeclaration> ledger_;
   std::unordered_set<Hash128, HashOf> seen_;

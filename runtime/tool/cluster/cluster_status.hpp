@@ -38,7 +38,7 @@ struct NodeStatus {
 };
 
 // The status of all nodes at one point in time.
-struct Look {
+struct ClusterStatus {
   // The members in order of their ids, followed by the endpoints that are not members.
   std::vector<NodeStatus> nodes;
 
@@ -52,7 +52,7 @@ struct Look {
   bool refused() const;
 };
 
-inline constexpr Millis look_wait_max{2000};
-Look look(client::Session& session, Millis wait, bool metrics = false);
+inline constexpr Millis status_wait_max{2000};
+ClusterStatus query_cluster(client::Session& session, Millis wait, bool metrics = false);
 
 }  // namespace mainstay::tool

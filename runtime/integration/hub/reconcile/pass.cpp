@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/reconcile/look.hpp"
+#include "runtime/integration/hub/reconcile/pass.hpp"
 
 #include <algorithm>
 
@@ -90,8 +90,8 @@ void find_job_by_number(const record::StateReader& view, MappedRecord& job) {
 
 }  // namespace
 
-Look::Look(const AdapterDefinition& definition, const ReconcileDefinition& what, Adapter& adapter,
-           cluster::Port& port)
+ReconcilePass::ReconcilePass(const AdapterDefinition& definition, const ReconcileDefinition& what,
+                             Adapter& adapter, cluster::Port& port)
     : definition_{definition}, what_{what}, adapter_{adapter}, port_{port} {
   const auto pointers = [](Where texts) {
     for (auto& [pointer, value] : texts)
@@ -102,12 +102,12 @@ Look::Look(const AdapterDefinition& definition, const ReconcileDefinition& what,
   except_ = pointers(what.except);
 }
 
-bool Look::takes_part(const Value& value) const {
+bool ReconcilePass::takes_part(const Value& value) const {
   return integration::takes_part(value, where_, except_);
 }
 
-Result<void> Look::begin() {
-  looked_.cut = port_.wall() - what_.settle;
+Result<void> ReconcilePass::begin() {
+  result_.cut = port_.wall() - what_.settle;
   TRY_ASSIGN(const auto view, port_.view());
   const auto declared = find_value(*view, record::system_collection::collections, what_.collection);
   if (!declared)
@@ -120,7 +120,7 @@ Result<void> Look::begin() {
   return {};
 }
 
-Result<Looked> Look::run() {
+Result<PassResult> ReconcilePass::run() {
   TRY(begin());
   std::string after;
   do {
@@ -136,7 +136,7 @@ Result<Looked> Look::run() {
   TRY_ASSIGN(const auto view, port_.view());
   const auto* past = dynamic_cast<const ObservesPast*>(&adapter_);
   const std::optional<WallTime> observed = past != nullptr ? past->observed_at() : std::nullopt;
-  const WallTime known_until = std::min(looked_.cut, observed.value_or(looked_.cut));
+  const WallTime known_until = std::min(result_.cut, observed.value_or(result_.cut));
   // If the external data is an earlier snapshot, balances can be rolled back to its time. Records
   // cannot, so those that have changed since count as pending.
   if (what_.balances) {
@@ -146,27 +146,27 @@ Result<Looked> Look::run() {
   } else {
     TRY(find_unseen(*view));
     check_origin(*view);
-    looked_.cut = known_until;
+    result_.cut = known_until;
   }
   find_waiting(*view);
   settle(*view);
-  looked_.cut = known_until;
-  return std::move(looked_);
+  result_.cut = known_until;
+  return std::move(result_);
 }
 
-Result<void> Look::add(Difference difference) {
-  if (looked_.differences.size() >= limits::discrepancies_max &&
-      !looked_.differences.contains(difference.key))
+Result<void> ReconcilePass::add(Difference difference) {
+  if (result_.differences.size() >= limits::discrepancies_max &&
+      !result_.differences.contains(difference.key))
     return fail(Errc::too_large, "the reconciliation found more than " +
                                      std::to_string(limits::discrepancies_max) +
                                      " discrepancies and stopped. Check the settings 'mapping' and "
                                      "'kind' in its [[reconcile]] table");
   std::string key = difference.key;
-  looked_.differences.insert_or_assign(std::move(key), std::move(difference));
+  result_.differences.insert_or_assign(std::move(key), std::move(difference));
   return {};
 }
 
-Result<void> Look::take(const Observed& observed) {
+Result<void> ReconcilePass::take(const Observed& observed) {
   const MapContext context{definition_.name, observed.id, "", time_text(port_.wall())};
   auto mapped = what_.mapping->apply(observed.document, context);
   if (!mapped)
@@ -188,7 +188,7 @@ Result<void> Look::take(const Observed& observed) {
 }
 
 // Normalizes a ledger entry to its stored form, so that equal quantities have equal text.
-Value Look::compared_value(const MappedRecord& mapped) const {
+Value ReconcilePass::compared_value(const MappedRecord& mapped) const {
   if (!ledger_) return mapped.value;
   const auto entry = record::parse_entry(*ledger_, mapped.key, json::to_text(mapped.value));
   if (!entry) return mapped.value;
@@ -196,8 +196,8 @@ Value Look::compared_value(const MappedRecord& mapped) const {
   return stored ? *std::move(stored) : mapped.value;
 }
 
-Result<void> Look::take_record(const record::StateReader& view, const MappedRecord& mapped,
-                               const std::string& id) {
+Result<void> ReconcilePass::take_record(const record::StateReader& view, const MappedRecord& mapped,
+                                        const std::string& id) {
   const Value there = compared_value(mapped);
   const auto record = view.find_record(what_.collection, mapped.key);
   Value here;
@@ -237,13 +237,13 @@ Result<void> Look::take_record(const record::StateReader& view, const MappedReco
       for (const auto& [pointer, value] : *texts) selecting.push_back(pointer);
   auto fields = differences(here, there, what_.fields, selecting);
   if (fields.empty()) {
-    looked_.equal += again ? 0 : 1;
+    result_.equal += again ? 0 : 1;
     return {};
   }
   return add({DifferenceKind::differs, mapped.key, id, std::move(fields)});
 }
 
-Result<void> Look::find_unseen(const record::StateReader& view) {
+Result<void> ReconcilePass::find_unseen(const record::StateReader& view) {
   Result<void> failed;
   view.scan_records(what_.collection, "", "",
                     [&](std::string_view key, const record::Record& record) {
@@ -261,10 +261,10 @@ Result<void> Look::find_unseen(const record::StateReader& view) {
 
 // Detects a filter on an origin that no record has, which usually means a wrong adapter name. Other
 // filters, such as one by status, may correctly select nothing.
-void Look::check_origin(const record::StateReader& view) {
+void ReconcilePass::check_origin(const record::StateReader& view) {
   Where origin = where_;
   std::erase_if(origin, [](const auto& one) { return !one.first.ends_with("/origin/system"); });
-  if (origin.empty() || seen_.empty() || looked_.equal != 0 || !looked_.differences.empty()) return;
+  if (origin.empty() || seen_.empty() || result_.equal != 0 || !result_.differences.empty()) return;
   const Where own{{origin.front().first, definition_.name}};
   bool has_origin = false, has_own = false;
   scan_rows(view, what_.collection, "", [&](std::string_view, const Value& value) {
@@ -272,13 +272,13 @@ void Look::check_origin(const record::StateReader& view) {
     has_own = has_own || integration::takes_part(value, own);
     return !has_origin;
   });
-  looked_.lacks_origin = !has_origin;
-  looked_.skips_own_records =
+  result_.lacks_origin = !has_origin;
+  result_.skips_own_records =
       !has_origin && has_own &&
       std::ranges::count(definition_.exports, what_.collection, &ExportDefinition::collection) == 0;
 }
 
-std::string Look::group_of(const record::Dimensions& dimensions) const {
+std::string ReconcilePass::group_of(const record::Dimensions& dimensions) const {
   std::string group;
   for (const auto& [name, value] : dimensions)
     if (!dimensions_ || dimensions_->contains(name))
@@ -286,7 +286,7 @@ std::string Look::group_of(const record::Dimensions& dimensions) const {
   return group;
 }
 
-Result<void> Look::take_balance(const MappedRecord& mapped, const std::string& id) {
+Result<void> ReconcilePass::take_balance(const MappedRecord& mapped, const std::string& id) {
   if (locations_.size() < limits::reconcile_items_max)
     locations_.insert(scalar_of(mapped.value, "location"));
   if (!takes_part(mapped.value)) return {};
@@ -314,7 +314,7 @@ Result<void> Look::take_balance(const MappedRecord& mapped, const std::string& i
   return {};
 }
 
-Result<void> Look::sum_balances(const record::StateReader& view) {
+Result<void> ReconcilePass::sum_balances(const record::StateReader& view) {
   Result<void> failed;
   view.scan_balances(
       what_.collection, "", "", [&](std::string_view position, const record::Balance& balance) {
@@ -338,7 +338,7 @@ Result<void> Look::sum_balances(const record::StateReader& view) {
 
 // Returns whether the entry is later than `summed_until_`. An entry that has only a date may have
 // happened at any time of that day before it was stored.
-bool Look::is_later_entry(const Value& data, const record::Record& stored) const {
+bool ReconcilePass::is_later_entry(const Value& data, const record::Record& stored) const {
   WallTime time = fact_time(data, stored);
   if (json::find(data, "/extension/day") != nullptr ||
       time == std::chrono::floor<std::chrono::days>(time))
@@ -346,7 +346,7 @@ bool Look::is_later_entry(const Value& data, const record::Record& stored) const
   return std::min(time, WallTime{Millis{stored.stamp.millis}}) > summed_until_;
 }
 
-Result<void> Look::undo_later_entries(const record::StateReader& view, WallTime time) {
+Result<void> ReconcilePass::undo_later_entries(const record::StateReader& view, WallTime time) {
   summed_until_ = time;
   const auto add_to = [this](const record::Dimensions& end,
                              const Decimal& quantity) -> Result<void> {
@@ -376,8 +376,8 @@ Result<void> Look::undo_later_entries(const record::StateReader& view, WallTime 
 // Compares the balances. If the external data is an earlier snapshot, a match with either the
 // balance at that time or the current balance counts as equal. The snapshot may include undated
 // entries that the hub received later.
-Result<void> Look::compare_balances(const record::StateReader& view,
-                                    std::optional<WallTime> observed) {
+Result<void> ReconcilePass::compare_balances(const record::StateReader& view,
+                                             std::optional<WallTime> observed) {
   Sums other = observed ? sums_ : Sums{};
   merge_units(view);
   const auto agrees = [](const Sums::value_type& one) {
@@ -391,7 +391,7 @@ Result<void> Look::compare_balances(const record::StateReader& view,
   for (const auto& [group, sum] : sums_) {
     const auto current = other.find(group);
     if (sum.here == sum.there || (current != other.end() && agrees(*current))) {
-      ++looked_.equal;
+      ++result_.equal;
       continue;
     }
     DifferenceKind kind = DifferenceKind::differs;
@@ -408,7 +408,7 @@ Result<void> Look::compare_balances(const record::StateReader& view,
 
 // Marks a record whose change has not reached the external system yet. The differences that it
 // causes count as pending.
-void Look::waits(const record::StateReader& view, const std::string& key) {
+void ReconcilePass::waits(const record::StateReader& view, const std::string& key) {
   if (!what_.balances) {
     waiting_.insert(key);
     return;
@@ -421,7 +421,7 @@ void Look::waits(const record::StateReader& view, const std::string& key) {
   position_waits(entry->to);
 }
 
-void Look::letter_waits(const record::StateReader& view, const LetterRow& letter) {
+void ReconcilePass::letter_waits(const record::StateReader& view, const LetterRow& letter) {
   if (letter.is_about_facts()) return;
   if (letter.direction == "out") {
     const auto value = find_value(view, hub::effects, effect_key(definition_.name, letter.id));
@@ -458,8 +458,8 @@ void Look::letter_waits(const record::StateReader& view, const LetterRow& letter
   }
 }
 
-void Look::find_waiting(const record::StateReader& view) {
-  if (looked_.differences.empty()) return;
+void ReconcilePass::find_waiting(const record::StateReader& view) {
+  if (result_.differences.empty()) return;
   scan_open(view, hub::effects, definition_.name,
             [&](std::string_view, const Value& value, const record::Record&) {
               const auto effect = effect_row(value);
@@ -474,8 +474,8 @@ void Look::find_waiting(const record::StateReader& view) {
             });
 }
 
-bool Look::changed_lately(const record::StateReader& view, const std::string& key) const {
-  const std::uint64_t cut = millis_of(looked_.cut);
+bool ReconcilePass::changed_lately(const record::StateReader& view, const std::string& key) const {
+  const std::uint64_t cut = millis_of(result_.cut);
   if (what_.balances) {
     const auto sum = sums_.find(key);
     return sum != sums_.end() && came_after(view, sum->second.revision, cut);
@@ -485,16 +485,16 @@ bool Look::changed_lately(const record::StateReader& view, const std::string& ke
          record::read_time_state(view).time_of(*record) > cut;
 }
 
-void Look::settle(const record::StateReader& view) {
-  std::erase_if(looked_.differences, [&](const auto& item) {
+void ReconcilePass::settle(const record::StateReader& view) {
+  std::erase_if(result_.differences, [&](const auto& item) {
     const Difference& difference = item.second;
     const auto sum = sums_.find(difference.key);
     const bool held = waiting_.contains(difference.key) ||
                       (sum != sums_.end() && waiting_families_.contains(sum->second.family)) ||
                       (!difference.id.empty() && waiting_ids_.contains(difference.id));
     if (!held && !changed_lately(view, difference.key)) return false;
-    ++looked_.pending;
-    looked_.held += held ? 1 : 0;
+    ++result_.pending;
+    result_.held += held ? 1 : 0;
     return true;
   });
 }

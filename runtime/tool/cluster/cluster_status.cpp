@@ -1,4 +1,4 @@
-#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -111,22 +111,22 @@ bool is_of_another(const NodeStatus& node, const ClusterId& cluster) {
 
 }  // namespace
 
-const ClusterView* Look::newest() const {
+const ClusterView* ClusterStatus::newest() const {
   return newest_of(nodes);
 }
 
-std::size_t Look::ready() const {
+std::size_t ClusterStatus::ready() const {
   return static_cast<std::size_t>(
       std::count_if(nodes.begin(), nodes.end(), [](const NodeStatus& node) { return node.ready; }));
 }
 
-bool Look::refused() const {
+bool ClusterStatus::refused() const {
   return newest() == nullptr && std::any_of(nodes.begin(), nodes.end(), [](const NodeStatus& node) {
            return node.answer == Answer::refused || node.answer == Answer::untrusted;
          });
 }
 
-Look look(client::Session& session, Millis wait, bool metrics) {
+ClusterStatus query_cluster(client::Session& session, Millis wait, bool metrics) {
   std::vector<NodeStatus> asked = ask(session, session.endpoints(), wait, metrics);
   Endpoints more;
   Members members = members_of(asked, more);
@@ -152,7 +152,7 @@ Look look(client::Session& session, Millis wait, bool metrics) {
     node.id = at->second.id;
     at->second = std::move(node);
   }
-  Look seen;
+  ClusterStatus seen;
   for (auto& member : members) seen.nodes.push_back(std::move(member.second));
   for (NodeStatus& node : strangers) seen.nodes.push_back(std::move(node));
   return seen;

@@ -1,10 +1,10 @@
-// The part of Look that compares balances for which the two sides use different units or different
-// levels of locations.
+// The part of ReconcilePass that compares balances for which the two sides use different units or
+// different levels of locations.
 #include <algorithm>
 #include <utility>
 
 #include "runtime/integration/canonical/warehouses.hpp"
-#include "runtime/integration/hub/reconcile/look.hpp"
+#include "runtime/integration/hub/reconcile/pass.hpp"
 
 namespace mainstay::integration {
 
@@ -31,7 +31,7 @@ bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
 
 // Finds the bins to compare as their warehouse. A system that reports a warehouse but none of its
 // locations keeps one balance for all its bins.
-void Look::find_warehouses(const record::StateReader& view) {
+void ReconcilePass::find_warehouses(const record::StateReader& view) {
   if (!dimensions_ || !dimensions_->contains("location")) return;
   warehouses_ = warehouses_by_location(view);
   std::set<std::string> undivided = locations_;
@@ -41,12 +41,13 @@ void Look::find_warehouses(const record::StateReader& view) {
                 [&undivided](const auto& one) { return !undivided.contains(one.second); });
 }
 
-const std::string& Look::compared_as(const std::string& dimension, const std::string& value) const {
+const std::string& ReconcilePass::compared_as(const std::string& dimension,
+                                              const std::string& value) const {
   const auto found = dimension == "location" ? warehouses_.find(value) : warehouses_.end();
   return found == warehouses_.end() ? value : found->second;
 }
 
-bool Look::takes_part_at(const record::Dimensions& dimensions) const {
+bool ReconcilePass::takes_part_at(const record::Dimensions& dimensions) const {
   json::Value value = json::Value::object();
   for (const auto& [name, text] : dimensions) value.set(name, json::Value::string(text));
   if (!integration::takes_part(value, {}, except_)) return false;
@@ -55,14 +56,14 @@ bool Look::takes_part_at(const record::Dimensions& dimensions) const {
   return takes_part(value);
 }
 
-std::string Look::family_of(record::Dimensions dimensions) const {
+std::string ReconcilePass::family_of(record::Dimensions dimensions) const {
   if (dimension_in(dimensions, "item").empty() || (dimensions_ && !dimensions_->contains("item")))
     return "";
   std::erase_if(dimensions, [](const auto& one) { return one.first == "unit"; });
   return group_of(dimensions);
 }
 
-Look::Sum& Look::sum_at(const record::Dimensions& dimensions) {
+ReconcilePass::Sum& ReconcilePass::sum_at(const record::Dimensions& dimensions) {
   const auto [at, is_new] = sums_.try_emplace(group_of(dimensions));
   Sum& sum = at->second;
   if (!is_new) return sum;
@@ -72,14 +73,15 @@ Look::Sum& Look::sum_at(const record::Dimensions& dimensions) {
   return sum;
 }
 
-void Look::position_waits(const record::Dimensions& dimensions) {
+void ReconcilePass::position_waits(const record::Dimensions& dimensions) {
   waiting_.insert(group_of(dimensions));
   if (std::string family = family_of(dimensions); !family.empty())
     waiting_families_.insert(std::move(family));
 }
 
-void Look::sum_entries(const record::StateReader& view, const std::set<std::string>& items,
-                       ItemUnits& units, std::map<std::string, DatedAmounts>& families) const {
+void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<std::string>& items,
+                                ItemUnits& units,
+                                std::map<std::string, DatedAmounts>& families) const {
   const auto add = [&](const record::Dimensions& end, const Decimal& quantity, WallTime time) {
     const std::string item = dimension_in(end, "item");
     const auto family = families.find(family_of(end));
@@ -107,8 +109,8 @@ void Look::sum_entries(const record::StateReader& view, const std::set<std::stri
 
 // Merges balances that differ only in their unit into one, in the external system's unit. If that
 // system reports no unit, the item's base unit is assumed.
-Result<void> Look::merge_family(const std::vector<Sums::iterator>& members,
-                                const DatedAmounts& here, ItemUnits& units) {
+Result<void> ReconcilePass::merge_family(const std::vector<Sums::iterator>& members,
+                                         const DatedAmounts& here, ItemUnits& units) {
   const auto stated =
       std::ranges::find_if(members, [](const auto& one) { return !one->second.id.empty(); });
   Sum& sum = (stated == members.end() ? members.front() : *stated)->second;
@@ -130,7 +132,7 @@ Result<void> Look::merge_family(const std::vector<Sums::iterator>& members,
   return {};
 }
 
-void Look::merge_units(const record::StateReader& view) {
+void ReconcilePass::merge_units(const record::StateReader& view) {
   if (std::ranges::count(ledger_->dimensions, "unit") == 0) return;
   std::map<std::string, DatedAmounts> here;
   for (const auto& [group, sum] : sums_)
