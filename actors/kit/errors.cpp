@@ -16,7 +16,7 @@ constexpr std::size_t thread_name_max = 15;  // The limit of pthread_setname_np(
 
 // Calls `last_words` and logs any exception from it. The callback may well throw, because its actor
 // has already failed.
-void say(const std::function<void()>& last_words, const std::string& who) {
+void run_last_words(const std::function<void()>& last_words, const std::string& who) {
   if (!last_words) return;
   try {
     last_words();
@@ -32,7 +32,7 @@ void route_errors(caf::scheduled_actor& self, std::string who, std::function<voi
     ::pthread_setname_np(::pthread_self(), who.substr(0, thread_name_max).c_str());
   self.set_exception_handler([who, last_words = std::move(last_words)](caf::scheduled_actor*,
                                                                        std::exception_ptr& thrown) {
-    say(last_words, who);
+    run_last_words(last_words, who);
     try {
       std::rethrow_exception(thrown);
     } catch (const std::exception& error) {

@@ -83,14 +83,14 @@ Result<store::Staged> rehearse(store::NodeStore& store, storage::SharedState& st
   if (!staged) return no_rehearsal(staged.error());
   const Millis most =
       rehearsal_max + for_each_mib * static_cast<Millis::rep>(staged->bytes / limits::mib);
-  const auto said = installation.rehearse(
+  const auto ran = installation.rehearse(
       release, most, [&ended, &storage] { return !ended.stop_requested() && !storage.disk_low; });
-  if (!said && storage.disk_low)
+  if (!ran && storage.disk_low)
     return no_rehearsal({Errc::storage_full, "the disk is nearly full"});
-  if (!said)
-    return fail(said.error().code, fmt::format("release {} failed the upgrade rehearsal: {}",
-                                               release, said.error().message));
-  if (said->find(store::rehearsed_line(staged->end)) != std::string::npos) return *staged;
+  if (!ran)
+    return fail(ran.error().code, fmt::format("release {} failed the upgrade rehearsal: {}",
+                                              release, ran.error().message));
+  if (ran->find(store::rehearsed_line(staged->end)) != std::string::npos) return *staged;
   return fail(
       Errc::corrupt,
       fmt::format(

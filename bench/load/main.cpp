@@ -45,7 +45,7 @@ double cpu_seconds() {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
-void say(const std::string& line) {
+void print_line(const std::string& line) {
   fmt::print("{}\n", line);
   std::fflush(stdout);
 }
@@ -65,10 +65,10 @@ double run_clients(asio::io_context& io, Run& run) {
     if (!counting && now >= run.counted_from) {
       counting = true;
       cpu_before = cpu_seconds();
-      say("counting");
+      print_line("counting");
     }
     if (run.options.interval_seconds > 0 && now >= next_line && next_line <= run.ends) {
-      say(run.interval_line(now));
+      print_line(run.interval_line(now));
       next_line += span(run.options.interval_seconds);
     }
     if (cpu_after < 0 && now >= run.ends) cpu_after = cpu_seconds();
@@ -124,7 +124,7 @@ int drive(const Options& options) {
   const double cpu = run_clients(io, run);
   const auto ended = std::min(std::chrono::steady_clock::now(), run.ends);
   for (const auto& client : clients) client->finish(ended);
-  say(run.result(std::chrono::duration<double>(ended - run.counted_from).count(), cpu));
+  print_line(run.result(std::chrono::duration<double>(ended - run.counted_from).count(), cpu));
   return run.latencies.total() > 0 ? 0 : 1;
 }
 

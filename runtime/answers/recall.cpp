@@ -339,11 +339,11 @@ class Recall final : public LotTrace {
     then_each(entries_, [this](const Entry& entry) {
       Flow& flow = *entry.flow;
       if (!flow.customer.empty()) return;
-      const Parties& said = of_shipments_[&flow];
-      if (flow.order.empty()) flow.order = only_one_of(said.orders);
-      const std::string ordering = customer_of_order(flow.order, said.keys);
-      flow.customer = only_one_of(said.customers);
-      if (!flow.customer.empty() && (said.has_head_order || ordering.empty())) return;
+      const Parties& named = of_shipments_[&flow];
+      if (flow.order.empty()) flow.order = only_one_of(named.orders);
+      const std::string ordering = customer_of_order(flow.order, named.keys);
+      flow.customer = only_one_of(named.customers);
+      if (!flow.customer.empty() && (named.has_head_order || ordering.empty())) return;
       flow.customer = ordering;
       if (!flow.order.empty()) asked_orders_.insert(flow.order);
     });
@@ -388,14 +388,14 @@ class Recall final : public LotTrace {
       std::set<std::string> own =
           flow->order.empty() && !is_line ? orders[flow->item] : std::set{flow->order};
       if (own.empty()) own.insert(head.order);
-      Parties& said = of_shipments_[flow];
-      said.keys.emplace(key);
-      said.has_head_order = !head.order.empty();
+      Parties& named = of_shipments_[flow];
+      named.keys.emplace(key);
+      named.has_head_order = !head.order.empty();
       for (const std::string& order : own) {
         of_orders_.try_emplace(order);
-        said.orders.insert(order);
+        named.orders.insert(order);
         const bool is_of_head = head.order.empty() ? own.size() == 1 : head.order == order;
-        said.customers.insert(is_of_head ? head.customer : "");
+        named.customers.insert(is_of_head ? head.customer : "");
       }
     }
   }

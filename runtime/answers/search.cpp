@@ -238,8 +238,8 @@ class Search final : public Question {
     if (fields.empty()) return;
     if (fields.size() > fields.count("lot")) return check_purged(collection);
     then_check_marks(collection, [this](const record::Record& mark) {
-      const Raw said{mark.value.view()}, lots = said["lots"];
-      bool is_named = !lots.is_array() || spellings_.contains(said["lot"].text());
+      const Raw marked{mark.value.view()}, lots = marked["lots"];
+      bool is_named = !lots.is_array() || spellings_.contains(marked["lot"].text());
       lots.items([&](Raw lot) { is_named = is_named || spellings_.contains(lot.text()); });
       return is_named;
     });

@@ -37,7 +37,7 @@ void append_header(std::string& head, std::string_view name, std::string_view va
 // Returns true if the response has a Cache-Control header. Without one, a cache may guess how long
 // a response stays valid, even a 404 (RFC 9111, section 4.2.2). write_head() therefore adds
 // "no-cache", which makes caches revalidate each time, with the ETag if there is one.
-bool says_how_to_cache(const Response& response) {
+bool has_cache_control(const Response& response) {
   return std::any_of(response.headers.begin(), response.headers.end(),
                      [](const auto& field) { return field.first == "Cache-Control"; });
 }
@@ -443,7 +443,7 @@ void Connection::write_head(const Response& response, Framing framing) {
   head_ += thread_->date(shared_.clock.wall());
   head_ += "\r\n";
   for (const auto& [name, value] : response.headers) append_header(head_, name, value);
-  if (!says_how_to_cache(response)) head_ += "Cache-Control: no-cache\r\n";
+  if (!has_cache_control(response)) head_ += "Cache-Control: no-cache\r\n";
   if (!response.content_type.empty()) append_header(head_, "Content-Type", response.content_type);
   if (framing == Framing::chunked) {
     head_ += "Transfer-Encoding: chunked\r\n";

@@ -119,7 +119,7 @@ class Transport {
 
   // Closes the sending side. Data that was already written is still delivered.
   void shutdown_send(Error& error) {
-    if (channel_) channel_->say_end();
+    if (channel_) channel_->send_close_notify();
     socket_.shutdown(Socket::shutdown_send, error);
   }
   // Returns true if the peer has neither sent data nor closed the connection. Call it between two

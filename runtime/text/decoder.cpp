@@ -195,7 +195,7 @@ void Decoder::detect_from_beginning() {
 
 Result<void> Decoder::settle(bool last) {
   std::optional<Charset> named;
-  for (const std::string& name : {said_.declared, said_.set}) {
+  for (const std::string& name : {hints_.declared, hints_.set}) {
     if (name.empty()) continue;
     TRY(encoding_named(name));
     named = charset_of(name);
@@ -286,8 +286,8 @@ Error Decoder::wrong_byte(std::size_t at) {
   return {Errc::invalid_argument, std::move(message)};
 }
 
-Result<Decoded> to_utf8(std::string_view bytes, const Said& said) {
-  Decoder decoder{said};
+Result<Decoded> to_utf8(std::string_view bytes, const EncodingHints& hints) {
+  Decoder decoder{hints};
   Decoded decoded;
   decoded.text.reserve(bytes.size());
   TRY(decoder.take(bytes, true, decoded.text));

@@ -18,7 +18,7 @@
 namespace mainstay::text {
 
 // The encodings that were named for a text. An empty string means that none was named.
-struct Said {
+struct EncodingHints {
   std::string declared = {};  // The encoding that the file itself declares.
   std::string set = {};       // The value of the setting `encoding`.
 };
@@ -32,7 +32,7 @@ struct Decoded {
 // Decodes a complete text. Fails with `invalid_argument` if the encoding is unknown or the bytes
 // are invalid in it. The message then names the line and the byte, and shows how other encodings
 // would decode the affected word.
-Result<Decoded> to_utf8(std::string_view bytes, const Said& said = {});
+Result<Decoded> to_utf8(std::string_view bytes, const EncodingHints& hints = {});
 
 // Returns the encoding in an XML declaration, or "" if there is none.
 std::string declared_by_xml(std::string_view bytes);
@@ -47,8 +47,8 @@ class Decoder {
     // can still be read.
     is_reported,
   };
-  explicit Decoder(Said said = {}, Wrong wrong = Wrong::ends)
-      : said_{std::move(said)}, wrong_{wrong} {}
+  explicit Decoder(EncodingHints hints = {}, Wrong wrong = Wrong::ends)
+      : hints_{std::move(hints)}, wrong_{wrong} {}
 
   // Decodes the next bytes and appends the text to `out`. `last` must be true for the final piece.
   // The errors are those of to_utf8().
@@ -68,7 +68,7 @@ class Decoder {
   void count_lines(std::string_view text);
   Error wrong_byte(std::size_t at);
 
-  Said said_;
+  EncodingHints hints_;
   Wrong wrong_;
   Charset charset_{"utf-8", "UTF-8", "UTF-8"};
   std::optional<Converter> converter_;  // Empty if the input is UTF-8.
@@ -80,4 +80,9 @@ class Decoder {
   std::map<std::uint64_t, std::string> problems_;  // The decoding errors, by line number.
 };
 
+}  // namespace mainstay::text
+
+// Released names that remain for compatibility.
+namespace mainstay::text {
+using Said = EncodingHints;
 }  // namespace mainstay::text

@@ -182,7 +182,7 @@ bool ReportRows::resembles_sum(const Fields& fields) const {
 RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) const {
   const std::string text = plain_label(fields[label]);
   auto group = beside_word(text, subtotal_words);
-  const bool says_subtotal = group.has_value();
+  const bool has_subtotal_word = group.has_value();
   if (!group) group = beside_word(text, sum_words);
   const bool is_clear = group.has_value();
   if (!group) group = beside_word(text, weak_sum_words);
@@ -196,7 +196,7 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   // A match with the single record above is weak evidence, because any record can repeat the
   // previous amount.
   const bool is_confirmed =
-      has_subtotals_ || says_subtotal ||
+      has_subtotals_ || has_subtotal_word ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
   if (summed != 0 && is_labelled && is_confirmed) return {true};
   const bool is_suspect =

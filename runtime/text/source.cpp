@@ -10,7 +10,7 @@ constexpr std::size_t piece_bytes = 256 * 1024;
 
 }  // namespace
 
-Source Source::of(std::istream& stream, Said said) {
+Source Source::of(std::istream& stream, EncodingHints hints) {
   const auto read = [&stream]() -> Result<std::string> {
     std::string piece(piece_bytes, '\0');
     stream.read(piece.data(), static_cast<std::streamsize>(piece.size()));
@@ -18,13 +18,13 @@ Source Source::of(std::istream& stream, Said said) {
     if (stream.bad()) return fail(Errc::io_error, "cannot read the input");
     return piece;
   };
-  return Source{read, std::move(said)};
+  return Source{read, std::move(hints)};
 }
 
-Source Source::of(std::string bytes, Said said) {
+Source Source::of(std::string bytes, EncodingHints hints) {
   const auto left = std::make_shared<std::string>(std::move(bytes));
   return Source{[left]() -> Result<std::string> { return std::exchange(*left, {}); },
-                std::move(said)};
+                std::move(hints)};
 }
 
 Result<bool> Source::more(std::string& out) {

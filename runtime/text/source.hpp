@@ -16,11 +16,11 @@ class Source {
  public:
   using Read = std::function<Result<std::string>()>;  // Returns the next bytes, or "" at the end.
 
-  explicit Source(Read read, Said said = {})
-      : read_{std::move(read)}, decoder_{std::move(said), Decoder::Wrong::is_reported} {}
+  explicit Source(Read read, EncodingHints hints = {})
+      : read_{std::move(read)}, decoder_{std::move(hints), Decoder::Wrong::is_reported} {}
   // `stream` must outlive the Source.
-  static Source of(std::istream& stream, Said said = {});
-  static Source of(std::string bytes, Said said = {});
+  static Source of(std::istream& stream, EncodingHints hints = {});
+  static Source of(std::string bytes, EncodingHints hints = {});
 
   // Appends the next piece of text to `out`. Returns false if no text is left. Read errors are
   // passed on, and an unknown encoding causes `invalid_argument`.

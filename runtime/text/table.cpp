@@ -129,9 +129,9 @@ Result<void> Table::detect_layout() {
                    std::count(text_.begin(), text_.end(), '\r') <
                4);
   const std::size_t first_end = std::min(text_.find_first_of("\r\n"), text_.size());
-  if (const char said = separator_line(std::string_view{text_}.substr(0, first_end));
-      said != '\0') {
-    if (form_.separator == '\0') form_.separator = said;
+  if (const char declared = separator_line(std::string_view{text_}.substr(0, first_end));
+      declared != '\0') {
+    if (form_.separator == '\0') form_.separator = declared;
     at_ = first_end + (text_.substr(first_end, 2) == "\r\n" ? 2 : 1);
     at_ = std::min(at_, text_.size());
     ++line_;

@@ -153,7 +153,7 @@ bool Channel::has_pending() const {
   return SSL_has_pending(ssl_) != 0;
 }
 
-void Channel::say_end() {
+void Channel::send_close_notify() {
   if (SSL_is_init_finished(ssl_) == 0) return;
   forget_errors();
   SSL_shutdown(ssl_);

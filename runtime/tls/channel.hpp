@@ -51,7 +51,7 @@ class Channel {
   // bytes.
   bool has_pending() const;
   // Sends TLS close_notify, if the socket accepts it without blocking.
-  void say_end();
+  void send_close_notify();
 
   ssl_st* ssl() const { return ssl_; }  // Only runtime/tls may call this method.
 

@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr Millis says_version_within{10'000};
+constexpr Millis version_wait_max{10'000};
 
 // Returns the directory in which the packages install the releases.
 Result<fs::path> releases_folder(const config::Settings& environment) {
@@ -73,9 +73,9 @@ Result<fs::path> find_release(const config::Settings& environment, const std::st
   TRY_ASSIGN(const fs::path program, name == "this" ? own_release(environment)
                                      : is_path      ? find_daemon(environment, name)
                                                     : installed_release(environment, name));
-  TRY_ASSIGN(const sys::Ran said,
-             sys::run_program({program.string(), "--version"}, says_version_within));
-  if (said.exit_code != 0 || said.output.empty() || said.output[0] < '0' || said.output[0] > '9')
+  TRY_ASSIGN(const sys::Ran ran,
+             sys::run_program({program.string(), "--version"}, version_wait_max));
+  if (ran.exit_code != 0 || ran.output.empty() || ran.output[0] < '0' || ran.output[0] > '9')
     return fail(
         Errc::invalid_argument,
         program.string() +

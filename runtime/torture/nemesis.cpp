@@ -415,11 +415,11 @@ bool Nemesis::go_to_version(std::uint64_t to) {
                 to == 1 ? R"({"to":1,"accept_loss":true})" : fmt::format(R"({{"to":{}}})", to),
                 {},
                 {{"Content-Type", "application/json"}}};
-  std::string said;
+  std::string last_body;
   // The request is rejected while any member is disconnected, so it is retried.
   const auto accepted = [&] {
     const Answer answer = courier_.ask_quietly(ask, Millis{2000});
-    said = answer.body;
+    last_body = answer.body;
     return answer.good() || interrupted_;
   };
   if (wait_until(well_within, accepted) &&
@@ -429,7 +429,7 @@ bool Nemesis::go_to_version(std::uint64_t to) {
       check::recovers,
       fmt::format(
           "the test could not switch the cluster to cluster version {}. The response was: {:.300}",
-          to, said));
+          to, last_body));
   return false;
 }
 

@@ -54,8 +54,8 @@ std::string time_text(WallTime time) {
 
 // Returns true for a release without durable actors. The option --daemon can name such a release.
 bool predates_actors(const fs::path& daemon) {
-  const auto said = sys::run_program({daemon.string(), "--version"}, start_within);
-  return said && (said->output.starts_with("0.5.") || said->output.starts_with("0.6."));
+  const auto ran = sys::run_program({daemon.string(), "--version"}, start_within);
+  return ran && (ran->output.starts_with("0.5.") || ran->output.starts_with("0.6."));
 }
 
 // Returns the command that repeats this run.

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t file_bytes_max = 64 * 1024;
 // Limits a daemon's error text, which is stored in a record and shown in messages.
-constexpr std::size_t said_bytes_max = 2048;
+constexpr std::size_t output_bytes_max = 2048;
 constexpr Millis check_max{20'000};
 constexpr std::string_view check_config_flag = "--check-config";
 
@@ -58,11 +58,11 @@ Result<std::string> ask_daemon(const sys::Path& program, std::vector<std::string
   TRY_ASSIGN(const sys::Ran ran, sys::run_program(std::move(words), most, go_on));
   if (ran.exit_code == 0) return ran.output;
   const std::string output = flag == check_config_flag ? findings_in(ran.output) : ran.output;
-  const std::string said =
-      well_formed(output.substr(0, std::min(output.find_last_not_of('\n') + 1, said_bytes_max)));
+  const std::string excerpt =
+      well_formed(output.substr(0, std::min(output.find_last_not_of('\n') + 1, output_bytes_max)));
   const std::string end = ran.exit_code < 0 ? "signal " + std::to_string(-ran.exit_code)
                                             : "exit code " + std::to_string(ran.exit_code);
-  return fail(Errc::invalid_argument, said.empty() ? end : said + " (" + end + ")");
+  return fail(Errc::invalid_argument, excerpt.empty() ? end : excerpt + " (" + end + ")");
 }
 
 }  // namespace

@@ -298,8 +298,8 @@ void Simulation::damage_files(const Corruption& corruption, std::vector<SimNode*
                                   node(other).disk().directory().string(), corruption, *random_);
     victim->expect_trouble(true);
     outcomes_[victim->id()] = done ? DamageOutcome::harmless : DamageOutcome::no_target;
-    trace_.say(victim->id().value, "{}: {} {}", to_string(corruption.file),
-               to_string(corruption.damage), done ? "" : "found no place");
+    trace_.print(victim->id().value, "{}: {} {}", to_string(corruption.file),
+                 to_string(corruption.damage), done ? "" : "found no place");
   }
 }
 

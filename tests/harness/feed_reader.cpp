@@ -80,8 +80,8 @@ void FeedReader::take(const ChangeView& view, NodeId node) {
 }
 
 void FeedReader::hand_over(const StateReader& state, NodeId node) {
-  world_.trace.say(node.value, "hands reader {} over from {} to {}", number_, after_,
-                   state.counters().revision);
+  world_.trace.print(node.value, "hands reader {} over from {} to {}", number_, after_,
+                     state.counters().revision);
   copy_.clear();
   state.scan_all_records(
       [this](std::string_view collection, std::string_view key, const Record& record) {

@@ -45,7 +45,7 @@ void Simulation::fork() {
   std::swap(others[random_->between(0, others.size() - 1)], others.back());
   SimNode& keeper = *others.back();
   others.pop_back();
-  trace_.say(keeper.id().value, "will be the only node that is not rolled back");
+  trace_.print(keeper.id().value, "will be the only node that is not rolled back");
   for (SimNode* node : others) images_[node->id()] = node->take_image();
   Writes first, second;
   shuffle_leaders();
@@ -157,7 +157,7 @@ void Simulation::judge_fork(const std::vector<SimNode*>& nodes, const Writes& fi
   require(!first.empty() || compacts || holders.empty() ||
               (!second.empty() && has_all(*holders.front(), second)),
           "only lost writes are reported as lost", "{}", state_of_cluster());
-  trace_.say(0, "{} nodes hold lost writes", holders.size());
+  trace_.print(0, "{} nodes hold lost writes", holders.size());
 }
 
 }  // namespace mainstay::harness

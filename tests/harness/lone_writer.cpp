@@ -43,7 +43,7 @@ void Simulation::serve_lone_writer() {
   });
   std::erase(voters, victim);
   const std::uint64_t fate = random_->between(0, 3);
-  trace_.say(victim->id().value, "fails the lone writer");
+  trace_.print(victim->id().value, "fails the lone writer");
   if (fate == 0) victim->settings().disk_max = 80 * sim_ms;
   if (fate == 1) victim->pause();
   if (fate >= 2) victim->crash(false);

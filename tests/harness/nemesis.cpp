@@ -80,7 +80,7 @@ void Simulation::strike(Fault fault) {
 void Simulation::strike_process(Fault fault) {
   Random& random = *random_;
   if (fault == Fault::power_all) {
-    trace_.say(0, "the power of all nodes is cut");
+    trace_.print(0, "the power of all nodes is cut");
     for (auto& [id, node] : nodes_) {
       if (node->state() == SimNode::State::down) continue;
       node->crash(true);
@@ -91,11 +91,11 @@ void Simulation::strike_process(Fault fault) {
   SimNode* node = random.between(0, 2) == 0 && leader() != nullptr ? leader() : random_up();
   if (node == nullptr) return;
   if (fault == Fault::pause) {
-    trace_.say(node->id().value, "is paused");
+    trace_.print(node->id().value, "is paused");
     node->pause();
     scheduler_.after(random.between(20, 1'500) * sim_ms, [this, node] {
       if (excluded_.contains(node->id()) || node->state() != SimNode::State::paused) return;
-      trace_.say(node->id().value, "goes on");
+      trace_.print(node->id().value, "goes on");
       node->resume();
     });
     return;
@@ -129,7 +129,7 @@ void Simulation::strike_process(Fault fault) {
 void Simulation::let_days_pass() {
   const std::uint64_t hours = random_->between(1, random_->between(0, 3) == 0 ? 400 * 24 : 5 * 24);
   const bool stopped = random_->between(0, 1) == 0;
-  trace_.say(0, "{} hours pass while the cluster is {}", hours, stopped ? "off" : "idle");
+  trace_.print(0, "{} hours pass while the cluster is {}", hours, stopped ? "off" : "idle");
   if (stopped) strike_process(Fault::power_all);
   for (auto& [id, node] : nodes_)
     node->settings().wall_skew_ms += static_cast<std::int64_t>(hours * 3'600'000);

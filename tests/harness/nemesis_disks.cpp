@@ -39,7 +39,7 @@ void Simulation::strike_disk(Fault fault) {
       stale_write_race();
       return;
     }
-    trace_.say(node->id().value, "its disk is slow");
+    trace_.print(node->id().value, "its disk is slow");
     node->settings().disk_min = random.between(5, 100) * sim_ms;
     node->settings().disk_max = node->settings().disk_min + random.between(0, 900) * sim_ms;
     scheduler_.after(random.between(100, 2'000) * sim_ms, [this, node] {
@@ -79,7 +79,7 @@ void Simulation::on_receiving(SimNode& node) {
       restart_later(node, random_->between(1, 300) * sim_ms);
     });
   } else if (random_->between(0, 1) == 0) {
-    trace_.say(node.id().value, "its disk will fail to sync the snapshot");
+    trace_.print(node.id().value, "its disk will fail to sync the snapshot");
     node.disk().fail_from_sync_of(node.fetches_rows() ? "records.next/data.mdb" : ".part", EIO);
     mend_when_stopped(node, 40);
   }
@@ -119,7 +119,7 @@ void Simulation::stale_write_race() {
     if (id != old->id() && node->up()) others.push_back(node.get());
   if (others.empty()) return;
   SimNode* slow = others[random_->between(0, others.size() - 1)];
-  trace_.say(slow->id().value, "its disk is slow, and only it hears n{}", old->id().value);
+  trace_.print(slow->id().value, "its disk is slow, and only it hears n{}", old->id().value);
   slow->settings().disk_min = random_->between(100, 400) * sim_ms;
   slow->settings().disk_max = slow->settings().disk_min + random_->between(0, 400) * sim_ms;
   for (const SimNode* other : others) {
@@ -215,7 +215,7 @@ void Simulation::damage(SimNode& node) {
       first + random_->between(0, std::min<std::uint64_t>(7, log.last_index() - first));
   const std::string text{log.entries(index, index + 1, 1).front().payload.view()};
   if (text.empty() || !node.disk().flip_bit("log/data.mdb", text, *random_)) return;
-  trace_.say(node.id().value, "a bit flips in its log");
+  trace_.print(node.id().value, "a bit flips in its log");
   node.expect_trouble(true);
   at_risk_ = node.id();
   // Either a scrub finds the damage and the node is quarantined, or the node finds it when it opens
@@ -241,7 +241,7 @@ void Simulation::damage_journal(SimNode& node) {
   const bool flipped = any || !last ? node.disk().flip_any_bit(file, *random_)
                                     : node.disk().flip_bit_at(file, *last, *random_);
   if (!flipped) return;
-  trace_.say(node.id().value, "a bit flips in {}", file);
+  trace_.print(node.id().value, "a bit flips in {}", file);
   node.expect_trouble(true);
   at_risk_ = node.id();
 }

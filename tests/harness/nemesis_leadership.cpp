@@ -12,7 +12,7 @@ void Simulation::strike_leadership(Fault fault) {
     const bool for_space = random.between(0, 1) == 0;
     const auto wish =
         for_space ? &consensus::RecordedCore::set_disk_low : &consensus::RecordedCore::set_draining;
-    trace_.say(node->id().value, "{}", for_space ? "has little disk space" : "drains");
+    trace_.print(node->id().value, "{}", for_space ? "has little disk space" : "drains");
     node->operate([wish](consensus::RecordedCore& core) { (core.*wish)(true); });
     scheduler_.after(random.between(50, 1'500) * sim_ms, [node, wish] {
       node->operate([wish](consensus::RecordedCore& core) { (core.*wish)(false); });
@@ -42,7 +42,7 @@ void Simulation::ask_to_hand_over() {
   NodeId to;
   if (!voters.empty() && random_->between(0, 3) != 0)
     to = voters[random_->between(0, voters.size() - 1)];
-  trace_.say(leading->id().value, "is asked to hand over to n{}", to.value);
+  trace_.print(leading->id().value, "is asked to hand over to n{}", to.value);
   leading->operate([to](consensus::RecordedCore& core) {
     const auto asked = core.transfer(to);
     static_cast<void>(asked);  // The leader may reject the transfer, which is harmless.
@@ -56,8 +56,8 @@ void Simulation::race_of_candidates(SimNode& leading) {
   const std::vector<NodeId> voters = leading.core().membership().voters();
   if (voters.size() < 3) return;
   const NodeId target = voters[random_->between(0, voters.size() - 1)];
-  trace_.say(leading.id().value, "is asked to hand over to n{}, whose connections stall",
-             target.value);
+  trace_.print(leading.id().value, "is asked to hand over to n{}, whose connections stall",
+               target.value);
   for (NodeId voter : voters)
     if (voter != target && random_->between(0, 3) != 0)
       network_.stall(target, voter, random_->between(20, 250) * sim_ms);

@@ -24,7 +24,7 @@ void Simulation::admit(NodeId id) {
     }
     newcomer_ = id;
     retired_.erase(id);
-    trace_.say(id.value, "starts empty as incarnation {}", node.key().second.value);
+    trace_.print(id.value, "starts empty as incarnation {}", node.key().second.value);
     node.start();
   }
   if (is_member(node)) {
@@ -54,8 +54,8 @@ bool Simulation::propose_replacement(SimNode& leading) {
   }
   leading.operate([&](consensus::RecordedCore& core) {
     const auto proposed = core.propose_membership(next);
-    trace_.say(leading.id().value, "membership {}: {}", describe(next),
-               proposed ? "proposed" : to_string(proposed.error()));
+    trace_.print(leading.id().value, "membership {}: {}", describe(next),
+                 proposed ? "proposed" : to_string(proposed.error()));
   });
   return true;
 }
@@ -65,7 +65,7 @@ void Simulation::retire_when_removed(NodeId id) {
     SimNode& node = *nodes_.at(id);
     if (invariants_.membership().find(id) != nullptr || retired_.contains(id) || newcomer_ == id)
       return;
-    trace_.say(id.value, "was removed and is switched off");
+    trace_.print(id.value, "was removed and is switched off");
     node.crash(false);
     if (at_risk_ == id) at_risk_ = NodeId{};
     retired_.insert(id);
@@ -131,8 +131,8 @@ void Simulation::change_membership() {
   }
   leading->operate([&](consensus::RecordedCore& core) {
     const auto proposed = core.propose_membership(next);
-    trace_.say(leading->id().value, "membership {}: {}", describe(next),
-               proposed ? "proposed" : to_string(proposed.error()));
+    trace_.print(leading->id().value, "membership {}: {}", describe(next),
+                 proposed ? "proposed" : to_string(proposed.error()));
   });
 }
 

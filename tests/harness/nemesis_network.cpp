@@ -6,7 +6,7 @@ namespace mainstay::harness {
 void Simulation::mend_later(SimTime delay) {
   scheduler_.after(delay, [this, epoch = mend_epoch_] {
     if (epoch != mend_epoch_) return;
-    trace_.say(0, "all cuts are mended");
+    trace_.print(0, "all cuts are mended");
     network_.mend_all();
   });
 }
@@ -15,7 +15,7 @@ void Simulation::partition() {
   std::set<NodeId> side;
   for (const auto& [id, node] : nodes_)
     if (random_->between(0, 1) == 0) side.insert(id);
-  trace_.say(0, "partition: {} nodes apart", side.size());
+  trace_.print(0, "partition: {} nodes apart", side.size());
   for (const auto& [a, node_a] : nodes_) {
     for (const auto& [b, node_b] : nodes_)
       if (side.contains(a) != side.contains(b)) network_.cut(a, b);
@@ -29,8 +29,8 @@ void Simulation::cut_one_way() {
   if (node == nullptr) return;
   const bool into = random_->between(0, 1) == 0;
   const bool all = random_->between(0, 1) == 0;
-  trace_.say(node->id().value, "cut {} {}", into ? "into" : "out of",
-             all ? "it" : "it, some links");
+  trace_.print(node->id().value, "cut {} {}", into ? "into" : "out of",
+               all ? "it" : "it, some links");
   for (const auto& [id, other] : nodes_) {
     if (!all && random_->between(0, 1) == 0) continue;
     if (into)
@@ -52,7 +52,7 @@ void Simulation::isolate_leader() {
   }
   const bool leave_one = random_->between(0, 1) == 0;
   bool left = false;
-  trace_.say(node->id().value, "leader is cut off{}", leave_one ? " but for one" : "");
+  trace_.print(node->id().value, "leader is cut off{}", leave_one ? " but for one" : "");
   for (const auto& [id, other] : nodes_) {
     if (id == node->id()) continue;
     if (leave_one && !left && random_->between(0, 1) == 0) {
@@ -70,7 +70,7 @@ void Simulation::isolate_leader() {
 // node may be the leader when they arrive, so the old leader must not take them as proof of its
 // leadership. It receives reads both before and at that time.
 void Simulation::late_answers(NodeId leading) {
-  trace_.say(leading.value, "nobody hears it; answers to it come late");
+  trace_.print(leading.value, "nobody hears it; answers to it come late");
   for (const auto& [id, other] : nodes_) {
     if (id == leading) continue;
     network_.stall(id, leading, random_->between(180, 420) * sim_ms);

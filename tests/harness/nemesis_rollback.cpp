@@ -14,7 +14,7 @@ void Simulation::strike_rollback() {
     return;
   const auto image = images_.find(node->id());
   if (image == images_.end()) {
-    trace_.say(node->id().value, "an image of its disk is taken");
+    trace_.print(node->id().value, "an image of its disk is taken");
     images_[node->id()] = node->take_image();
   } else if (others_hold_log_of(*node)) {
     roll_back(*node, image->second);

@@ -18,7 +18,7 @@ void Simulation::strike_version() {
   for (const consensus::Member& member : leading->core().membership().members)
     all_know = all_know && linked.contains(member.id) && linked.at(member.id) >= to;
   const consensus::Index change = leading->ask_version(to, linked);
-  trace_.say(leading->id().value, "is asked for version {}: entry {}", to, change);
+  trace_.print(leading->id().value, "is asked for version {}: entry {}", to, change);
   require(all_know || change == 0, "the version changes when every member knows it",
           "n{} lets the cluster go to version {}", leading->id().value, to);
   version_changed_ = std::max(version_changed_, change);
@@ -38,7 +38,7 @@ void Simulation::swap_release() {
     return each.up() && each.applied() >= version_changed_ && each.store().needed_version() == 1;
   };
   if (to_first && !std::all_of(nodes_.begin(), nodes_.end(), allows)) return;
-  trace_.say(node->id().value, "gets the {} release", to_first ? "first" : "next");
+  trace_.print(node->id().value, "gets the {} release", to_first ? "first" : "next");
   node->stop();
   node->set_release(to_first ? Release::first : Release::next);
   restart_later(*node, random_->between(1, 300) * sim_ms);

@@ -33,7 +33,7 @@ std::string text_of(const Parcel& parcel) {
 void SimNetwork::send(NodeId from, NodeId to, Parcel parcel) {
   ++sent_;
   if (is_cut(from, to) || chance(faults_.drop)) {
-    if (trace_.wanted()) trace_.say(from.value, "  lost: {}", text_of(parcel));
+    if (trace_.wanted()) trace_.print(from.value, "  lost: {}", text_of(parcel));
     return;
   }
   schedule(from, to, parcel);
@@ -63,7 +63,7 @@ void SimNetwork::schedule(NodeId from, NodeId to, const Parcel& parcel) {
     if (epoch != epochs_[to]) return;
     if (is_cut(from, to)) return;  // The link was cut while the message was in flight.
     trace_.mark("deliver", from.value, to.value, parcel ? parcel->index() + 1 : 0);
-    if (trace_.wanted()) trace_.say(to.value, "<- {}", text_of(parcel));
+    if (trace_.wanted()) trace_.print(to.value, "<- {}", text_of(parcel));
     deliver_(from, to, parcel);
   });
 }

@@ -32,7 +32,7 @@ void SimNode::guarded(const std::function<void()>& what) {
     what();
   } catch (const NodeStopped& stopped) {
     world_.trace.mark("stopped", id_.value);
-    world_.trace.say(id_.value, "stops itself: {}", to_string(stopped.error));
+    world_.trace.print(id_.value, "stops itself: {}", to_string(stopped.error));
     // If the node's release is too old for the cluster version, it restarts with the next release.
     const bool is_outdated = stopped.error.code == Errc::wrong_version && version_max() == 1;
     if (is_outdated) set_release(Release::next);
@@ -107,7 +107,7 @@ bool SimNode::prepare_empty() {
     form(Membership{});
     if (!disk_.cut_happened()) return true;
   } catch (const NodeStopped& stopped) {
-    world_.trace.say(id_.value, "cannot make its store: {}", to_string(stopped.error));
+    world_.trace.print(id_.value, "cannot make its store: {}", to_string(stopped.error));
   }
   disk_.detach();
   store_.reset();
@@ -124,7 +124,7 @@ void SimNode::start() {
   guarded([this] {
     if (!store_) prepare();
     check_readable();
-    if (to_start_over_) world_.trace.say(id_.value, "starts in quarantine before it is replaced");
+    if (to_start_over_) world_.trace.print(id_.value, "starts in quarantine before it is replaced");
     const store::LogStore& log = store_->log();
     world_.invariants.opened(key(), log, log.hard_state());
     consensus::InitialState initial = store_->initial_state();
@@ -160,8 +160,8 @@ void SimNode::start() {
     reads_->applied(applied_, now());
     role_ = core().role();
     world_.trace.mark("start", id_.value, applied_, log.last_index());
-    world_.trace.say(id_.value, "starts: log {}..{} applied {} term {}", log.first_index(),
-                     log.last_index(), applied_, log.hard_state().term);
+    world_.trace.print(id_.value, "starts: log {}..{} applied {} term {}", log.first_index(),
+                       log.last_index(), applied_, log.hard_state().term);
     run();
     after(world_.random.between(0, settings_.tick), [this] { tick(); });
   });
@@ -238,8 +238,8 @@ void SimNode::crash(bool power) {
   // the next process.
   const bool forgets = disk_.failure_happened() && world_.random.between(0, 1) == 0;
   if (power || forgets) lost = disk_.power_cut(world_.random);
-  world_.trace.say(id_.value, "{}; {} unsynced blocks and changes lost",
-                   power ? "power cut" : "killed", lost);
+  world_.trace.print(id_.value, "{}; {} unsynced blocks and changes lost",
+                     power ? "power cut" : "killed", lost);
   disk_.clear_cut();
   disk_.clear_failure();
   disk_.attach();
@@ -285,8 +285,8 @@ void SimNode::roll_back(const Image& image) {
   acknowledged_to_ = same_member && driver_ ? core().status().last : 0;
   crash(false);
   world_.trace.mark("roll back", id_.value);
-  world_.trace.say(id_.value, "is rolled back to an image of {} incarnation",
-                   same_member ? "the same" : "an earlier");
+  world_.trace.print(id_.value, "is rolled back to an image of {} incarnation",
+                     same_member ? "the same" : "an earlier");
   world_.network.drop_in_flight(id_);
   disk_.restore(image.files);
   incarnation_ = image.incarnation;
@@ -296,7 +296,7 @@ void SimNode::roll_back(const Image& image) {
 
 void SimNode::lose_disk() {
   world_.trace.mark("lose disk", id_.value);
-  world_.trace.say(id_.value, "gets a new, empty disk");
+  world_.trace.print(id_.value, "gets a new, empty disk");
   start_over();
   disk_.wipe();
 }
@@ -355,7 +355,7 @@ void SimNode::run() {
   world_.trace.mark("state", id_.value, core().term(), static_cast<int>(core().role()));
   if (core().role() == role_) return;
   role_ = core().role();
-  world_.trace.say(id_.value, "is {} of term {}", to_string(role_), core().term());
+  world_.trace.print(id_.value, "is {} of term {}", to_string(role_), core().term());
   if (on_role_) on_role_(*this, role_);
 }
 
@@ -380,7 +380,7 @@ void SimNode::quarantined(const std::string& evidence) {
                     "n" + to_string(id_) + ": " + evidence};
   quarantined_ = true;
   world_.trace.mark("quarantine", id_.value, index);
-  world_.trace.say(id_.value, "{}: stops serving and voting", evidence);
+  world_.trace.print(id_.value, "{}: stops serving and voting", evidence);
   if (holds_lost_writes()) return;
   demand(store_->mark_for_start_over(evidence), "mark for starting over");
   if (disk_.cut_happened() || !on_quarantined_) return;
@@ -392,7 +392,7 @@ void SimNode::quarantined(const std::string& evidence) {
 
 void SimNode::persist(Persist persist) {
   world_.invariants.on_persist(key(), core(), persist);
-  if (world_.trace.wanted()) world_.trace.say(id_.value, "to disk: {}", describe(persist));
+  if (world_.trace.wanted()) world_.trace.print(id_.value, "to disk: {}", describe(persist));
   persists_.push_back(std::move(persist));
   write_disk();
 }
@@ -409,7 +409,7 @@ void SimNode::write_disk() {
     demand(store_->log().write(group), "log write");
     if (disk_.cut_happened()) return;
     world_.invariants.written(key());
-    world_.trace.say(id_.value, "on disk: {} writes", group.size());
+    world_.trace.print(id_.value, "on disk: {} writes", group.size());
     after(world_.random.between(settings_.report_min, settings_.report_max),
           [this, count] { report_written(count); });
   });

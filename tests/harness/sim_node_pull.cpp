@@ -18,10 +18,10 @@ void SimNode::pull(const SnapshotMeta& snapshot, NodeId source) {
     rows_.emplace(store_->records(), snapshot, source, now(), options);
   else
     window_.emplace(snapshot, source, store_->records().staged_bytes(snapshot.id), now(), options);
-  world_.trace.say(id_.value, "pulls snapshot {} from n{}{}", snapshot.index, source.value,
-                   !rows_                      ? ""
-                   : source == core().leader() ? " as rows"
-                                               : " as a follower's rows");
+  world_.trace.print(id_.value, "pulls snapshot {} from n{}{}", snapshot.index, source.value,
+                     !rows_                      ? ""
+                     : source == core().leader() ? " as rows"
+                                                 : " as a follower's rows");
   if (on_receiving_) on_receiving_(*this);
   after(0, [this] { fetch(); });
 }
@@ -64,7 +64,7 @@ void SimNode::on_rows(NodeId from, const wire::SnapshotChunk& chunk) {
   const Errc why = taken.error().code;
   if (why == Errc::io_error || why == Errc::wrong_version || disk_.failure_happened())
     throw NodeStopped{taken.error()};
-  world_.trace.say(id_.value, "{}", taken.error().message);
+  world_.trace.print(id_.value, "{}", taken.error().message);
   fetched(false);
 }
 
@@ -97,8 +97,8 @@ void SimNode::fetched(bool ok) {
   rows_.reset();
   window_.reset();
   world_.trace.mark("pulled", id_.value, snapshot.index, ok ? 1 : 0);
-  world_.trace.say(id_.value, "snapshot {} {}", snapshot.index,
-                   ok ? "is staged" : "could not be had");
+  world_.trace.print(id_.value, "snapshot {} {}", snapshot.index,
+                     ok ? "is staged" : "could not be had");
   const bool lacks_writes =
       ok && !was_altered() && store_->records().staged_lacks_writes().value_or(false);
   if (lacks_writes)

@@ -60,7 +60,7 @@ void SimNode::install_some() {
   applied_term_ = snapshot.term;
   mended_at_ = std::min(mended_at_, snapshot.index);
   world_.trace.mark("install", id_.value, snapshot.index);
-  world_.trace.say(id_.value, "installs the snapshot up to {}", snapshot.index);
+  world_.trace.print(id_.value, "installs the snapshot up to {}", snapshot.index);
   store::ApplyResult result;
   result.applied = applied_ = snapshot.index;
   audit_records(1);
@@ -142,7 +142,7 @@ void SimNode::alter(std::vector<Entry>& entries) {
       alter_next_ = false;
       altered_at_ = entry.index;
       mended_at_ = Index{0} - 1;
-      world_.trace.say(id_.value, "applies {} with another value", entry.index);
+      world_.trace.print(id_.value, "applies {} with another value", entry.index);
       return;
     }
   }
@@ -199,7 +199,7 @@ void SimNode::make_snapshot(auto& keeper) {
   demand(store_->log().set_snapshot(made), "publish snapshot");
   demand(records.prune_snapshots({made.index, before}), "prune snapshots");
   world_.trace.mark("snapshot", id_.value, made.index);
-  world_.trace.say(id_.value, "makes a snapshot at {}", made.index);
+  world_.trace.print(id_.value, "makes a snapshot at {}", made.index);
 }
 
 // Compacts the log as the daemon's applier does. Entries are discarded only up to the checkpoint of
@@ -248,12 +248,13 @@ void SimNode::maintain_periodically(bool wanted) {
 void SimNode::forget_log(Index to) {
   if (to == 0) return;
   world_.trace.mark("compact", id_.value, to);
-  world_.trace.say(id_.value, "forgets the log up to {}", to);
+  world_.trace.print(id_.value, "forgets the log up to {}", to);
   // A received snapshot moves the start of the log before the record store installs it. That is not
   // a compaction, so it must not be checked as one.
   const Index before = store_->log().first_index();
   if (before > store_->records().durable_applied() + 1)
-    world_.trace.say(id_.value, "compacts between the receipt of a snapshot and its installation");
+    world_.trace.print(id_.value,
+                       "compacts between the receipt of a snapshot and its installation");
   Result<Index> first = store_->log().compact(to);
   if (!first) throw NodeStopped{first.error()};
   if (!disk_.cut_happened() && *first != before)

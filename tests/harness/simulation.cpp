@@ -112,7 +112,7 @@ void Simulation::report(SeedResult& result) const {
 }
 
 void Simulation::run() {
-  trace_.say(0, "seed {}: {}", options_.seed, describe(plan_));
+  trace_.print(0, "seed {}: {}", options_.seed, describe(plan_));
   make_cluster();
   workload_ = std::make_unique<Workload>(world_, plan_, [this] { return reachable_node(); });
   workload_->start();
@@ -131,7 +131,7 @@ void Simulation::run() {
   workload_->stop();
   converge();
   if (model_.removed_after_index_drop())
-    trace_.say(0, "one entry dropped an index and then its collection");
+    trace_.print(0, "one entry dropped an index and then its collection");
   final_checks();
   if (plan_.ends_in_fork) fork();
   if (plan_.ends_with_lone_writer) serve_lone_writer();
@@ -177,7 +177,7 @@ SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
     require(version_changed_ != 0, "a node stops only for a reason",
             "n{} meets a later version that nobody asked for", which.id().value);
     if (chaos_) return;
-    trace_.say(which.id().value, "meets a later version after the faults");
+    trace_.print(which.id().value, "meets a later version after the faults");
     restart_later(which, 100 * sim_ms);
   });
   node->watch_receiving([this](SimNode& which) { on_receiving(which); });
@@ -392,7 +392,7 @@ void Simulation::demand_progress() {
     }
   }
   trace_.mark("liveness", majority.size());
-  if (trace_.wanted()) trace_.say(0, "a majority is healed: {}", state_of_cluster());
+  if (trace_.wanted()) trace_.print(0, "a majority is healed: {}", state_of_cluster());
   if (plan_.flood) {
     flooding_ = true;
     flood(1);

@@ -30,7 +30,7 @@ class Trace {
   // Writes one line of the transcript, such as "12.345 ms  n2  becomes leader of term 3". Pass node
   // 0 for an event that belongs to no node.
   template <class... Args>
-  void say(std::uint64_t node, fmt::format_string<Args...> format, Args&&... args) {
+  void print(std::uint64_t node, fmt::format_string<Args...> format, Args&&... args) {
     if (!wanted()) return;
     *text_ << fmt::format("{:>10.3f} ms  {:<4}", static_cast<double>(scheduler_.now()) / 1000.0,
                           node == 0 ? std::string{"--"} : "n" + std::to_string(node))

@@ -234,7 +234,7 @@ void Workload::on_outcome(const RunningPtr& running, const Outcome& outcome) {
   if (running->kind == Running::Kind::stock_write && version != 0)
     seen_version_[running->key] = version;
   if (world_.trace.wanted())
-    world_.trace.say(0, "{} {}", running->command.operation, describe(outcome));
+    world_.trace.print(0, "{} {}", running->command.operation, describe(outcome));
   if (running->on_answer) running->on_answer();
   const std::uint64_t choice = world_.random.between(0, 19);
   if (choice < 2) repeat(running);
@@ -255,7 +255,7 @@ void Workload::fence(const RunningPtr& running) {
     command.operation = running->command.operation;
     command.request_hash = running->command.request_hash;
     node->submit(command, [this, running](const Outcome& outcome) {
-      world_.trace.say(0, "fence {}: {}", running->command.operation, describe(outcome));
+      world_.trace.print(0, "fence {}: {}", running->command.operation, describe(outcome));
       remember(*running, outcome);
     });
   });
@@ -310,7 +310,7 @@ void Workload::on_found(const RunningPtr& running, const record::Lookup& found, 
     seen_version_[running->key] = record->version;
   }
   world_.trace.mark("read", running->call.value, running->call.version);
-  if (world_.trace.wanted()) world_.trace.say(0, "{}", to_string(running->call));
+  if (world_.trace.wanted()) world_.trace.print(0, "{}", to_string(running->call));
   if (running->on_answer) running->on_answer();
   finish(running);
 }

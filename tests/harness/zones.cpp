@@ -81,7 +81,7 @@ void Simulation::cut_zones() {
       const bool is_cut =
           way == 0 ? one < other && random_->between(0, 2) == 0 : way <= 2 && joins_the_zones;
       if (!is_cut) continue;
-      trace_.say(0, "the link between n{} and n{} is cut for good", one.value, other.value);
+      trace_.print(0, "the link between n{} and n{} is cut for good", one.value, other.value);
       cut_both_ways(network_, one, other);
     }
   // In this case, the leader's zone is lost while the preferred one of the remaining zones lags.
@@ -91,7 +91,7 @@ void Simulation::cut_zones() {
 
 void Simulation::lose_zone(std::uint64_t zone) {
   const bool loses_power = random_->between(0, 1) == 0;
-  trace_.say(0, "zone {} {}", zone, loses_power ? "loses power" : "is cut off");
+  trace_.print(0, "zone {} {}", zone, loses_power ? "loses power" : "is cut off");
   for (auto& [id, node] : nodes_) {
     if (zone_of(id) != zone) continue;
     excluded_.insert(id);
@@ -141,7 +141,7 @@ void Simulation::watch_leadership() {
   }
   const NodeId settled = leader()->id();
   const consensus::Term term = leader()->core().term();
-  trace_.say(settled.value, "is the settled leader");
+  trace_.print(settled.value, "is the settled leader");
   for (const NodeId id : neighbours_of(settled)) reachable_.insert(id);
   const auto probe = workload_->probe();
   run_for(settled_for);

@@ -72,9 +72,9 @@ std::string ScriptCluster::run(const std::string& line) {
   for (std::string word; in >> word;) words.push_back(word);
   try {
     const std::string complaint = words.empty() ? "no command" : dispatch(words);
-    if (!complaint.empty()) say("error: " + complaint);
+    if (!complaint.empty()) print_line("error: " + complaint);
   } catch (const ScriptError& error) {
-    say("error: " + error.what);
+    print_line("error: " + error.what);
   }
   return answer_.empty() ? "ok\n" : std::move(answer_);
 }
@@ -104,7 +104,7 @@ std::string ScriptCluster::dispatch(const Words& words) {
   } else if (command == "transfer") {
     const NodeId to = words.size() > 2 ? id_of(words, 2) : NodeId{};
     const Result<void> done = node(id_of(words, 1)).core->transfer(to);
-    if (!done) say("refused: " + std::string{to_string(done.error().code)});
+    if (!done) print_line("refused: " + std::string{to_string(done.error().code)});
   } else if (command == "ready") {
     ready(id_of(words, 1));
   } else if (command == "deliver") {
@@ -172,7 +172,7 @@ std::string ScriptCluster::dispatch_log(const Words& words) {
     node(id).core->snapshot_received(meta, command == "snapshot-received");
   } else if (command == "check") {
     const Result<Index> done = node(id_of(words, 1)).core->propose_check();
-    if (!done) say("refused: " + std::string{to_string(done.error().code)});
+    if (!done) print_line("refused: " + std::string{to_string(done.error().code)});
   } else if (command == "log") {
     show_log(id_of(words, 1));
   } else {
@@ -267,8 +267,8 @@ void ScriptCluster::elect(NodeId id) {
   campaign(id);
   stabilize({"stabilize"});
   answer_.clear();
-  say(fmt::format("n{} is {} of term {}", id.value, to_string(node(id).core->role()),
-                  node(id).core->term()));
+  print_line(fmt::format("n{} is {} of term {}", id.value, to_string(node(id).core->role()),
+                         node(id).core->term()));
 }
 
 std::string ScriptCluster::quietly(const Words& words) {
@@ -285,9 +285,9 @@ void ScriptCluster::propose(const Words& words) {
     payloads.emplace_back(count == 1 ? words[2] : words[2] + std::to_string(i + 1));
   const Result<Index> index = node(id_of(words, 1)).core->propose(std::move(payloads));
   if (index)
-    say(fmt::format("at {}", *index));
+    print_line(fmt::format("at {}", *index));
   else
-    say("refused: " + std::string{to_string(index.error().code)});
+    print_line("refused: " + std::string{to_string(index.error().code)});
 }
 
 // Proposes a membership change. The script syntax is:
@@ -319,34 +319,36 @@ void ScriptCluster::change(const Words& words) {
   if (const auto who = value_of(words, "demote")) find_member(*who)->role = MemberRole::learner;
   const Result<Index> done = node(leader).core->propose_membership(next);
   if (done)
-    say(fmt::format("at {}", *done));
+    print_line(fmt::format("at {}", *done));
   else
-    say("refused: " + std::string{to_string(done.error().code)});
+    print_line("refused: " + std::string{to_string(done.error().code)});
 }
 
 void ScriptCluster::ready(NodeId id) {
-  if (!ready_once(id)) say("nothing");
+  if (!ready_once(id)) print_line("nothing");
 }
 
 bool ScriptCluster::ready_once(NodeId id) {
   Node& working = node(id);
   if (!working.core || !working.core->has_ready()) return false;
   const Ready ready = working.core->take_ready();
-  if (!ready.persist.empty()) say(fmt::format("n{} writes {}", id.value, describe(ready.persist)));
+  if (!ready.persist.empty())
+    print_line(fmt::format("n{} writes {}", id.value, describe(ready.persist)));
   for (const Message& message : ready.send_now) post(message, "sends");
   for (const consensus::ReadState& read : ready.reads)
-    say(read.index == 0
-            ? fmt::format("n{} read {} is refused", id.value, read.context)
-            : fmt::format("n{} read {} may be served at {}", id.value, read.context, read.index));
+    print_line(read.index == 0 ? fmt::format("n{} read {} is refused", id.value, read.context)
+                               : fmt::format("n{} read {} may be served at {}", id.value,
+                                             read.context, read.index));
   if (ready.pull_snapshot) {
     working.pulling = ready.pull_snapshot;
-    say(fmt::format("n{} is to pull snapshot {}@t{} from n{}", id.value, ready.pull_snapshot->index,
-                    ready.pull_snapshot->term, ready.snapshot_source.value));
+    print_line(fmt::format("n{} is to pull snapshot {}@t{} from n{}", id.value,
+                           ready.pull_snapshot->index, ready.pull_snapshot->term,
+                           ready.snapshot_source.value));
   }
   apply(id, ready.committed);
   if (working.slow_disk && !ready.persist.empty()) {
     for (const Message& message : ready.send_after_stored)
-      say(fmt::format("n{} keeps until stored: {}", id.value, describe(message)));
+      print_line(fmt::format("n{} keeps until stored: {}", id.value, describe(message)));
     working.unstored.emplace_back(ready.persist, ready.send_after_stored);
   } else {
     if (!ready.persist.empty()) persisted(id, ready.persist);
@@ -362,7 +364,7 @@ void ScriptCluster::persisted(NodeId id, const Persist& persist) {
   if (persist.snapshot) {
     writing.applied = writing.durable_applied = persist.snapshot->index;
     writing.applied_membership = persist.snapshot->membership;
-    say(fmt::format("n{} installs snapshot {}", id.value, persist.snapshot->index));
+    print_line(fmt::format("n{} installs snapshot {}", id.value, persist.snapshot->index));
   }
   writing.core->stored(persist.mark);
 }
@@ -377,15 +379,15 @@ void ScriptCluster::apply(NodeId id, const std::vector<Entry>& entries) {
     applying.applied = entry.index;
   }
   applying.durable_applied = applying.applied;
-  say(fmt::format("n{} applies {}", id.value, text));
+  print_line(fmt::format("n{} applies {}", id.value, text));
   applying.core->applied(applying.applied);
 }
 
 void ScriptCluster::post(const Message& message, const char* when) {
   const bool lost = cuts_.contains({message.from, message.to}) || nodes_.count(message.to) == 0 ||
                     !node(message.to).core;
-  say(fmt::format("n{} {} {}{}", message.from.value, when, describe(message),
-                  lost ? " (lost)" : ""));
+  print_line(fmt::format("n{} {} {}{}", message.from.value, when, describe(message),
+                         lost ? " (lost)" : ""));
   if (!lost) node(message.to).inbox.push_back(message);
 }
 
@@ -393,7 +395,7 @@ void ScriptCluster::deliver(const Words& words) {
   const NodeId id = id_of(words, 1);
   std::set<NodeId> dropped;
   if (const auto list = value_of(words, "drop")) dropped = ids_in(*list);
-  if (!deliver_to(id, dropped)) say("nothing");
+  if (!deliver_to(id, dropped)) print_line("nothing");
 }
 
 bool ScriptCluster::deliver_to(NodeId id, const std::set<NodeId>& dropped) {
@@ -401,7 +403,7 @@ bool ScriptCluster::deliver_to(NodeId id, const std::set<NodeId>& dropped) {
   if (!receiving.core || receiving.inbox.empty()) return false;
   for (const Message& message : std::exchange(receiving.inbox, {})) {
     const bool drop = dropped.contains(message.from);
-    say(fmt::format("n{} {} {}", id.value, drop ? "never gets" : "gets", describe(message)));
+    print_line(fmt::format("n{} {} {}", id.value, drop ? "never gets" : "gets", describe(message)));
     if (!drop) receiving.core->step(message);
   }
   note_role(id);
@@ -429,7 +431,7 @@ void ScriptCluster::stored(NodeId id, std::size_t count) {
   for (std::size_t i = 0; i < count && !writing.unstored.empty(); ++i) {
     const auto [persist, messages] = std::move(writing.unstored.front());
     writing.unstored.pop_front();
-    say(fmt::format("n{} has stored {}", id.value, describe(persist)));
+    print_line(fmt::format("n{} has stored {}", id.value, describe(persist)));
     persisted(id, persist);
     for (const Message& message : messages) post(message, "sends");
   }
@@ -441,7 +443,7 @@ void ScriptCluster::crash(NodeId id) {
   dying.core.reset();
   dying.inbox.clear();
   if (!dying.unstored.empty())
-    say(fmt::format("n{} loses {} writes", id.value, dying.unstored.size()));
+    print_line(fmt::format("n{} loses {} writes", id.value, dying.unstored.size()));
   dying.unstored.clear();
   dying.pulling.reset();
 }
@@ -475,14 +477,14 @@ void ScriptCluster::snapshot(NodeId id) {
   meta.id = fmt::format("s{}.{}", id.value, meta.index);
   meta.bytes = 1000;
   making.log.set_snapshot(meta);
-  say(fmt::format("snapshot {}@t{} {}", meta.index, meta.term, describe(meta.membership)));
+  print_line(fmt::format("snapshot {}@t{} {}", meta.index, meta.term, describe(meta.membership)));
 }
 
 void ScriptCluster::status(const Words& words) {
   for (const auto& [id, each] : nodes_) {
     if (words.size() > 1 && id_of(words, 1) != id) continue;
     if (!each->core) {
-      say(fmt::format("n{} is down", id.value));
+      print_line(fmt::format("n{} is down", id.value));
       continue;
     }
     const consensus::Status status = each->core->status();
@@ -491,34 +493,35 @@ void ScriptCluster::status(const Words& words) {
                                    status.commit, status.applied);
     if (status.leader) text += fmt::format(" leader n{}", status.leader.value);
     text += " " + describe(status.membership);
-    say(text);
+    print_line(text);
     static constexpr const char* states[] = {"probe", "replicate", "snapshot"};
     for (const consensus::MemberStatus& member : status.members)
       if (member.id != id)
-        say(fmt::format("  n{} {} match {} next {}{}", member.id.value,
-                        states[static_cast<int>(member.state)], member.match, member.next,
-                        member.recently_active ? "" : " silent"));
+        print_line(fmt::format("  n{} {} match {} next {}{}", member.id.value,
+                               states[static_cast<int>(member.state)], member.match, member.next,
+                               member.recently_active ? "" : " silent"));
   }
 }
 
 void ScriptCluster::show_log(NodeId id) {
   const harness::MemoryLog& log = node(id).log;
-  say(fmt::format("n{} starts after {}@t{}", id.value, log.first_index() - 1,
-                  log.term(log.first_index() - 1).value_or(0)));
+  print_line(fmt::format("n{} starts after {}@t{}", id.value, log.first_index() - 1,
+                         log.term(log.first_index() - 1).value_or(0)));
   if (log.last_index() < log.first_index()) return;
   for (const Entry& entry :
        log.entries(log.first_index(), log.last_index() + 1, std::size_t{1} << 30))
-    say("  " + describe(entry));
+    print_line("  " + describe(entry));
 }
 
 void ScriptCluster::note_role(NodeId id) {
   Node& changed = node(id);
   if (!changed.core || changed.core->role() == changed.role) return;
   changed.role = changed.core->role();
-  say(fmt::format("n{} is {} of term {}", id.value, to_string(changed.role), changed.core->term()));
+  print_line(
+      fmt::format("n{} is {} of term {}", id.value, to_string(changed.role), changed.core->term()));
 }
 
-void ScriptCluster::say(const std::string& text) {
+void ScriptCluster::print_line(const std::string& text) {
   answer_ += text + "\n";
 }
 

@@ -75,7 +75,7 @@ class ScriptCluster {
   void post(const consensus::Message& message, const char* when);
   bool deliver_to(NodeId id, const std::set<NodeId>& dropped);
   void note_role(NodeId id);
-  void say(const std::string& text);
+  void print_line(const std::string& text);
 
   std::map<NodeId, std::unique_ptr<Node>> nodes_;
   consensus::CoreOptions options_;

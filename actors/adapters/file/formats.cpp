@@ -185,9 +185,9 @@ FileForm take_form(Settings& settings) {
 }
 
 Result<FileText> text_of_file(std::string_view content, const FileForm& form) {
-  text::Said said{{}, form.encoding};
-  if (form.format == FileFormat::xml) said.declared = text::declared_by_xml(content);
-  TRY_ASSIGN(text::Decoded decoded, text::to_utf8(content, said));
+  text::EncodingHints hints{{}, form.encoding};
+  if (form.format == FileFormat::xml) hints.declared = text::declared_by_xml(content);
+  TRY_ASSIGN(text::Decoded decoded, text::to_utf8(content, hints));
   const std::string set = form.encoding.empty() ? "utf-8" : form.encoding;
   const bool as_set = decoded.encoding.starts_with(set) || is_ascii(decoded.text);
   return FileText{std::make_shared<const std::string>(std::move(decoded.text)), as_set};

@@ -201,7 +201,7 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   bool is_declined = result.verdict == integration::Verdict::conflict;
   if (!evidence.find_applied || (!is_declined && result.verdict != integration::Verdict::unknown))
     return;
-  if (reply != nullptr && what_it_says(reply->body, out.answers) == Said::exists)
+  if (reply != nullptr && classify_body(reply->body, out.answers) == BodyMeaning::exists)
     is_declined = false;
   if (reply != nullptr && is_own_refusal(*reply)) {
     is_declined = wait_asked_by(result).has_value();
@@ -227,12 +227,13 @@ Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& o
   // just before them.
   for (bool is_checked = false;; is_checked = true) {
     TRY_ASSIGN(http::Reply reply, calls.call(call));
-    const Said said = what_it_says(reply.body, answers);
-    if (reply.status == 200 && said != Said::busy && shows_absence(out, effect, reply))
+    const BodyMeaning meaning = classify_body(reply.body, answers);
+    if (reply.status == 200 && meaning != BodyMeaning::busy && shows_absence(out, effect, reply))
       TRY(check_not_removed(calls, out, effect, evidence));
-    if (!is_not_found(reply) || said == Said::busy) return std::optional{std::move(reply)};
+    if (!is_not_found(reply) || meaning == BodyMeaning::busy)
+      return std::optional{std::move(reply)};
     const json::Value body = json::parse(reply.body).value_or(json::Value{});
-    if (is_checked || said == Said::missing ||
+    if (is_checked || meaning == BodyMeaning::missing ||
         (is_search && json::find(body, out.lookup_items) != nullptr)) {
       TRY(check_not_removed(calls, out, effect, evidence));
       return std::optional<http::Reply>{};

@@ -23,7 +23,7 @@ using json::Value;
 
 // The most bytes of a response that an error message quotes.
 constexpr std::size_t quoted_bytes_max = 500;
-constexpr std::size_t said_bytes_max = 64U << 10;
+constexpr std::size_t matched_bytes_max = 64U << 10;
 constexpr Millis left_alone_max{24 * 3'600'000};
 
 // Returns true if the JSON text is null, or an empty string, array or object.
@@ -37,7 +37,7 @@ bool is_value(std::string_view part, const Value& expected) {
   if (is_nothing(part)) return false;
   const bool anything = expected.is(Type::string) && expected.text() == "*";
   if (anything) return true;
-  if (part.front() == '{' || part.front() == '[' || part.size() > said_bytes_max) return false;
+  if (part.front() == '{' || part.front() == '[' || part.size() > matched_bytes_max) return false;
   const auto found = json::parse(part);
   if (!found) return false;
   const std::string text =
@@ -48,9 +48,9 @@ bool is_value(std::string_view part, const Value& expected) {
   return expected.is(Type::string) && matches(expected.text(), text);
 }
 
-bool any_fits(std::string_view body, const std::vector<BodySays>& any) {
+bool any_fits(std::string_view body, const std::vector<BodyPattern>& any) {
   return std::any_of(any.begin(), any.end(),
-                     [body](const BodySays& says) { return fits(body, says); });
+                     [body](const BodyPattern& pattern) { return fits(body, pattern); });
 }
 
 // Detects common failure flags such as "success": false, for APIs without configured rules.
@@ -58,7 +58,7 @@ bool signals_failure(std::string_view body) {
   static const Value no = Value::boolean(false);
   for (const char* pointer : {"/success", "/Success", "/ok", "/isSuccess", "/IsSuccess",
                               "/Result/ResponseStatus/IsSuccess"})
-    if (fits(body, BodySays{{pointer, {no}}})) return true;
+    if (fits(body, BodyPattern{{pointer, {no}}})) return true;
   return false;
 }
 
@@ -83,21 +83,21 @@ Verdict verdict_of_status(const http::Reply& reply) {
   return status >= 400 ? Verdict::refused : Verdict::unparsable;
 }
 
-std::optional<Verdict> verdict_of_body(Said said, int status) {
-  switch (said) {
-    case Said::busy:
-    case Said::session_lost:
+std::optional<Verdict> verdict_of_body(BodyMeaning meaning, int status) {
+  switch (meaning) {
+    case BodyMeaning::busy:
+    case BodyMeaning::session_lost:
       return Verdict::transient;
-    case Said::exists:
+    case BodyMeaning::exists:
       return Verdict::conflict;
-    case Said::refused:
-    case Said::missing:
+    case BodyMeaning::refused:
+    case BodyMeaning::missing:
       return status < 300 ? std::optional{Verdict::refused} : std::nullopt;
-    case Said::unclear:
+    case BodyMeaning::unclear:
       return status < 300 ? std::optional{Verdict::unparsable} : std::nullopt;
-    case Said::page:
+    case BodyMeaning::page:
       return status < 300 ? std::optional{Verdict::unknown} : std::nullopt;
-    case Said::success:
+    case BodyMeaning::success:
       return std::nullopt;
   }
   return std::nullopt;
@@ -130,26 +130,28 @@ std::string text_at(const Value& value, std::string_view pointer) {
   return found->text();
 }
 
-bool fits(std::string_view body, const BodySays& says) {
-  return std::all_of(says.begin(), says.end(), [body](const auto& said) {
-    const auto found = json::part(body, said.first);
+bool fits(std::string_view body, const BodyPattern& pattern) {
+  return std::all_of(pattern.begin(), pattern.end(), [body](const auto& condition) {
+    const auto found = json::part(body, condition.first);
     return found && *found &&
-           std::any_of(said.second.begin(), said.second.end(),
+           std::any_of(condition.second.begin(), condition.second.end(),
                        [&found](const Value& value) { return is_value(**found, value); });
   });
 }
 
-Said what_it_says(std::string_view body, const Answers& answers) {
-  if (is_page(body)) return Said::page;
-  if (!json::check(body)) return answers.success.empty() ? Said::success : Said::unclear;
-  if (any_fits(body, answers.session_lost)) return Said::session_lost;
-  if (any_fits(body, answers.exists)) return Said::exists;
-  if (any_fits(body, answers.missing)) return Said::missing;
-  if (any_fits(body, answers.busy)) return Said::busy;
-  if (any_fits(body, answers.refused)) return Said::refused;
+BodyMeaning classify_body(std::string_view body, const Answers& answers) {
+  if (is_page(body)) return BodyMeaning::page;
+  if (!json::check(body))
+    return answers.success.empty() ? BodyMeaning::success : BodyMeaning::unclear;
+  if (any_fits(body, answers.session_lost)) return BodyMeaning::session_lost;
+  if (any_fits(body, answers.exists)) return BodyMeaning::exists;
+  if (any_fits(body, answers.missing)) return BodyMeaning::missing;
+  if (any_fits(body, answers.busy)) return BodyMeaning::busy;
+  if (any_fits(body, answers.refused)) return BodyMeaning::refused;
   if (!answers.success.empty())
-    return any_fits(body, answers.success) ? Said::success : Said::refused;
-  return answers.refused.empty() && signals_failure(body) ? Said::refused : Said::success;
+    return any_fits(body, answers.success) ? BodyMeaning::success : BodyMeaning::refused;
+  return answers.refused.empty() && signals_failure(body) ? BodyMeaning::refused
+                                                          : BodyMeaning::success;
 }
 
 bool has_error_field(std::string_view body, const Answers& answers) {
@@ -173,16 +175,16 @@ bool is_page(std::string_view body) {
 }
 
 std::string quoted(std::string_view body, const Answers& answers) {
-  std::string said;
+  std::string message;
   if (json::check(body))
     for (const std::string& pointer : answers.message) {
       const auto found = json::part(body, pointer);
-      if (!found || !*found || **found == "null" || !said.empty()) continue;
+      if (!found || !*found || **found == "null" || !message.empty()) continue;
       const auto text = json::parse(**found);
-      said = text && text->is(Type::string) ? text->text() : std::string{**found};
+      message = text && text->is(Type::string) ? text->text() : std::string{**found};
     }
-  if (said.empty()) said = std::string{body.substr(0, quoted_bytes_max)};
-  return well_formed(beginning_of(said, quoted_bytes_max));
+  if (message.empty()) message = std::string{body.substr(0, quoted_bytes_max)};
+  return well_formed(beginning_of(message, quoted_bytes_max));
 }
 
 EffectResult judge(const Result<http::Reply>& reply, bool sent, const Answers& answers,
@@ -191,12 +193,12 @@ EffectResult judge(const Result<http::Reply>& reply, bool sent, const Answers& a
     return EffectResult::failed(sent ? Verdict::unknown : Verdict::transient,
                                 to_string(reply.error()));
   const int status = reply->status;
-  const Said says = what_it_says(reply->body, answers);
-  const bool fails = says == Said::success && has_error_field(reply->body, answers);
-  const auto said = verdict_of_body(fails ? Said::refused : says, status);
-  if (status >= 200 && status < 300 && !said) return EffectResult::done();
+  const BodyMeaning meaning = classify_body(reply->body, answers);
+  const bool fails = meaning == BodyMeaning::success && has_error_field(reply->body, answers);
+  const auto body_verdict = verdict_of_body(fails ? BodyMeaning::refused : meaning, status);
+  if (status >= 200 && status < 300 && !body_verdict) return EffectResult::done();
   const auto pause = retry_after(reply->headers, now);
-  const Verdict verdict = said ? *said : verdict_of_status(*reply);
+  const Verdict verdict = body_verdict ? *body_verdict : verdict_of_status(*reply);
   std::string detail = status_text(*reply);
   if (pause) detail += ", retry after " + std::to_string(pause->count() / 1'000) + " s";
   if (!reply->body.empty()) detail += ": " + quoted(reply->body, answers);
@@ -213,16 +215,16 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
     if (!reply.body.empty()) message += ": " + quoted(reply.body, answers);
     return fail(code, std::move(message));
   };
-  const Said said = what_it_says(reply.body, answers);
-  if (asks_for_retry(reply) || status >= 500 || said == Said::busy ||
-      (status < 300 && said == Said::page))
+  const BodyMeaning meaning = classify_body(reply.body, answers);
+  if (asks_for_retry(reply) || status >= 500 || meaning == BodyMeaning::busy ||
+      (status < 300 && meaning == BodyMeaning::page))
     return wrong(Errc::unavailable);
-  if (said == Said::missing && status != 401) return wrong(Errc::not_found);
-  if (status == 401 || status == 403 || said == Said::session_lost)
+  if (meaning == BodyMeaning::missing && status != 401) return wrong(Errc::not_found);
+  if (status == 401 || status == 403 || meaning == BodyMeaning::session_lost)
     return wrong(Errc::unauthorized);
   // 206 returns a part of a list.
   const bool is_answer = status == 200 || status == 203 || status == 206;
-  if (!is_answer || said == Said::refused || said == Said::unclear)
+  if (!is_answer || meaning == BodyMeaning::refused || meaning == BodyMeaning::unclear)
     return wrong(Errc::invalid_argument);
   return {};
 }

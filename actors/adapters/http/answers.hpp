@@ -19,24 +19,25 @@ namespace mainstay::adapters {
 // A rule that matches a JSON body if each pointer has one of its listed values, as in {"/code" =
 // [0, 200]}. The string "true" matches true, and "0" matches 0. In a string, `*` matches any
 // characters. A lone `*` matches any value that is present.
-using BodySays = std::vector<std::pair<std::string, std::vector<json::Value>>>;
-bool fits(std::string_view body, const BodySays& says);  // REQUIRES: json::check(body) succeeds.
+using BodyPattern = std::vector<std::pair<std::string, std::vector<json::Value>>>;
+bool fits(std::string_view body,
+          const BodyPattern& pattern);  // REQUIRES: json::check(body) succeeds.
 
 // The rules in [settings.answers]. A category applies if any one of its rules matches.
 struct Answers {
   // If this is empty, a body that matches no other category is a success.
-  std::vector<BodySays> success;
-  std::vector<BodySays> refused;
-  std::vector<BodySays> exists;   // The object to be created already exists.
-  std::vector<BodySays> missing;  // The requested object does not exist.
-  std::vector<BodySays> busy;     // The request had no effect, but a retry may succeed.
-  std::vector<BodySays> session_lost;
+  std::vector<BodyPattern> success;
+  std::vector<BodyPattern> refused;
+  std::vector<BodyPattern> exists;   // The object to be created already exists.
+  std::vector<BodyPattern> missing;  // The requested object does not exist.
+  std::vector<BodyPattern> busy;     // The request had no effect, but a retry may succeed.
+  std::vector<BodyPattern> session_lost;
   std::vector<std::string> message;  // JSON pointers to the human-readable message in a body.
 };
 
 // The category of a response body. `page` is an HTML page, such as a login or maintenance page. It
 // gives no information about the outcome of a request that expected JSON.
-enum class Said : std::uint8_t {
+enum class BodyMeaning : std::uint8_t {
   success,
   refused,
   exists,
@@ -46,7 +47,7 @@ enum class Said : std::uint8_t {
   unclear,
   page,
 };
-Said what_it_says(std::string_view body, const Answers& answers);
+BodyMeaning classify_body(std::string_view body, const Answers& answers);
 bool is_page(std::string_view body);
 // Returns true if the body has a value in `error`, `errors` or `errcode`, and there are no rules
 // for success. Next to the requested data, this may be only a warning. On its own, it is a failure.
@@ -81,4 +82,11 @@ std::string text_at(const json::Value& value, std::string_view pointer);
 // Released names that remain for compatibility.
 namespace mainstay::adapters {
 inline constexpr auto& tells_error = has_error_field;
+}  // namespace mainstay::adapters
+
+// Released names that remain for compatibility.
+namespace mainstay::adapters {
+using BodySays = BodyPattern;
+using Said = BodyMeaning;
+inline constexpr auto& what_it_says = classify_body;
 }  // namespace mainstay::adapters

@@ -13,7 +13,7 @@ namespace {
 
 using json::Type;
 using json::Value;
-using Says = Further::Says;
+using HasMore = Further::HasMore;
 
 // The rest of a body, outside the array of items, is examined only up to this size.
 constexpr std::size_t around_bytes_max = 64U << 10;
@@ -49,10 +49,10 @@ bool has_page_words(const Value& object) {
                      [](const auto& member) { return is_in(page_words, word_of(member.first)); });
 }
 
-Says of_total(std::string_view text, std::size_t items) {
+HasMore of_total(std::string_view text, std::size_t items) {
   const auto total = total_in(text);
-  if (!total) return Says::nothing;
-  return *total > items ? Says::yes : Says::no;
+  if (!total) return HasMore::nothing;
+  return *total > items ? HasMore::yes : HasMore::no;
 }
 
 bool names_something(const Value& value) {
@@ -64,15 +64,15 @@ bool names_something(const Value& value) {
          value.text() != "0";
 }
 
-Says of_member(const Value& object, const std::string& word, const Value& value,
-               std::size_t items) {
+HasMore of_member(const Value& object, const std::string& word, const Value& value,
+                  std::size_t items) {
   const bool is_text = value.is(Type::string) || value.is(Type::number);
-  if (is_in(next_words, word)) return names_something(value) ? Says::yes : Says::no;
+  if (is_in(next_words, word)) return names_something(value) ? HasMore::yes : HasMore::no;
   if (is_in(more_words, word) && value.is(Type::boolean))
-    return value.as_boolean() ? Says::yes : Says::no;
+    return value.as_boolean() ? HasMore::yes : HasMore::no;
   if (is_text && (is_in(total_words, word) || (word == "total" && has_page_words(object))))
     return of_total(value.text(), items);
-  return Says::nothing;
+  return HasMore::nothing;
 }
 
 // Returns the first field that indicates more items. If there is none, the result is `no` if any
@@ -83,10 +83,10 @@ Further search_object(const Value& object, const std::string& pointer, std::size
   for (const auto& [name, value] : object.members()) {
     Further here{of_member(object, word_of(name), value, items),
                  std::string{pointer}.append("/").append(name)};
-    if (here.says == Says::nothing && value.is(Type::object) && levels > 1)
+    if (here.has_more == HasMore::nothing && value.is(Type::object) && levels > 1)
       here = search_object(value, here.where, items, levels - 1);
-    if (here.says == Says::yes) return here;
-    if (here.says == Says::no) found.says = Says::no;
+    if (here.has_more == HasMore::yes) return here;
+    if (here.has_more == HasMore::no) found.has_more = HasMore::no;
   }
   return found;
 }
@@ -98,9 +98,9 @@ bool is_link(const Value& value) {
          text.starts_with('?');
 }
 
-bool says_more(std::string_view name, const Value& value) {
+bool indicates_more(std::string_view name, const Value& value) {
   if (const Value* more = name == "pageInfo" ? value.find("hasNextPage") : nullptr)
-    return says_more("hasNextPage", *more);
+    return indicates_more("hasNextPage", *more);
   return value.is(Type::boolean) && value.as_boolean() && is_in(more_words, word_of(name));
 }
 
@@ -132,7 +132,8 @@ std::optional<NestedList> unfinished_wrapper(const Value& object) {
     const bool is_next = is_odata || is_in(next_words, word_of(name));
     if (is_next && (is_odata ? !text_of(object, name).empty() : is_link(value)))
       return NestedList{items, name, value.text()};
-    if (says_more(name, value) || (is_next && word_of(name) != "next" && names_something(value)))
+    if (indicates_more(name, value) ||
+        (is_next && word_of(name) != "next" && names_something(value)))
       without_link = NestedList{items, name, next_relation(object)};
   }
   return without_link;
@@ -176,8 +177,8 @@ Further further_items(const http::Reply& reply, std::size_t from, std::size_t si
                       std::size_t items) {
   for (const char* name : {"X-Total-Count", "X-Total", "X-WP-Total", "Content-Range"})
     if (const auto total = reply.headers.find(name)) {
-      const Says says = of_total(*total, items);
-      if (says != Says::nothing) return {says, name};
+      const HasMore has_more = of_total(*total, items);
+      if (has_more != HasMore::nothing) return {has_more, name};
     }
   if (reply.body.size() - size > around_bytes_max) return {};
   std::string text = reply.body.substr(0, from);

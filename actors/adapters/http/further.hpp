@@ -17,7 +17,7 @@ namespace mainstay::adapters {
 
 // States whether the response indicates more items. `nothing` means that it gives no indication.
 struct Further {
-  enum class Says : std::uint8_t { nothing, no, yes } says = Says::nothing;
+  enum class HasMore : std::uint8_t { nothing, no, yes } has_more = HasMore::nothing;
   std::string where;  // For `yes`, the JSON pointer or the header that indicates more items.
 };
 

@@ -45,7 +45,7 @@ struct HttpOut {
   // result, and the template of the expected value.
   std::vector<std::pair<std::string, std::string>> lookup_match;
   // If this is not empty, the identified result must also match one of these rules.
-  std::vector<BodySays> lookup_done;
+  std::vector<BodyPattern> lookup_done;
   enum class Form : std::uint8_t { structured, binary, plain, empty } form = Form::structured;
   std::string event_type;
   std::string event_source;

@@ -34,9 +34,9 @@ bool is_login_outage(const HttpLogin& login, const http::Reply& reply, const Err
   if (may_be_no_route(reply)) return true;
   if (error.code == Errc::unavailable)
     return is_oauth || reply.status >= 300 || !is_page(reply.body);
-  const std::string said = text_at(json::parse(reply.body).value_or(Value{}), "/error");
-  return is_oauth && ((reply.status == 404 && said.empty()) || said == "temporarily_unavailable" ||
-                      said == "server_error");
+  const std::string oauth_error = text_at(json::parse(reply.body).value_or(Value{}), "/error");
+  return is_oauth && ((reply.status == 404 && oauth_error.empty()) ||
+                      oauth_error == "temporarily_unavailable" || oauth_error == "server_error");
 }
 
 // Removes a query parameter from a link. A server may repeat the token in its links, and the token
@@ -224,8 +224,9 @@ Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
 }
 
 bool HttpCalls::has_lost_session(const http::Reply& reply) const {
-  return reply.status == 401 || (!endpoint_.answers.session_lost.empty() &&
-                                 what_it_says(reply.body, endpoint_.answers) == Said::session_lost);
+  return reply.status == 401 ||
+         (!endpoint_.answers.session_lost.empty() &&
+          classify_body(reply.body, endpoint_.answers) == BodyMeaning::session_lost);
 }
 
 // Recognizes ambiguous signs of an expired session. These are status 403, the non-standard statuses

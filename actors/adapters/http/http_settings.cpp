@@ -116,38 +116,38 @@ class Reader {
   }
 
   // Reads a response rule such as {"/code" = [0, 200]}, or an array of alternative rules.
-  static std::vector<BodySays> take_says(Settings& settings, std::string_view name) {
+  static std::vector<BodyPattern> take_body_patterns(Settings& settings, std::string_view name) {
     const json::Value* given = settings.value(name);
     if (given == nullptr) return {};
-    std::vector<BodySays> any;
+    std::vector<BodyPattern> any;
     const json::Array tables = given->is(json::Type::array) ? given->items() : json::Array{*given};
     for (const json::Value& table : tables) {
-      BodySays says;
+      BodyPattern pattern;
       if (table.is(json::Type::object))
         for (const auto& [pointer, value] : table.members()) {
           if (!json::check_pointer(pointer) || pointer.empty())
             settings.wrong(name, "expected a JSON pointer, not " + pointer);
-          says.emplace_back(pointer,
-                            value.is(json::Type::array) ? value.items() : json::Array{value});
+          pattern.emplace_back(pointer,
+                               value.is(json::Type::array) ? value.items() : json::Array{value});
         }
-      if (says.empty())
+      if (pattern.empty())
         settings.wrong(name,
                        "expected a table such as {\"/code\" = 0}. Each key is a JSON pointer to a "
                        "response field, and each value is the value to match");
-      any.push_back(std::move(says));
+      any.push_back(std::move(pattern));
     }
     return any;
   }
 
   // Returns `answers`, with each category replaced that the table defines.
   static Answers take_answers(Settings settings, Answers answers) {
-    for (const auto& [name, says] : {std::pair{"success", &answers.success},
-                                     {"refused", &answers.refused},
-                                     {"exists", &answers.exists},
-                                     {"missing", &answers.missing},
-                                     {"busy", &answers.busy},
-                                     {"session_lost", &answers.session_lost}})
-      if (settings.value(name) != nullptr) *says = take_says(settings, name);
+    for (const auto& [name, patterns] : {std::pair{"success", &answers.success},
+                                         {"refused", &answers.refused},
+                                         {"exists", &answers.exists},
+                                         {"missing", &answers.missing},
+                                         {"busy", &answers.busy},
+                                         {"session_lost", &answers.session_lost}})
+      if (settings.value(name) != nullptr) *patterns = take_body_patterns(settings, name);
     if (settings.value("message") != nullptr) answers.message = settings.texts("message");
     return answers;
   }
@@ -287,7 +287,7 @@ class Reader {
     for (const auto& [field, value] : out.lookup_match)
       if (field.empty() || !json::check_pointer(field))
         settings.wrong("lookup_match", "expected a JSON pointer, not " + field);
-    out.lookup_done = take_says(settings, "lookup_done");
+    out.lookup_done = take_body_patterns(settings, "lookup_done");
   }
 
   HttpOut take_out(Settings settings, bool idempotent) const {

@@ -187,7 +187,7 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   // Without a lookup, the external system is idempotent. "Already exists" then means that an
   // earlier attempt succeeded.
   const bool exists = result.verdict == Verdict::conflict && out.lookup.empty() &&
-                      what_it_says(reply->body, out.answers) == Said::exists;
+                      classify_body(reply->body, out.answers) == BodyMeaning::exists;
   if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(*reply));
   if (failure != nullptr && reply) *failure = *reply;
   return result;

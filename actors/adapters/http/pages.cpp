@@ -373,7 +373,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& q
   }
   if (!next.empty() || !(mark.is_first() || is_yes(more))) return next;
   const Further further = further_items(reply, answer.from, answer.size, count_of(answer.array()));
-  const bool rest = further.says == Further::Says::yes || is_yes(more);
+  const bool rest = further.has_more == Further::HasMore::yes || is_yes(more);
   if (!rest || goes_on_by_time(poll, question.since, answer.array(), time_of(reply))) return next;
   // The items of this page are still delivered. The returned mark makes the next read fail with
   // this message.
@@ -432,8 +432,9 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   if (empty == 0 && hash == mark.text("hash")) {
     // Some servers return the last page again for every higher page number.
     const Further further = further_items(answer.reply, answer.from, answer.size, read);
-    const bool was_last = further.says == Further::Says::no ||
-                          (further.says == Further::Says::nothing && page > poll.first_page + 1);
+    const bool was_last =
+        further.has_more == Further::HasMore::no ||
+        (further.has_more == Further::HasMore::nothing && page > poll.first_page + 1);
     if (was_last && !more && !total) return std::string{};
     return looped(asked.name +
                   ": the server returned the same page twice. Check that the external system "

@@ -234,9 +234,9 @@ Result<json::Array> identified_in(const HttpOut& out, const Effect& effect, cons
 Result<bool> is_done(const HttpOut& out, const json::Array& results) {
   if (out.lookup_done.empty()) return true;
   for (const Value& result : results)
-    for (const BodySays& rule : out.lookup_done)
+    for (const BodyPattern& rule : out.lookup_done)
       if (fits(json::to_text(result), rule)) return true;
-  for (const BodySays& rule : out.lookup_done)
+  for (const BodyPattern& rule : out.lookup_done)
     for (const auto& [pointer, values] : rule)
       if (json::find(results.front(), pointer) == nullptr)
         return fail(Errc::unavailable,

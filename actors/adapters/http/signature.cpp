@@ -96,11 +96,11 @@ std::vector<std::string> keys_in(std::string text) {
   if (has_utf16_mark(text)) keys.push_back(line(text));  // A binary key may start like UTF-16.
   text = line(editor_text(std::move(text)));
   if (text.empty()) return {};
-  std::string said = text.starts_with(standard)
-                         ? bytes_of_base64(std::string_view{text}.substr(standard.size()))
-                         : "";
+  std::string decoded = text.starts_with(standard)
+                            ? bytes_of_base64(std::string_view{text}.substr(standard.size()))
+                            : "";
   keys.push_back(std::move(text));
-  if (said.size() >= bytes_min) keys.push_back(std::move(said));
+  if (decoded.size() >= bytes_min) keys.push_back(std::move(decoded));
   return keys;
 }
 

@@ -21,16 +21,16 @@ std::string state_payload(bool online, std::uint64_t time_ms) {
 }  // namespace
 
 MqttMessage HostState::will(std::uint64_t now_ms) {
-  said_ms_ = std::max({now_ms, heard_ms_ + 1, said_ms_ + 1});
-  return {topic_, state_payload(false, said_ms_)};
+  announced_ms_ = std::max({now_ms, heard_ms_ + 1, announced_ms_ + 1});
+  return {topic_, state_payload(false, announced_ms_)};
 }
 
 MqttMessage HostState::online() const {
-  return {topic_, state_payload(true, said_ms_)};
+  return {topic_, state_payload(true, announced_ms_)};
 }
 
 MqttMessage HostState::offline(std::uint64_t now_ms) const {
-  return {topic_, state_payload(false, std::max(now_ms, said_ms_))};
+  return {topic_, state_payload(false, std::max(now_ms, announced_ms_))};
 }
 
 bool HostState::contradicted_by(const std::string& payload) {

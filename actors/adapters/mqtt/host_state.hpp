@@ -31,12 +31,12 @@ class HostState {
   bool contradicted_by(const std::string& payload);
   // Returns true if a received state message is newer than ours, so that edge nodes ignore ours. A
   // later timestamp requires another connection with another will.
-  bool is_outdated() const { return heard_ms_ > said_ms_; }
+  bool is_outdated() const { return heard_ms_ > announced_ms_; }
 
  private:
   std::string topic_;
   // The timestamp of our current will.
-  std::uint64_t said_ms_ = 0;
+  std::uint64_t announced_ms_ = 0;
   std::uint64_t heard_ms_ = 0;  // The latest timestamp that was received.
 };
 

@@ -76,7 +76,7 @@ class MqttAdapter final : public Adapter,
         arrivals_{drawn_name()},
         state_{settings_.host_id} {}
 
-  ~MqttAdapter() override { say_offline(); }
+  ~MqttAdapter() override { announce_offline(); }
 
   AdapterTraits traits() const override {
     return {.has_source = !settings_.groups.empty() || !settings_.reports.empty(),
@@ -104,8 +104,8 @@ class MqttAdapter final : public Adapter,
  private:
   Result<void> listen(const ArrivalPosition& known);
   void make_source();
-  void say_online();
-  void say_offline();
+  void announce_online();
+  void announce_offline();
   void take_received();
   void take(const MqttMessage& message);
   void take_sparkplug(const SparkplugTopic& topic, const std::string& payload);
@@ -159,7 +159,7 @@ void MqttAdapter::make_source() {
   source_ = std::make_unique<MqttLink>(std::move(options));
 }
 
-void MqttAdapter::say_online() {
+void MqttAdapter::announce_online() {
   if (settings_.host_id.empty()) return;
   const MqttMessage online = state_.online();
   if (const auto sent = source_->publish(online.topic, online.payload, true); !sent)
@@ -169,7 +169,7 @@ void MqttAdapter::say_online() {
 
 // A broker publishes the will only after an unclean disconnect, so this publishes the offline state
 // explicitly.
-void MqttAdapter::say_offline() {
+void MqttAdapter::announce_offline() {
   if (settings_.host_id.empty() || !source_ || !source_->connected()) return;
   const MqttMessage offline = state_.offline(wall_ms());
   if (const auto sent = source_->publish(offline.topic, offline.payload, true))
@@ -190,7 +190,7 @@ Result<void> MqttAdapter::listen(const ArrivalPosition& known) {
   // Reads the state message that the broker has retained, before ours replaces it.
   source_->receive_more();
   take_received();
-  if (!state_.is_outdated()) say_online();
+  if (!state_.is_outdated()) announce_online();
   return {};
 }
 
@@ -206,7 +206,7 @@ void MqttAdapter::take(const MqttMessage& message) {
   if (!settings_.host_id.empty() && message.topic == state_.topic()) {
     // The will of an earlier connection may arrive after our online message. Edge nodes would then
     // withhold their data, so the online message is repeated.
-    if (state_.contradicted_by(message.payload) && !state_.is_outdated()) say_online();
+    if (state_.contradicted_by(message.payload) && !state_.is_outdated()) announce_online();
     return;
   }
   if (const auto topic = parse_topic(message.topic)) return take_sparkplug(*topic, message.payload);

@@ -157,8 +157,8 @@ Result<void> Effects::post(std::string_view model, Id id, std::string_view link)
 Result<std::vector<Effects::Line>> Effects::lines_of(const Value& document,
                                                      std::string_view location_pointer) {
   std::vector<Line> lines;
-  for (const Value& said : lines_in(document)) {
-    TRY_ASSIGN(Line line, line_of(said, location_pointer));
+  for (const Value& given : lines_in(document)) {
+    TRY_ASSIGN(Line line, line_of(given, location_pointer));
     lines.push_back(std::move(line));
   }
   return lines;
@@ -166,9 +166,9 @@ Result<std::vector<Effects::Line>> Effects::lines_of(const Value& document,
 
 // Resolves one line of a document to Tryton IDs. `location_pointer` is the JSON pointer to the
 // line's location code, or empty if the line cannot have a location.
-Result<Effects::Line> Effects::line_of(const Value& said, std::string_view location_pointer) {
+Result<Effects::Line> Effects::line_of(const Value& given, std::string_view location_pointer) {
   Line line;
-  TRY_ASSIGN(line.item, required(said, "/item"));
+  TRY_ASSIGN(line.item, required(given, "/item"));
   TRY_ASSIGN(const json::Array products,
              rpc_.search_read("product.product", list({clause("code", "=", text(line.item))}),
                               {"default_uom", "default_uom.symbol", "default_uom.digits"}, 2));
@@ -177,10 +177,10 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view locat
                                             " items with the code " + line.item +
                                             ", but exactly one is required");
   line.product = id_of(products[0]);
-  line.origin = parsed<Id>(text_at(said, "/order_line"));
+  line.origin = parsed<Id>(text_at(given, "/order_line"));
   line.unit = line.item_unit = id_at(products[0], "default_uom");
   std::string digits = text_at(products[0], "/default_uom/digits");
-  const std::string unit = text_at(said, "/unit");
+  const std::string unit = text_at(given, "/unit");
   line.names_unit = !unit.empty();
   if (line.names_unit && unit != text_at(products[0], "/default_uom/symbol")) {
     TRY_ASSIGN(
@@ -191,18 +191,18 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view locat
     line.unit = id_of(units[0]);
     digits = text_at(units[0], "/digits");
   }
-  TRY_ASSIGN(line.quantity, amount(said, "/quantity"));
+  TRY_ASSIGN(line.quantity, amount(given, "/quantity"));
   const auto exact = line.quantity.rescaled(parsed<unsigned>(digits));
   if (!exact)
     return fail(Errc::invalid_argument,
                 "the quantity " + line.quantity.to_string() + " of item " + line.item +
                     " has more decimal places than its unit allows in the ERP");
   line.quantity = *exact;
-  if (const std::string code = location_pointer.empty() ? "" : text_at(said, location_pointer);
+  if (const std::string code = location_pointer.empty() ? "" : text_at(given, location_pointer);
       !code.empty()) {
     TRY_ASSIGN(line.location, location(code));
   }
-  if (const std::string number = text_at(said, "/lot"); !number.empty() && number != "-") {
+  if (const std::string number = text_at(given, "/lot"); !number.empty() && number != "-") {
     TRY_ASSIGN(line.lot, lot(number, line.product));
   }
   return line;

@@ -102,7 +102,7 @@ class Effects {
   // --- orders ---
   Result<json::Value> order_values(const integration::Effect& effect);
   Result<json::Value> order_line(const json::Value& head, const Line& line,
-                                 const json::Value& said);
+                                 const json::Value& given);
 
   // --- notes ---
   Result<std::optional<json::Value>> find_note(const integration::Effect& effect);

@@ -59,10 +59,10 @@ Result<Value> Effects::order_values(const Effect& effect) {
              rpc_.search("stock.location", list({clause("type", "=", text("warehouse"))}), 1));
   if (!warehouses.empty()) head.set("warehouse", integer(warehouses[0]));
   TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, ""));
-  const json::Array said = lines_in(document);
+  const json::Array given = lines_in(document);
   Value rows = Value::array();
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    TRY_ASSIGN(Value row, order_line(head, lines[i], said[i]));
+    TRY_ASSIGN(Value row, order_line(head, lines[i], given[i]));
     row.set("sequence", integer(static_cast<std::int64_t>(i + 1) * 10));
     rows.items().push_back(std::move(row));
   }
@@ -78,12 +78,12 @@ Result<Value> Effects::order_values(const Effect& effect) {
 
 // Returns the field values of one order line. If the document gives no price, the ERP's on_change
 // method supplies it.
-Result<Value> Effects::order_line(const Value& head, const Line& line, const Value& said) {
+Result<Value> Effects::order_line(const Value& head, const Line& line, const Value& given) {
   Value values = object({{"type", text("line")},
                          {"product", integer(line.product)},
                          {"quantity", quantity(line.quantity)},
                          {"unit", integer(line.unit)}});
-  if (const std::string price = text_at(said, "/price"); !price.empty()) {
+  if (const std::string price = text_at(given, "/price"); !price.empty()) {
     TRY_ASSIGN(const Decimal exact, Decimal::parse(price));
     values.set("unit_price", money(exact));
     return values;

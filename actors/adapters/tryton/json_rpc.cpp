@@ -90,22 +90,23 @@ Error error_of(const Value& error) {
 // Converts an HTTP response that is not JSON-RPC to an error. The response may come from a gateway.
 // After status 401 the call was not executed, so it is safe to send it again.
 Error error_of_status(const http::Reply& reply, bool reading) {
-  const std::string said = "the ERP responded with " + status_text(reply);
+  const std::string summary = "the ERP responded with " + status_text(reply);
   switch (reply.status) {
     case 401:
       return {Errc::unauthorized,
-              said + ": the session has expired, or the user name or password is wrong"};
+              summary + ": the session has expired, or the user name or password is wrong"};
     case 403:
-      return {Errc::forbidden, said + ": the user does not have permission for this call"};
+      return {Errc::forbidden, summary + ": the user does not have permission for this call"};
     case 404:
       return {reading ? Errc::unavailable : Errc::outcome_unknown,
-              said + ": the database does not exist, or a gateway has no route to the ERP"};
+              summary + ": the database does not exist, or a gateway has no route to the ERP"};
     case 429:
-      return {Errc::unavailable, said + ": too many requests or failed logins"};
+      return {Errc::unavailable, summary + ": too many requests or failed logins"};
     case 400:
-      return {Errc::invalid_argument, said};
+      return {Errc::invalid_argument, summary};
     default:
-      return {reading ? Errc::unavailable : Errc::outcome_unknown, said + " instead of a result"};
+      return {reading ? Errc::unavailable : Errc::outcome_unknown,
+              summary + " instead of a result"};
   }
 }
 
@@ -321,17 +322,17 @@ Result<Value> JsonRpc::press(std::string_view model, std::string_view button, co
 
 Result<std::string> JsonRpc::rights() {
   TRY_ASSIGN(const Value user, call("res.user", "get_preferences", {Value::boolean(true)}));
-  Value said = Value::object();
+  Value granted = Value::object();
   for (const char* name : {"company", "companies", "company_filter", "employee", "groups"})
     if (const Value* value = user.is(Type::object) ? user.find(name) : nullptr; value != nullptr)
-      said.set(name, *value);
+      granted.set(name, *value);
   for (const char* model : {"ir.rule.group", "ir.rule"}) {
     const auto rules = search_read(model, Value::array(), {"_timestamp"}, 0);
     if (!rules && rules.error().code != Errc::forbidden) return Failure{rules.error()};
     if (rules)
-      said.set(model, text(fmt::format("{:08x}", crc32c(json::to_text(Value::array(*rules))))));
+      granted.set(model, text(fmt::format("{:08x}", crc32c(json::to_text(Value::array(*rules))))));
   }
-  return json::to_text(said);
+  return json::to_text(granted);
 }
 
 Result<Id> JsonRpc::company() {

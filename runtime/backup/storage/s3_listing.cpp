@@ -29,8 +29,8 @@ Result<pugi::xml_node> root_of_page(pugi::xml_document& document, std::string_vi
 // Returns true if another page follows. A page without IsTruncated counts as the last page only if
 // it is not full and offers no continuation.
 bool is_truncated(const pugi::xml_node& page, std::size_t entries, std::string_view continuation) {
-  const std::string said = lower(trimmed(page.child_value("IsTruncated"), " \t\r\n"));
-  if (!said.empty()) return said != "false";
+  const std::string flag = lower(trimmed(page.child_value("IsTruncated"), " \t\r\n"));
+  if (!flag.empty()) return flag != "false";
   return !continuation.empty() ||
          entries >= std::max(1U, page.child("MaxKeys").text().as_uint(s3_page_keys_default));
 }

@@ -52,8 +52,8 @@ std::string sequence_of(const Value& stored) {
 
 void set_origin(Value& record, const Origin& origin) {
   if (!record.is(Type::object)) return;
-  const Value* said = record.find(origin_member);
-  Value from = said != nullptr && said->is(Type::object) ? *said : Value::object();
+  const Value* existing = record.find(origin_member);
+  Value from = existing != nullptr && existing->is(Type::object) ? *existing : Value::object();
   if (from.find("system") == nullptr) from.set("system", Value::string(origin.system));
   from.set("id", Value::string(origin.id));
   if (!origin.version.empty()) from.set("version", Value::string(origin.version));

@@ -146,11 +146,11 @@ std::string encoding_of(std::string_view syntax_identifier) {
 Result<std::string> text_of(std::string_view file, const std::string& encoding) {
   const std::string bytes = without_records(with_ascii_delimiters(std::string{file}));
   const std::string_view identifier = syntax_identifier_of(bytes);
-  text::Said said{encoding_of(identifier), encoding};
+  text::EncodingHints hints{encoding_of(identifier), encoding};
   // Many senders declare UNOA or UNOB but use non-ASCII letters, so the declaration is ignored.
-  if (said.declared == basic_set || said.declared == "utf-8") said.declared.clear();
-  if (said.set.empty()) said.set = "iso-8859-1";
-  TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, said));
+  if (hints.declared == basic_set || hints.declared == "utf-8") hints.declared.clear();
+  if (hints.set.empty()) hints.set = "iso-8859-1";
+  TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, hints));
   // In a two-byte encoding such as UTF-16, records and delimiters can be recognized only after
   // decoding.
   return decoded.text.size() == bytes.size()

@@ -80,9 +80,9 @@ Result<cluster::StopSafety> can_stop_and_restart(Run& run, const ClusterStatus& 
   TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(own->address));
   const auto reply = session->ask_each({{endpoint, "/sparez"}}, run.status_wait())[0];
   if (!reply) return answer;
-  const json::Value said = object_of(*reply).value_or(json::Value::object());
-  if (!json::flag_at(said, "certificate_unusable")) return answer;
-  return cluster::StopSafety{cluster::StopSafetyReason::quorum_at_risk, text_of(said, "detail")};
+  const json::Value body = object_of(*reply).value_or(json::Value::object());
+  if (!json::flag_at(body, "certificate_unusable")) return answer;
+  return cluster::StopSafety{cluster::StopSafetyReason::quorum_at_risk, text_of(body, "detail")};
 }
 
 Result<cluster::StopSafety> ask_cluster(Run& run, NodeId node) {

@@ -94,7 +94,7 @@ std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& 
 // process. Returns the verdict. The child's output goes to a .txt file next to the cluster's
 // directory.
 Result<json::Value> run_apart(const torture::TortureOptions& one) {
-  const fs::path said = one.directory.string() + ".txt";
+  const fs::path output_file = one.directory.string() + ".txt";
   torture::Command command;
   command.words = {
       one.tool.string(), "torture",
@@ -110,7 +110,7 @@ Result<json::Value> run_apart(const torture::TortureOptions& one) {
     command.words.insert(command.words.end(), {"--fault", torture::option_value_of(kind)});
   if (one.loopback) command.words.emplace_back("--loopback");
   if (one.plant_lost_write) command.words.emplace_back("--plant-lost-write");
-  command.output = said.string();
+  command.output = output_file.string();
   TRY_ASSIGN(torture::Process process, torture::Process::start(command));
   while (!interrupted && !process.wait(Millis{200})) {
   }
@@ -122,7 +122,7 @@ Result<json::Value> run_apart(const torture::TortureOptions& one) {
   if (!verdict)
     return fail(Errc::unavailable,
                 "the test ended before it could report a pass or a failure. See its output in " +
-                    said.string());
+                    output_file.string());
   return json::parse(*verdict);
 }
 

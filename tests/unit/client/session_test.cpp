@@ -22,7 +22,7 @@ namespace {
 class Node {
  public:
   explicit Node(std::optional<Errc> refusal) {
-    say(refusal);
+    set_refusal(refusal);
     http::ServerOptions options;
     options.listen = {"127.0.0.1", 0};
     options.threads = 1;
@@ -33,7 +33,9 @@ class Node {
                             })
             .value());
   }
-  void say(std::optional<Errc> refusal) { refusal_ = refusal ? static_cast<int>(*refusal) : none; }
+  void set_refusal(std::optional<Errc> refusal) {
+    refusal_ = refusal ? static_cast<int>(*refusal) : none;
+  }
   void name(int id, int leader) { id_ = id, leader_ = leader; }
   void act_as_balancer() { is_balancer_ = true; }
   config::Endpoint endpoint() const { return server_->endpoint(); }
@@ -112,10 +114,10 @@ class SessionTest : public testing::Test {
 };
 
 TEST_F(SessionTest, GoesOnToANodeThatServesAndStaysThereForAWhile) {
-  first_.say(Errc::not_ready);
+  first_.set_refusal(Errc::not_ready);
   Session& session = open({.away_max = Millis{1500}});
   EXPECT_EQ(session.seek(write_, {})->endpoint, 1U);
-  first_.say(std::nullopt);
+  first_.set_refusal(std::nullopt);
   EXPECT_EQ(session.seek(write_, {})->endpoint, 1U);
   EXPECT_EQ(first_.asked(), 1U);
   clock_.skipped += Millis{1501};
@@ -126,21 +128,22 @@ TEST_F(SessionTest, ARejectedRetryDoesNotSettleAnEarlierAttempt) {
   const http::Call call{http::Method::post, "/v1/actors/a/k/m"};
   for (const Errc rejection :
        {Errc::unauthorized, Errc::forbidden, Errc::storage_full, Errc::wrong_region}) {
-    second_.say(rejection);
-    first_.say(Errc::not_ready);
+    second_.set_refusal(rejection);
+    first_.set_refusal(Errc::not_ready);
     EXPECT_EQ(error_of(call, {}), rejection);
-    first_.say(Errc::outcome_unknown);
+    first_.set_refusal(Errc::outcome_unknown);
     EXPECT_EQ(error_of(call, {}), Errc::outcome_unknown);
     EXPECT_EQ(error_of({http::Method::get, write_.target}, {}), rejection);
   }
-  second_.say(Errc::conflict);
+  second_.set_refusal(Errc::conflict);
   EXPECT_EQ(error_of(call, {}), Errc::conflict);
 }
 
 TEST_F(SessionTest, TheWrongRegionIsRetriedOnlyBehindABalancer) {
-  first_.say(Errc::wrong_region);
-  Session session{
-      {.endpoints = {first_.endpoint()}}, clock_, [this](Millis) { first_.say(std::nullopt); }};
+  first_.set_refusal(Errc::wrong_region);
+  Session session{{.endpoints = {first_.endpoint()}}, clock_, [this](Millis) {
+                    first_.set_refusal(std::nullopt);
+                  }};
   EXPECT_EQ(session.seek(write_, {})->reply.status, 409);
   first_.act_as_balancer();
   EXPECT_EQ(session.seek(write_, {})->reply.status, 200);
@@ -158,7 +161,7 @@ TEST_F(SessionTest, WritesWithAKeyGoToTheLeaderUntilItFails) {
   EXPECT_EQ(session.seek({http::Method::get, "/v1/cluster"}, terms)->endpoint, 1U)
       << "the first node may not have applied the write";
   EXPECT_EQ(session.seek(keyed, terms)->endpoint, 1U);
-  second_.say(Errc::not_ready);
+  second_.set_refusal(Errc::not_ready);
   EXPECT_EQ(session.seek(keyed, terms)->endpoint, 0U);
 }
 
@@ -174,7 +177,7 @@ TEST_F(SessionTest, AHungLeaderDoesNotFailAWrite) {
 }
 
 TEST_F(SessionTest, ARefusalIsDefiniteWithAllThatCameWithIt) {
-  first_.say(Errc::precondition_failed);
+  first_.set_refusal(Errc::precondition_failed);
   const auto answer = seek({});
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->reply.status, 412);
@@ -184,20 +187,20 @@ TEST_F(SessionTest, ARefusalIsDefiniteWithAllThatCameWithIt) {
 }
 
 TEST_F(SessionTest, ANodesOwnTroubleIsAnAnswerUnlessItIsToBeOutlasted) {
-  first_.say(Errc::storage_full);
+  first_.set_refusal(Errc::storage_full);
   EXPECT_EQ(seek({})->reply.status, 507);
   EXPECT_EQ(seek({.outlast_trouble = true})->endpoint, 1U);
-  second_.say(Errc::storage_full);
+  second_.set_refusal(Errc::storage_full);
   EXPECT_EQ(seek({.outlast_trouble = true}).error().code, Errc::outcome_unknown);
 }
 
 TEST_F(SessionTest, SurelyNotDoneAndPerhapsDoneAreToldApart) {
   const Terms terms{Millis{10'000}};
   pause_min_ = terms.deadline;  // Each node gets exactly one attempt.
-  first_.say(Errc::busy);
-  second_.say(Errc::busy);
+  first_.set_refusal(Errc::busy);
+  second_.set_refusal(Errc::busy);
   EXPECT_EQ(error_of(write_, terms), Errc::busy);
-  second_.say(Errc::deadline_exceeded);
+  second_.set_refusal(Errc::deadline_exceeded);
   EXPECT_EQ(error_of(write_, terms), Errc::outcome_unknown);
   EXPECT_EQ(error_of({http::Method::get, "/v1/cluster"}, terms), Errc::deadline_exceeded);
 }
@@ -212,8 +215,8 @@ TEST_F(SessionTest, AHungNodeLeavesTimeForTheOthers) {
 }
 
 TEST_F(SessionTest, ACommandIsSentAgainOnlyWhenItWasNotDone) {
-  first_.say(Errc::not_leader);
-  second_.say(Errc::outcome_unknown);
+  first_.set_refusal(Errc::not_leader);
+  second_.set_refusal(Errc::outcome_unknown);
   EXPECT_EQ(error_of(write_, {.repeat = Repeat::unless_sent}), Errc::outcome_unknown);
   EXPECT_EQ(first_.asked() + second_.asked(), 2U);
 }

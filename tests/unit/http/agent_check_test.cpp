@@ -44,7 +44,7 @@ TEST_F(AgentCheckTest, EachConnectionGetsOneLineOfTheMoment) {
 TEST_F(AgentCheckTest, WhatTheLoadBalancerSaysIsDropped) {
   start_with_agent();
   Socket socket{server_->agent_endpoint()};
-  socket.say("agent-send of haproxy\n");
+  socket.send("agent-send of haproxy\n");
   socket.hear("\n");
   EXPECT_EQ(socket.heard(), "up 75%\n");
 }

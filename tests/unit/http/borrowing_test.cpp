@@ -98,7 +98,7 @@ class BorrowingTest : public ServerTest {
   // Sends a request and returns where it was served.
   static std::string ask(Socket& socket, const std::string& request = get("/brief")) {
     socket.skip(socket.heard().size());
-    socket.say(request);
+    socket.send(request);
     const std::string answer = socket.hear(">");
     return answer.substr(std::min(answer.find('<'), answer.size()), 6);
   }
@@ -109,7 +109,7 @@ class BorrowingTest : public ServerTest {
     return ask(socket);
   }
   Responder hold(Socket& socket) {
-    socket.say(get("/later"));
+    socket.send(get("/later"));
     EXPECT_TRUE(eventually([this] { return held() == 1; }));
     return take_held();
   }
@@ -158,7 +158,7 @@ TEST_F(BorrowingTest, PipelinedRequestsKeepTheirOrderThroughEveryMove) {
   for (int i = 100; i < 200; ++i)
     all += std::string{"PUT "} + (i % 6 == 0 ? "/long" : "/brief") +
            " HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\n" + std::to_string(i) + ";";
-  socket.say(all);
+  socket.send(all);
   const std::string answers = socket.hear("199;");
   std::size_t last = 0;
   for (int i = 100; i < 200; ++i) {
@@ -233,7 +233,7 @@ TEST_F(BorrowingTest, AConnectionThatHasStreamedStaysAtHome) {
   set_source(std::make_shared<Letters>());
   Socket socket{server_->endpoint()};
   ASSERT_EQ(settle(socket), "<loop>");
-  socket.say(get("/stream"));
+  socket.send(get("/stream"));
   ASSERT_THAT(socket.hear("abc\r\n0\r\n\r\n"), HasSubstr("abc\r\n0\r\n\r\n"));
   EXPECT_EQ(settle(socket), "<home>");
 }

@@ -47,7 +47,7 @@ class BufferedServerTest : public ServerTest {
 
   // Sends the request, and responds to it with a body of this size.
   void respond(Socket& client, const std::string& method, std::size_t bytes) {
-    client.say(method + " /later HTTP/1.1\r\nHost: a\r\n\r\n");
+    client.send(method + " /later HTTP/1.1\r\nHost: a\r\n\r\n");
     ASSERT_TRUE(eventually([this] { return held() == 1; }));
     take_held().answer(json_response(200, std::string(bytes, '1')));
   }
@@ -99,7 +99,7 @@ TEST_F(BufferedServerTest, AStreamIsBrokenOffWhenItsPieceDoesNotFit) {
   Socket stalled{server_->endpoint()}, follower{server_->endpoint()};
   stall(stalled);
   set_source(std::make_shared<RepeatingSource>());
-  follower.say("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
+  follower.send("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
   ASSERT_TRUE(eventually([this] { return server_->counts().buffer_refusals == 1; }));
   EXPECT_TRUE(follower.hear_end());
   EXPECT_THAT(follower.heard(), ::testing::Not(HasSubstr("\r\n0\r\n\r\n")));
@@ -111,14 +111,14 @@ TEST_F(BufferedServerTest, StalledUploadsAreLimitedToo) {
   Socket second{server_->endpoint()};
   {
     Socket first{server_->endpoint()};
-    first.say(begun);
+    first.send(begun);
     ASSERT_TRUE(buffered(begun.size()));
-    second.say(begun);
+    second.send(begun);
     EXPECT_THAT(second.hear("/errors/busy"), HasSubstr("/errors/busy"));
   }
   ASSERT_TRUE(buffered(0));
   Socket third{server_->endpoint()};
-  third.say(head + std::string(2'000'000, 'u'));
+  third.send(head + std::string(2'000'000, 'u'));
   EXPECT_THAT(third.hear("\r\n\r\n"), StartsWith("HTTP/1.1 200"));
 }
 

@@ -40,13 +40,13 @@ class Line {
     }
     return heard;
   }
-  void say(std::string_view text) const {
+  void send(std::string_view text) const {
     EXPECT_EQ(::send(fd_, text.data(), text.size(), MSG_NOSIGNAL),
               static_cast<ssize_t>(text.size()));
   }
   void answer(const std::string& body, const std::string& fields = "") const {
-    say("HTTP/1.1 200 OK\r\n" + fields + "Content-Length: " + std::to_string(body.size()) +
-        "\r\n\r\n" + body);
+    send("HTTP/1.1 200 OK\r\n" + fields + "Content-Length: " + std::to_string(body.size()) +
+         "\r\n\r\n" + body);
   }
 
  private:
@@ -88,9 +88,9 @@ TEST_F(HttpClientTest, InterimAnswersArePassedOver) {
   auto first = call(client, {.target = "/1"});
   const auto line = accept();
   line->hear();
-  line->say(
+  line->send(
       "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 1");
-  line->say("02 Processing\r\n\r\n");
+  line->send("02 Processing\r\n\r\n");
   line->answer("first");
   EXPECT_EQ(first.get().value().body, "first");
   // No part of those responses may be mistaken for the response to the next call.
@@ -105,7 +105,7 @@ TEST_F(HttpClientTest, ASwitchOfProtocolsNobodyAskedForIsAnError) {
   auto reply = call(client, {.target = "/"});
   const auto line = accept();
   line->hear();
-  line->say("HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: Upgrade\r\n\r\n");
+  line->send("HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: Upgrade\r\n\r\n");
   EXPECT_THAT(reply.get().error().message, HasSubstr("101 Switching Protocols"));
 }
 

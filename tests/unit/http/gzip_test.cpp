@@ -81,8 +81,8 @@ class GzipServerTest : public ServerTest {
   // Sends a request with a body of `size` bytes, which the server echoes. Returns the raw response.
   std::string ask(const std::string& path, const std::string& field, std::size_t size) {
     Socket socket{server_->endpoint()};
-    socket.say("POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" + field +
-               "Content-Length: " + std::to_string(size) + "\r\n\r\n" + std::string(size, 'x'));
+    socket.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" + field +
+                "Content-Length: " + std::to_string(size) + "\r\n\r\n" + std::string(size, 'x'));
     EXPECT_TRUE(socket.hear_end());
     return socket.heard();
   }

@@ -32,7 +32,7 @@ class IdleTest : public ServerTest {
   void open_idle() {
     for (std::size_t i = 0; i < idle_count; ++i) {
       idle_.push_back(std::make_unique<Socket>(server_->endpoint()));
-      if (i % 2 == 0) idle_.back()->say("GET /idle HTTP/1.1\r\nHost: x\r\n\r\n");
+      if (i % 2 == 0) idle_.back()->send("GET /idle HTTP/1.1\r\nHost: x\r\n\r\n");
     }
     for (std::size_t i = 0; i < idle_count; i += 2) idle_[i]->hear("GET /idle ");
     ASSERT_TRUE(eventually([&] { return server_->counts().connections_open >= idle_count; }));
@@ -55,12 +55,12 @@ TEST_F(IdleTest, ThousandsOfIdleConnectionsDoNotHinderTheOthers) {
   Socket pipelined{server_->endpoint()};
   std::string all;
   for (int i = 0; i < 100; ++i) all += "GET /p HTTP/1.1\r\nHost: x\r\n\r\n";
-  pipelined.say(all);
+  pipelined.send(all);
   pipelined.hear("GET /p ", 100);
   EXPECT_EQ(server_->counts().requests, idle_count / 2 + 300);
   EXPECT_EQ(server_->counts().connections_refused, 0U);
   // The connections that were idle all this time are still served.
-  for (const auto& socket : idle_) socket->say("GET /woken HTTP/1.1\r\nHost: x\r\n\r\n");
+  for (const auto& socket : idle_) socket->send("GET /woken HTTP/1.1\r\nHost: x\r\n\r\n");
   for (const auto& socket : idle_)
     EXPECT_THAT(socket->hear("GET /woken "), ::testing::HasSubstr("200 OK"));
   EXPECT_EQ(server_->counts().timeouts, 0U);

@@ -50,7 +50,7 @@ class Socket {
     return ntohs(address.sin_port);
   }
 
-  void say(std::string_view text) {
+  void send(std::string_view text) {
     while (!text.empty()) {
       const auto sent = ::send(fd_, text.data(), text.size(), MSG_NOSIGNAL);
       if (sent <= 0) return;

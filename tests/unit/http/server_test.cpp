@@ -14,7 +14,7 @@ using testing::StartsWith;
 TEST_F(ServerTest, AnswersWithStatusDateAndLength) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /a?b=c HTTP/1.1\r\nHost: x\r\nX-Echo: hello\r\n\r\n");
+  socket.send("GET /a?b=c HTTP/1.1\r\nHost: x\r\nX-Echo: hello\r\n\r\n");
   const std::string answer = socket.hear("GET /a?b=c ");
   EXPECT_THAT(answer, StartsWith("HTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answer, HasSubstr("Date: Sun, 06 Nov 1994 08:49:37 GMT\r\n"));
@@ -31,7 +31,7 @@ TEST_F(ServerTest, WhatFollowsABodyWithoutACertainEndIsNoRequest) {
        {"POST /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked, identity\r\n\r\n",
         "POST /a HTTP/1.0\r\nConnection: keep-alive\r\nTransfer-Encoding: chunked\r\n\r\n"}) {
     Socket socket{server_->endpoint()};
-    socket.say(std::string{head} + "GET /hidden HTTP/1.1\r\nHost: x\r\n\r\n");
+    socket.send(std::string{head} + "GET /hidden HTTP/1.1\r\nHost: x\r\n\r\n");
     EXPECT_TRUE(socket.hear_end());
     EXPECT_THAT(socket.heard(), StartsWith("HTTP/1.1 400 "));
     EXPECT_THAT(socket.heard(), testing::Not(HasSubstr("/hidden")));
@@ -41,7 +41,7 @@ TEST_F(ServerTest, WhatFollowsABodyWithoutACertainEndIsNoRequest) {
 TEST_F(ServerTest, ARequestTellsWhereItCameFrom) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /from HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /from HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(socket.hear("GET /from "),
               HasSubstr("X-From: 127.0.0.1:" + std::to_string(socket.port()) + "\r\n"));
 }
@@ -56,7 +56,7 @@ TEST_F(ServerTest, PipelinedRequestsAreAnsweredInOrder) {
            ". HTTP/1.1\r\nHost: x\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
            body;
   }
-  socket.say(all);
+  socket.send(all);
   const std::string answers = socket.hear("PUT /p49. ");
   std::size_t last = 0;
   for (int i = 0; i < 50; ++i) {
@@ -74,14 +74,14 @@ TEST_F(ServerTest, ARequestMayComeByteByByteOrChunked) {
   for (const char c :
        std::string_view{"POST /slow HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                         "3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n"})
-    socket.say({&c, 1});
+    socket.send({&c, 1});
   EXPECT_THAT(socket.hear("abcde"), HasSubstr("POST /slow abcde"));
 }
 
 TEST_F(ServerTest, HeadGetsTheLengthButNoBody) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say(
+  socket.send(
       "HEAD /h HTTP/1.1\r\nHost: x\r\n\r\nGET /g HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
   EXPECT_TRUE(socket.hear_end());
   EXPECT_THAT(socket.heard(), HasSubstr("Content-Length: 8\r\n\r\nHTTP/1.1 200"));
@@ -91,9 +91,9 @@ TEST_F(ServerTest, HeadGetsTheLengthButNoBody) {
 TEST_F(ServerTest, ContinueIsSentToThoseWhoWaitForIt) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("PUT /c HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n");
+  socket.send("PUT /c HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n");
   EXPECT_THAT(socket.hear("\r\n\r\n"), StartsWith("HTTP/1.1 100 Continue\r\n\r\n"));
-  socket.say("body");
+  socket.send("body");
   EXPECT_THAT(socket.hear("PUT /c body"), HasSubstr("HTTP/1.1 200 OK"));
 }
 
@@ -120,7 +120,7 @@ TEST_F(ServerTest, LimitsAndNonsenseAreRefusedWithAProblem) {
   };
   for (const auto& [request, status] : cases) {
     Socket socket{server_->endpoint()};
-    socket.say(request);
+    socket.send(request);
     EXPECT_TRUE(socket.hear_end());
     EXPECT_THAT(socket.heard(), StartsWith("HTTP/1.1 " + status)) << request.substr(0, 60);
     EXPECT_THAT(socket.heard(), HasSubstr("application/problem+json"));
@@ -132,7 +132,7 @@ TEST_F(ServerTest, ADroppedOrThrowingRequestIsAnsweredWith500) {
   start();
   for (const char* path : {"/drop", "/throw"}) {
     Socket socket{server_->endpoint()};
-    socket.say(std::string{"GET "} + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+    socket.send(std::string{"GET "} + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
     EXPECT_THAT(socket.hear("has no result to return"), StartsWith("HTTP/1.1 500 ")) << path;
   }
 }
@@ -140,14 +140,14 @@ TEST_F(ServerTest, ADroppedOrThrowingRequestIsAnsweredWith500) {
 TEST_F(ServerTest, AHeaderValueCannotEndItsLine) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /inject HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /inject HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(socket.hear("/inject "), HasSubstr("X-Bad: a  X-Evil: b\r\n"));
 }
 
 TEST_F(ServerTest, AnswersComeFromAnyThreadAndWorkIsPostedToTheHttpThread) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   std::promise<std::thread::id> where;
   std::thread{[&, responder = take_held()] {
@@ -168,9 +168,9 @@ TEST_F(ServerTest, SlowClientsAreCutOff) {
   start();
   Socket silent{server_->endpoint()};
   Socket slow{server_->endpoint()};
-  slow.say("GET /x HTTP/1.1\r\nHo");
+  slow.send("GET /x HTTP/1.1\r\nHo");
   Socket waiting{server_->endpoint()};
-  waiting.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+  waiting.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   ASSERT_TRUE(eventually([&] { return server_->counts().connections_open == 3; }));
   // The clock is advanced repeatedly, because the server may receive the first bytes only after the
@@ -191,7 +191,7 @@ TEST_F(ServerTest, SlowClientsAreCutOff) {
 TEST_F(ServerTest, AnAnswerOfWhichTheSocketTakesAPartArrivesWhole) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /later HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  socket.send("GET /later HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   std::string body;
   for (int i = 0; body.size() < 16U << 20; ++i) body += std::to_string(i) + ',';
@@ -204,7 +204,7 @@ TEST_F(ServerTest, AnAnswerOfWhichTheSocketTakesAPartArrivesWhole) {
 TEST_F(ServerTest, AClientThatTakesNoAnswerIsCutOff) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   take_held().answer(json_response(200, std::string(64U << 20, 'x')));
   ASSERT_TRUE(eventually([&] {
@@ -221,12 +221,12 @@ TEST_F(ServerTest, ConnectionsOverTheLimitAreToldSo) {
   Socket second{server_->endpoint()};
   ASSERT_TRUE(eventually([&] { return server_->counts().connections_open == 2; }));
   Socket third{server_->endpoint()};
-  third.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+  third.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_TRUE(third.hear_end());
   EXPECT_THAT(third.heard(), StartsWith("HTTP/1.1 503 "));
   EXPECT_THAT(third.heard(), HasSubstr("Retry-After: 1\r\n"));
   EXPECT_EQ(server_->counts().connections_refused, 1U);
-  first.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+  first.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(first.hear("GET /x "), HasSubstr("200 OK"));
 }
 
@@ -234,14 +234,14 @@ TEST_F(ServerTest, DrainEndsConnectionsWithTheirAnswer) {
   start();
   server_->drain();
   Socket socket{server_->endpoint()};
-  socket.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_TRUE(socket.hear_end());
   EXPECT_THAT(socket.heard(), HasSubstr("Connection: close\r\n"));
   EXPECT_THAT(socket.heard(), HasSubstr("200 OK"));
   server_->end_drain();
   Socket kept{server_->endpoint()};
   for (int answers = 1; answers <= 2; ++answers) {
-    kept.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+    kept.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
     kept.hear("200 OK", answers);
   }
   EXPECT_EQ(kept.heard().find("Connection: close"), std::string::npos);
@@ -252,7 +252,7 @@ TEST_F(ServerTest, StopClosesIdleConnectionsAndLetsTheOthersFinish) {
   start();
   Socket idle{server_->endpoint()};
   Socket busy{server_->endpoint()};
-  busy.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+  busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   ASSERT_TRUE(eventually([&] { return held() == 1; }));
   auto stopped = std::async(std::launch::async, [&] { server_->stop(Millis{10'000}); });
   EXPECT_TRUE(idle.hear_end());
@@ -269,12 +269,12 @@ TEST_F(ServerTest, StopAnswersWhatClientsHaveSentAlready) {
   options_.threads = 1;
   start();
   std::list<Socket> coming;
-  coming.emplace_back(server_->endpoint()).say("GET /kept HTTP/1.1\r\nHost: x\r\n\r\n");
+  coming.emplace_back(server_->endpoint()).send("GET /kept HTTP/1.1\r\nHost: x\r\n\r\n");
   coming.back().hear("GET /kept ");
   Socket busy{server_->endpoint()};
   // Holding the mutex blocks the handler, and with it the server's only thread.
   std::unique_lock lock{mutex_};
-  busy.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+  busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   for (int i = 0; i < 10; ++i) coming.emplace_back(server_->endpoint());
   auto stopped = std::async(std::launch::async, [&] { server_->stop(Millis{10'000}); });
   lock.unlock();
@@ -282,7 +282,7 @@ TEST_F(ServerTest, StopAnswersWhatClientsHaveSentAlready) {
   // The server has begun to stop once it no longer accepts connections.
   ASSERT_TRUE(eventually([&] { return !Socket::reaches(server_->endpoint()); }));
   for (Socket& socket : coming) {
-    socket.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+    socket.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
     EXPECT_TRUE(socket.hear_end());
     EXPECT_THAT(socket.heard(), HasSubstr("Connection: close\r\n\r\nGET /x "));
   }
@@ -306,7 +306,7 @@ TEST_F(ServerTest, AnswersAfterTheEndGoNowhere) {
   start();
   {
     Socket socket{server_->endpoint()};
-    socket.say("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+    socket.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
     ASSERT_TRUE(eventually([&] { return held() == 1; }));
     server_->stop(Millis{1});
     EXPECT_TRUE(socket.hear_end());
@@ -339,10 +339,10 @@ TEST_F(ServerTest, MutatedRequestsAreAnsweredOrClosedNeverMore) {
     for (std::uint64_t edits = random.between(1, 4); edits > 0; --edits)
       text[random.between(0, text.size() - 1)] = static_cast<char>(random.next());
     Socket socket{server_->endpoint()};
-    socket.say(text);
+    socket.send(text);
   }
   Socket socket{server_->endpoint()};
-  socket.say(good);
+  socket.send(good);
   EXPECT_TRUE(socket.hear_end());
   EXPECT_THAT(socket.heard(), HasSubstr("PUT /a abc"));
 }

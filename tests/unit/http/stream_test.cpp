@@ -92,7 +92,7 @@ TEST_F(StreamTest, PiecesComeAsChunksAndTheConnectionGoesOn) {
   start();
   const auto made = source({"one\n", std::string(20, 'x')});
   Socket socket{server_->endpoint()};
-  socket.say(get_stream);
+  socket.send(get_stream);
   EXPECT_THAT(socket.hear("xxx\r\n"), HasSubstr("Transfer-Encoding: chunked\r\n"));
   EXPECT_THAT(socket.heard(), HasSubstr("\r\n\r\n4\r\none\n\r\n14\r\n" + std::string(20, 'x')));
   EXPECT_THAT(socket.heard(), Not(HasSubstr("Content-Length")));
@@ -104,7 +104,7 @@ TEST_F(StreamTest, PiecesComeAsChunksAndTheConnectionGoesOn) {
   EXPECT_THAT(socket.hear("0\r\n\r\n"), EndsWith("later\r\n0\r\n\r\n"));
   EXPECT_TRUE(eventually([&] { return fate_->dropped.load(); }));
   EXPECT_EQ(server_->counts().streams_open, 0U);
-  socket.say("GET /after HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /after HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(socket.hear("GET /after "), HasSubstr("200 OK"));
 }
 
@@ -112,9 +112,9 @@ TEST_F(StreamTest, APipelinedRequestWaitsForTheEndOfTheStream) {
   start();
   const auto made = source({"a"});
   Socket socket{server_->endpoint()};
-  socket.say(get_stream);
+  socket.send(get_stream);
   socket.hear("a\r\n");
-  socket.say("GET /b HTTP/1.1\r\nHost: x\r\n\r\nGET /c HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /b HTTP/1.1\r\nHost: x\r\n\r\nGET /c HTTP/1.1\r\nHost: x\r\n\r\n");
   put(made, "d");
   EXPECT_THAT(socket.hear("d\r\n"), Not(HasSubstr("GET /b")));
   put(made, "");
@@ -126,7 +126,7 @@ TEST_F(StreamTest, ASourceIsAskedOnlyWhenTheClientHasTakenThePieceBefore) {
   start();
   const auto made = source({});
   Socket socket{server_->endpoint()};
-  socket.say(get_stream);
+  socket.send(get_stream);
   ASSERT_TRUE(eventually([&] { return fate_->asked == 1; }));
   // This is more than the kernel's socket buffers can hold.
   put(made, std::string(64U << 20, 'x'));
@@ -141,7 +141,7 @@ TEST_F(StreamTest, AClientThatTakesNoPieceIsCutOffAndItsSourceDropped) {
   start();
   const auto made = source({});
   Socket socket{server_->endpoint()};
-  socket.say(get_stream);
+  socket.send(get_stream);
   ASSERT_TRUE(eventually([&] { return fate_->asked == 1; }));
   clock_.advance(options_.request_timeout + options_.idle_timeout);
   put(made, "in time: the source may take as long as it likes");
@@ -161,7 +161,7 @@ TEST_F(StreamTest, TheSourceOfAClientThatWentAwayIsDropped) {
   const auto made = source({});
   {
     Socket socket{server_->endpoint()};
-    socket.say(get_stream);
+    socket.send(get_stream);
     ASSERT_TRUE(eventually([&] { return fate_->asked == 1; }));
     let_go();
     EXPECT_FALSE(fate_->dropped);
@@ -174,7 +174,7 @@ TEST_F(StreamTest, OldClientsGetTheBodyUpToTheEndOfTheConnection) {
   start();
   source({"one", "two", ""});
   Socket socket{server_->endpoint()};
-  socket.say("GET /stream HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+  socket.send("GET /stream HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
   EXPECT_TRUE(socket.hear_end());
   EXPECT_THAT(socket.heard(), EndsWith("\r\n\r\nonetwo"));
   EXPECT_THAT(socket.heard(), Not(HasSubstr("Transfer-Encoding")));
@@ -185,7 +185,7 @@ TEST_F(StreamTest, HeadGetsTheFieldsAndNoBody) {
   start();
   source({"never"});
   Socket socket{server_->endpoint()};
-  socket.say("HEAD /stream HTTP/1.1\r\nHost: x\r\n\r\nGET /g HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("HEAD /stream HTTP/1.1\r\nHost: x\r\n\r\nGET /g HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(socket.hear("GET /g "), HasSubstr("Transfer-Encoding: chunked\r\n\r\nHTTP/1.1 200"));
   EXPECT_EQ(fate_->asked, 0);
 }
@@ -194,11 +194,11 @@ TEST_F(StreamTest, DrainEndsAFeedProperlyAndLetsAnExportComeToItsEnd) {
   start();
   source({"a"});
   Socket feed{server_->endpoint()};
-  feed.say(get_stream);
+  feed.send(get_stream);
   feed.hear("a\r\n");
   const auto made = source({"b"}, true);
   Socket whole{server_->endpoint()};
-  whole.say(get_stream);
+  whole.send(get_stream);
   whole.hear("b\r\n");
   server_->drain();
   EXPECT_TRUE(feed.hear_end());
@@ -213,11 +213,11 @@ TEST_F(StreamTest, StopEndsFeedsProperlyAndBreaksExportsOffWhenTheGraceIsOver) {
   start();
   source({"a"});
   Socket feed{server_->endpoint()};
-  feed.say(get_stream);
+  feed.send(get_stream);
   feed.hear("a\r\n");
   source({"b"}, true);
   Socket whole{server_->endpoint()};
-  whole.say(get_stream);
+  whole.send(get_stream);
   whole.hear("b\r\n");
   let_go();
   server_->stop(Millis{50});
@@ -232,7 +232,7 @@ TEST_F(StreamTest, ALostSourceBreaksTheAnswerOff) {
   start();
   const auto made = source({"a"});
   Socket socket{server_->endpoint()};
-  socket.say(get_stream);
+  socket.send(get_stream);
   ASSERT_TRUE(eventually([&] { return fate_->asked == 2; }));
   made.lock()->lose();
   EXPECT_TRUE(socket.hear_end());
@@ -245,7 +245,7 @@ TEST_F(StreamTest, APieceAfterTheEndGoesNowhere) {
   const auto kept = made.lock();
   {
     Socket socket{server_->endpoint()};
-    socket.say(get_stream);
+    socket.send(get_stream);
     ASSERT_TRUE(eventually([&] { return fate_->asked == 1; }));
   }
   ASSERT_TRUE(eventually([&] { return server_->counts().connections_open == 0; }));

@@ -115,7 +115,7 @@ TEST_F(HttpsTest, StreamsGoOverTlsAndTheirClientsEndIsNoticed) {
 TEST_F(HttpsTest, PlainHttpIsToldToComeWithTls) {
   start();
   Socket socket{server_->endpoint()};
-  socket.say("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
+  socket.send("GET /x HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_TRUE(socket.hear_end());
   EXPECT_THAT(socket.heard(), StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(socket.heard(), HasSubstr("https://"));
@@ -129,7 +129,7 @@ TEST_F(HttpsTest, PlainHttpIsToldToComeWithTls) {
 TEST_F(HttpsTest, NoiseAndSilenceEndTheHandshake) {
   start();
   Socket noise{server_->endpoint()};
-  noise.say(std::string(100, '\x7f'));
+  noise.send(std::string(100, '\x7f'));
   EXPECT_TRUE(noise.hear_end());
   EXPECT_TRUE(eventually([&] { return server_->counts().handshakes_failed == 1; }));
   Socket silent{server_->endpoint()};

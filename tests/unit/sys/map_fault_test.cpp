@@ -44,9 +44,9 @@ class MapFaultTest : public testing::Test {
 };
 
 TEST_F(MapFaultTest, APartThatCannotBeReadEndsTheProcessWithANote) {
-  const std::string said = "cannot read byte 8199 of " + file_.string();
-  EXPECT_EXIT(read_what_is_lost(), testing::ExitedWithCode(74), said);
-  EXPECT_EQ(read_file(note_, 1000).value_or(""), said + "\n");
+  const std::string expected = "cannot read byte 8199 of " + file_.string();
+  EXPECT_EXIT(read_what_is_lost(), testing::ExitedWithCode(74), expected);
+  EXPECT_EQ(read_file(note_, 1000).value_or(""), expected + "\n");
 }
 
 TEST_F(MapFaultTest, TheNextStartLooksWhetherItStillCannotBeRead) {

@@ -9,8 +9,8 @@ namespace {
 
 using testing::HasSubstr;
 
-std::string read(std::string_view bytes, const Said& said = {}) {
-  const auto decoded = to_utf8(bytes, said);
+std::string read(std::string_view bytes, const EncodingHints& hints = {}) {
+  const auto decoded = to_utf8(bytes, hints);
   return decoded ? decoded->text : "refused: " + decoded.error().message;
 }
 
@@ -18,16 +18,17 @@ std::string in(const std::string& encoding, std::string_view text) {
   return from_utf8(text, encoding).value();
 }
 
-Said set(std::string encoding) {
+EncodingHints set(std::string encoding) {
   return {.set = std::move(encoding)};
 }
 
 TEST(Decoder, AMarkCountsMoreThanWhatIsSaid) {
-  for (const Said& said : {Said{}, set("windows-1252"), Said{.declared = "iso-8859-1"}}) {
-    EXPECT_EQ(read("\xEF\xBB\xBFGröße", said), "Größe");
-    EXPECT_EQ(read("\xFF\xFE" + in("utf-16le", "Größe 深😀"), said), "Größe 深😀");
-    EXPECT_EQ(read("\xFE\xFF" + in("utf-16be", "Größe"), said), "Größe");
-    EXPECT_EQ(read(std::string{"\xFF\xFE\0\0", 4} + in("utf-32le", "Größe"), said), "Größe");
+  for (const EncodingHints& hints :
+       {EncodingHints{}, set("windows-1252"), EncodingHints{.declared = "iso-8859-1"}}) {
+    EXPECT_EQ(read("\xEF\xBB\xBFGröße", hints), "Größe");
+    EXPECT_EQ(read("\xFF\xFE" + in("utf-16le", "Größe 深😀"), hints), "Größe 深😀");
+    EXPECT_EQ(read("\xFE\xFF" + in("utf-16be", "Größe"), hints), "Größe");
+    EXPECT_EQ(read(std::string{"\xFF\xFE\0\0", 4} + in("utf-32le", "Größe"), hints), "Größe");
   }
   EXPECT_EQ(read("\xEF\xBB\xBF\xEF\xBB\xBF"
                  "a"),

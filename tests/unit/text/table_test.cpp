@@ -15,8 +15,9 @@ using testing::HasSubstr;
 
 // Returns each row as JSON, or its error message. If the table cannot be opened, returns only that
 // error.
-std::vector<std::string> read_table(std::string bytes, TableForm form = {}, const Said& said = {}) {
-  auto table = Table::open(Source::of(std::move(bytes), said), std::move(form));
+std::vector<std::string> read_table(std::string bytes, TableForm form = {},
+                                    const EncodingHints& hints = {}) {
+  auto table = Table::open(Source::of(std::move(bytes), hints), std::move(form));
   if (!table) return {"refused: " + table.error().message};
   std::vector<std::string> rows;
   while (auto row = table->next().value()) {

@@ -86,7 +86,7 @@ TEST_F(ApiContextTest, AClientThatTrustsTheAuthorityIsServed) {
     std::array<char, 16> buffer{};
     EXPECT_EQ(pair.listener->read(buffer.data(), buffer.size()).count, 5U);
     EXPECT_EQ(pair.listener->read(buffer.data(), buffer.size()).progress, Progress::want_read);
-    pair.dialler->say_end();
+    pair.dialler->send_close_notify();
     const auto end = pair.listener->read(buffer.data(), buffer.size());
     EXPECT_EQ(end.progress, Progress::done);
     EXPECT_EQ(end.count, 0U);

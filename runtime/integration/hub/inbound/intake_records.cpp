@@ -101,7 +101,7 @@ Value updated_record(const record::StateReader& view, MappedRecord mapped, const
   return value;
 }
 
-bool says_the_same(const std::string& collection, const Value& one, const Value& other) {
+bool has_same_data(const std::string& collection, const Value& one, const Value& other) {
   return one.is(Type::object) && other.is(Type::object) &&
          without_origin(without_derived(collection, one)) ==
              without_origin(without_derived(collection, other));
@@ -236,7 +236,7 @@ bool Intake::admits_reuse(const record::StateReader& view, const Incoming& incom
       plan.records_of_other_topic.contains({mapped.collection, mapped.key}))
     return true;
   const Value value = updated_record(view, mapped, stored);
-  if (!value.is(Type::object) || says_the_same(mapped.collection, value, stored)) return true;
+  if (!value.is(Type::object) || has_same_data(mapped.collection, value, stored)) return true;
   const bool is_result = mapped.collection == "quality_results";
   const bool is_report = is_result || mapped.collection == "production_reports";
   const char* const owner = is_result ? "lot" : "order";
@@ -311,7 +311,7 @@ void Intake::plan_repeated(const record::StateReader& view, const Incoming& inco
     if (!is_from_mapping(origin, *type->second) || text_of(origin, "version") == message.version ||
         !(has_no_id || file_in(text_of(origin, "id")) == file_in(message.id)) ||
         is_stale(mapped, stored) || has_unresolved_letter(view, plan.inbox) ||
-        says_the_same(mapped.collection, updated_record(view, mapped, stored), stored))
+        has_same_data(mapped.collection, updated_record(view, mapped, stored), stored))
       continue;
     if (!is_hash) {
       plan.dispute = fmt::format(

@@ -167,9 +167,9 @@ bool may_be_backdated(const MappedRecord& mapped, const Value& stored) {
   // A skipped test result must not hide a reason to block its lot.
   if (mapped.collection == "quality_results")
     return std::ranges::any_of(std::array{"verdict", "disposition"}, [&](const char* field) {
-      const std::string said = text_of(mapped.value, field);
-      return !said.empty() && said != "passed" && said != "released" &&
-             said != text_of(stored, field);
+      const std::string incoming_status = text_of(mapped.value, field);
+      return !incoming_status.empty() && incoming_status != "passed" &&
+             incoming_status != "released" && incoming_status != text_of(stored, field);
     });
   const auto sequence = time_of(sequence_of(stored));
   if (!sequence ||

@@ -351,12 +351,12 @@ std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
   const std::string hash = hash_of(mapped.value);
   if (hash == hash_of(update.stored)) return std::nullopt;
   if (hash == text_of(origin, "hash")) return update.stored;
-  Value said;
+  Value imported;
   for (auto version = version_at(update.view, mapped.collection, mapped.key);
        version && origin_in(version->value()) == origin;
        version = version_before(update.view, *version))
-    said = version->value();
-  if (hash != hash_of(said)) return std::nullopt;
+    imported = version->value();
+  if (hash != hash_of(imported)) return std::nullopt;
   Value kept = update.stored;
   origin.set("hash", Value::string(hash));
   kept.set(origin_member, std::move(origin));

@@ -285,9 +285,9 @@ class Eraser {
   bool erase_operator(Value& row) const {
     const bool is_letter = collection_ == hub::letters;
     const char* field = is_letter ? "detail" : "explained_by";
-    const std::string lead = is_letter ? "discarded by " : "", said = text_of(row, field);
-    if ((!is_letter && collection_ != hub::discrepancies) || !said.starts_with(lead) ||
-        !is_whole_name(said.substr(lead.size()), wanted_))
+    const std::string lead = is_letter ? "discarded by " : "", field_text = text_of(row, field);
+    if ((!is_letter && collection_ != hub::discrepancies) || !field_text.starts_with(lead) ||
+        !is_whole_name(field_text.substr(lead.size()), wanted_))
       return false;
     row.set(field, Value::string(lead + "(erased)"));
     return true;

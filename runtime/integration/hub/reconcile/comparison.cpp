@@ -78,19 +78,19 @@ bool same_field(std::string_view name, const Value& here, const Value& there) {
 
 // Returns whether the hub's value matches the external one. Arrays are compared item by item, and
 // the external system's items may have fewer fields.
-bool is_said_by(std::string_view name, const Value& here, const Value& there) {
+bool agrees_with(std::string_view name, const Value& here, const Value& there) {
   if (here.is(Type::array) && there.is(Type::array))
-    return std::equal(here.items().begin(), here.items().end(), there.items().begin(),
-                      there.items().end(), [](const Value& mine, const Value& theirs) {
-                        if (!mine.is(Type::object) || !theirs.is(Type::object))
-                          return is_said_by("", mine, theirs);
-                        return std::all_of(theirs.members().begin(), theirs.members().end(),
-                                           [&mine](const auto& member) {
-                                             const Value* found = mine.find(member.first);
-                                             return found != nullptr &&
-                                                    is_said_by(member.first, *found, member.second);
-                                           });
-                      });
+    return std::equal(
+        here.items().begin(), here.items().end(), there.items().begin(), there.items().end(),
+        [](const Value& mine, const Value& theirs) {
+          if (!mine.is(Type::object) || !theirs.is(Type::object))
+            return agrees_with("", mine, theirs);
+          return std::all_of(
+              theirs.members().begin(), theirs.members().end(), [&mine](const auto& member) {
+                const Value* found = mine.find(member.first);
+                return found != nullptr && agrees_with(member.first, *found, member.second);
+              });
+        });
   return same_field(name, here, there);
 }
 
@@ -107,7 +107,7 @@ std::vector<FieldDifference> differences(const Value& here, const Value& there,
   std::vector<FieldDifference> found;
   for (const std::string& pointer : pointers) {
     const Value mine = at(here, pointer), theirs = at(there, pointer);
-    if (is_said_by(std::string_view{pointer}.substr(pointer.rfind('/') + 1), mine, theirs))
+    if (agrees_with(std::string_view{pointer}.substr(pointer.rfind('/') + 1), mine, theirs))
       continue;
     found.push_back({pointer, abbreviated(mine), abbreviated(theirs)});
     if (found.size() == limits::discrepancy_fields_max) break;

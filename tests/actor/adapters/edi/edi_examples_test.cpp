@@ -17,7 +17,8 @@ using EdiExamplesTest = EdiExamples;
 struct Sample {
   const char* definition;
   const char* file;
-  std::vector<std::string> says;  // The substrings that the result must contain, in this order.
+  std::vector<std::string>
+      expected_texts;  // The substrings that the result must contain, in this order.
 };
 
 TEST_F(EdiExamplesTest, WhatPartnersSendBecomesItsRecords) {
@@ -108,7 +109,7 @@ TEST_F(EdiExamplesTest, WhatPartnersSendBecomesItsRecords) {
     const std::string records =
         records_of(sample.definition, text_in(std::string{examples} + "samples/" + sample.file));
     std::size_t at = 0;
-    for (const std::string& one : sample.says) {
+    for (const std::string& one : sample.expected_texts) {
       const std::size_t found = records.find(one, at);
       EXPECT_NE(found, std::string::npos) << one << "\nin\n" << records;
       if (found != std::string::npos) at = found;

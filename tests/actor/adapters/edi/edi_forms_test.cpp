@@ -15,7 +15,8 @@ using testing::HasSubstr;
 struct Form {
   std::string type;
   std::string segments;
-  std::vector<std::string> says;  // The substrings that the result must contain, in this order.
+  std::vector<std::string>
+      expected_texts;  // The substrings that the result must contain, in this order.
 };
 
 class EdiFormsTest : public EdiExamples {
@@ -33,10 +34,10 @@ class EdiFormsTest : public EdiExamples {
     return "UNB+UNOC:3+5410738100050:14+5412345000020:14+261128:0715+1'UNH+1+" + form.type +
            ":D:96A:UN'" + form.segments + "UNT+" + std::to_string(count) + "+1'UNZ+1+1'";
   }
-  void expect_said(const std::string& records, const Form& form) {
+  void expect_texts(const std::string& records, const Form& form) {
     SCOPED_TRACE(form.segments);
     std::size_t at = 0;
-    for (const std::string& one : form.says) {
+    for (const std::string& one : form.expected_texts) {
       const std::size_t found = records.find(one, at);
       EXPECT_NE(found, std::string::npos) << one << "\nin\n" << records;
       if (found != std::string::npos) at = found + one.size();
@@ -85,7 +86,7 @@ TEST_F(EdiFormsTest, OrdersOfACustomer) {
       {"997", "AK1*SW*7~AK9*P*2*2*1~", {R"("result":"rejected")"}},
   };
   for (const Form& form : forms)
-    expect_said(records_of("partner", x12("PARTNER", "WAREHOUSE", form)), form);
+    expect_texts(records_of("partner", x12("PARTNER", "WAREHOUSE", form)), form);
 }
 
 TEST_F(EdiFormsTest, NoticesOfASupplier) {
@@ -120,7 +121,7 @@ TEST_F(EdiFormsTest, NoticesOfASupplier) {
       {"856", "BSN*03*A1*20261204*1345~HL*1**S~", {"a required value is missing"}},
   };
   for (const Form& form : forms)
-    expect_said(records_of("supplier", x12("SUPPLIER", "PLANT", form)), form);
+    expect_texts(records_of("supplier", x12("SUPPLIER", "PLANT", form)), form);
 }
 
 TEST_F(EdiFormsTest, ReportsOfAWarehouse) {
@@ -145,7 +146,7 @@ TEST_F(EdiFormsTest, ReportsOfAWarehouse) {
        {"stock_observations/edi/R1/2 ", R"("quantity":"7")", "2026-12-02T23:05:30"}},
   };
   for (const Form& form : forms)
-    expect_said(records_of("warehouse", x12("WAREHOUSE", "PLANT", form)), form);
+    expect_texts(records_of("warehouse", x12("WAREHOUSE", "PLANT", form)), form);
 }
 
 TEST_F(EdiFormsTest, Edifact) {
@@ -196,7 +197,7 @@ TEST_F(EdiFormsTest, Edifact) {
          R"("quantity":"50")"}}},
   };
   for (const auto& [definition, form] : forms)
-    expect_said(records_of(definition, edifact(form)), form);
+    expect_texts(records_of(definition, edifact(form)), form);
 }
 
 std::string answer(const std::string& answer, const std::string& cancelled) {

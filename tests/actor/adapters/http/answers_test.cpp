@@ -11,7 +11,7 @@ using integration::Verdict;
 
 const WallTime asked_at = WallTime{} + std::chrono::seconds{784'111'777};  // 6 Nov 1994, 08:49:37
 
-std::vector<BodySays> says(const std::string& pointer, const std::string& values) {
+std::vector<BodyPattern> patterns(const std::string& pointer, const std::string& values) {
   return {{{pointer, json_of(values).items()}}};
 }
 
@@ -21,10 +21,10 @@ integration::EffectResult judged(int status, const std::string& body, const Answ
 
 TEST(Answers, TheBodyTellsWhetherItWorked) {
   Answers answers;
-  answers.success = says("/code", "[0,200]");
-  answers.exists = says("/code", "[409,\"dup*\"]");
-  answers.busy = says("/code", "[503]");
-  answers.session_lost = says("/code", "[1001]");
+  answers.success = patterns("/code", "[0,200]");
+  answers.exists = patterns("/code", "[409,\"dup*\"]");
+  answers.busy = patterns("/code", "[503]");
+  answers.session_lost = patterns("/code", "[1001]");
   answers.message = {"/msg"};
   const auto verdict = [&](const std::string& body) { return judged(200, body, answers).verdict; };
   EXPECT_EQ(verdict(R"({"code":200})"), Verdict::done);
@@ -64,7 +64,7 @@ TEST(Answers, APageForPeopleIsNoAnswer) {
 }
 
 TEST(Answers, ATextMayStandForWhateverIsThere) {
-  const std::vector<BodySays> any = says("/errors", "[\"*\"]");
+  const std::vector<BodyPattern> any = patterns("/errors", "[\"*\"]");
   EXPECT_TRUE(fits(R"({"errors":[{"message":"x"}]})", any[0]));
   for (const char* none : {R"({"errors":[]})", R"({"errors":null})", R"({"errors":""})", "{}"})
     EXPECT_FALSE(fits(none, any[0])) << none;

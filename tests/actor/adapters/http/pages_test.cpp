@@ -27,7 +27,7 @@ class StillClock final : public sys::Clock {
 // A fake shop API that returns numbered rows in pages of ten.
 class Shop {
  public:
-  enum class Says : std::uint8_t { link, nothing, cursor } says = Says::nothing;
+  enum class NextHint : std::uint8_t { link, nothing, cursor } next_hint = NextHint::nothing;
   std::string last = "2026-12-01T10:00:00Z";  // The time of the latest change to a row.
 
   void put(int first, int last_row) {
@@ -50,12 +50,12 @@ class Shop {
       items += (items.empty() ? "" : ",") + ("{\"id\":" + std::to_string(rows_[i])) + ",\"at\":\"" +
                last + "\"}";
     const bool more = from + 10 < rows_.size();
-    if (says == Says::cursor)
+    if (next_hint == NextHint::cursor)
       return http::json_response(
           200, "{\"items\":[" + items +
                    "],\"next\":" + (more ? "\"" + std::to_string(from + 10) + "\"" : "null") + "}");
     http::Response response = http::json_response(200, "[" + items + "]");
-    if (says == Says::link && more)
+    if (next_hint == NextHint::link && more)
       response.headers.emplace_back(
           "Link", "</api/orders?page=" + std::to_string(page + 1) + ">; rel=\"next\"");
     return response;
@@ -88,7 +88,7 @@ class PagesTest : public HttpAdapterTest {
 };
 
 TEST_F(PagesTest, TheLinkInTheHeaderIsFollowedWithoutASetting) {
-  shop_.says = Shop::Says::link;
+  shop_.next_hint = Shop::NextHint::link;
   shop_.put(1, 25);
   read_all(*polling(erp_, ""), inbox_);
   EXPECT_EQ(inbox_.order.size(), 25U);
@@ -100,7 +100,7 @@ TEST_F(PagesTest, PagesAreAskedForByNumberOffsetOrCursor) {
   shop_.put(1, 30);
   for (const char* paging : {"page", "offset", "cursor"}) {
     const bool cursor = std::string{paging} == "cursor";
-    shop_.says = cursor ? Shop::Says::cursor : Shop::Says::nothing;
+    shop_.next_hint = cursor ? Shop::NextHint::cursor : Shop::NextHint::nothing;
     Inbox inbox;
     read_all(*polling(erp_, std::string{R"(,"paging":")"} + paging + "\"" +
                                 (cursor ? R"(,"items":"/items","next":"/next")" : "")),
@@ -187,7 +187,7 @@ TEST_F(PagesTest, ACircleOfSeveralPagesIsFound) {
 // A row on a page that was already read may change while the later pages are being read.
 TEST_F(PagesTest, TheNextQuestionGoesBackByTheTimeThePagesTook) {
   StillClock clock;
-  shop_.says = Shop::Says::link;
+  shop_.next_hint = Shop::NextHint::link;
   shop_.put(1, 15);
   HttpAdapterOptions options;
   options.endpoint.emplace().url = erp_.url();

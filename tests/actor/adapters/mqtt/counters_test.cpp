@@ -51,7 +51,7 @@ struct CountersTest : testing::Test {
     host.rebirths_due(MonotonicTime{});
   }
 
-  void say(const std::string& kind, std::vector<Metric> metrics) {
+  void publish(const std::string& kind, std::vector<Metric> metrics) {
     const auto topic = parse_topic("spBv1.0/p/" + kind + (kind[0] == 'D' ? "/e/d" : "/e"));
     const Payload sent{++time, kind == "NDEATH" ? 0 : seq++, std::move(metrics)};
     for (const auto& event :
@@ -73,12 +73,12 @@ struct CountersTest : testing::Test {
   }
   void birth(std::vector<Metric> metrics) {
     seq = 0;
-    say("NBIRTH", {count_metric("bdSeq", bd_seq)});
-    say("DBIRTH", std::move(metrics));
+    publish("NBIRTH", {count_metric("bdSeq", bd_seq)});
+    publish("DBIRTH", std::move(metrics));
   }
   void birth(std::uint32_t good) { birth({count_metric("Count/Good", good)}); }
-  void produce(std::uint32_t good) { say("DDATA", {count_metric("Count/Good", good)}); }
-  void die() { say("NDEATH", {count_metric("bdSeq", bd_seq)}); }
+  void produce(std::uint32_t good) { publish("DDATA", {count_metric("Count/Good", good)}); }
+  void die() { publish("NDEATH", {count_metric("bdSeq", bd_seq)}); }
 
   void reconnect(std::vector<Metric> metrics) {
     die();
@@ -193,8 +193,8 @@ TEST_F(CountersTest, ARebirthRepeatsAMessageButAReturnToAnEarlierStateDoesNot) {
   birth(running);
   EXPECT_EQ(messages.at(1).id + messages[1].version, messages[0].id + messages[0].version);
   EXPECT_TRUE(integration::version_covers_content(messages[1]));
-  say("DDATA", {text_metric("State", "stop")});
-  say("DDATA", {text_metric("State", "run")});
+  publish("DDATA", {text_metric("State", "stop")});
+  publish("DDATA", {text_metric("State", "run")});
   EXPECT_NE(messages.at(3).version, messages[0].version);
 }
 
@@ -228,13 +228,13 @@ TEST_F(CountersTest, MembersOfTemplatesAreMetrics) {
   EXPECT_EQ(total(), 5);
   press.name.clear();
   press.members = {instance_of("Count", {count_metric("Good", 6)})};
-  say("DDATA", {press});
+  publish("DDATA", {press});
   EXPECT_EQ(total(), 6) << "the instance by its alias, with only the member that changed";
   good.name.clear();
   good.raw = std::uint32_t{7};
-  say("DDATA", {good});
+  publish("DDATA", {good});
   EXPECT_EQ(total(), 7) << "the member by its own alias";
-  say("DDATA", {count_metric("Press/Count/Good", 8)});
+  publish("DDATA", {count_metric("Press/Count/Good", 8)});
   EXPECT_EQ(total(), 8) << "the member by its path";
   EXPECT_THAT(warnings, IsEmpty());
 }
@@ -245,8 +245,8 @@ TEST_F(CountersTest, NumbersInStringsAreCounted) {
 }
 
 TEST_F(CountersTest, ANodeWithoutBdSeqIsCounted) {
-  say("NBIRTH", {});
-  say("DBIRTH", {count_metric("Count/Good", 5)});
+  publish("NBIRTH", {});
+  publish("DBIRTH", {count_metric("Count/Good", 5)});
   EXPECT_EQ(total(), 5);
   EXPECT_THAT(host.rebirths_due(MonotonicTime{}), IsEmpty());
   EXPECT_THAT(warnings, Contains(HasSubstr("'bdSeq'")));
@@ -271,7 +271,7 @@ TEST_F(CountersTest, EveryMachineThatIsNotCountedIsNamedWithTheCause) {
     birth(metrics);
     EXPECT_THAT(warnings, Contains(AllOf(HasSubstr("p/e/d"), HasSubstr(cause))));
   }
-  say("DDATA", {count_metric("New", 1)});
+  publish("DDATA", {count_metric("New", 1)});
   EXPECT_THAT(warnings, Contains(HasSubstr("'New'")));
 }
 
@@ -297,7 +297,7 @@ TEST_F(CountersTest, ASmallCounterAndTheOrderReturnWithALargeCounter) {
   };
   birth(state(100, 3, "M-1"));
   reconnect(state(0, 0, ""));
-  say("DDATA", state(101, 3, "M-1"));
+  publish("DDATA", state(101, 3, "M-1"));
   EXPECT_EQ(total(), 101);
   EXPECT_THAT(messages.back().body, HasSubstr(R"("scrap":0)"));
 }
@@ -372,7 +372,7 @@ struct OrderChangeTest : CountersTest {
       std::istringstream parts{word};
       for (std::string part; std::getline(parts, part, ',');)
         changed.push_back(metric_from(state[part[0]] = part));
-      say("DDATA", changed);
+      publish("DDATA", changed);
     }
   }
   // Returns, for each order, the highest reported sum of good and scrap pieces.
@@ -564,7 +564,7 @@ TEST_F(OrderChangeTest, PiecesThatMayBeMissingAreReported) {
 
 TEST_F(CountersTest, AResetThatMayBeAnOverflowIsReported) {
   birth({count_metric("Count/Good", 64'000, DataType::uint16)});
-  say("DDATA", {count_metric("Count/Good", 90, DataType::uint16)});
+  publish("DDATA", {count_metric("Count/Good", 90, DataType::uint16)});
   EXPECT_THAT(board.all, testing::ElementsAre("counter_overflow p/e/d"));
 }
 

@@ -60,7 +60,7 @@ class FakeBroker {
   int port() const { return port_; }
 
   // Publishes a message to the connected client.
-  void say(const std::string& topic, const std::string& payload) {
+  void publish(const std::string& topic, const std::string& payload) {
     const std::lock_guard lock{mutex_};
     send(publication({topic, payload}));
   }

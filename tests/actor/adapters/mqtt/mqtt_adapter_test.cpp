@@ -32,17 +32,17 @@ std::unique_ptr<integration::Adapter> adapter_at(const FakeBroker& broker,
 
 // Polls the adapter until it has published a message that matches the predicate. Returns false if
 // that does not happen within a few seconds.
-bool comes_to_say(integration::Adapter& adapter, FakeBroker& broker,
-                  const std::function<bool(const Published&)>& what) {
-  const auto is_said = [&] {
+bool eventually_publishes(integration::Adapter& adapter, FakeBroker& broker,
+                          const std::function<bool(const Published&)>& what) {
+  const auto is_published = [&] {
     const Heard heard = broker.heard();
     return std::any_of(heard.published.begin(), heard.published.end(), what);
   };
-  for (int i = 0; i < 500 && !is_said(); ++i) {
+  for (int i = 0; i < 500 && !is_published(); ++i) {
     EXPECT_TRUE(adapter.fetch("", 10));
     EXPECT_TRUE(adapter.wait_for_news(Millis{10}));
   }
-  return is_said();
+  return is_published();
 }
 
 TEST(MqttAdapter, AHostOfSparkplugHasACleanSession) {
@@ -65,7 +65,7 @@ TEST(MqttAdapter, ItsStateIsLaterThanThatOfAHostWithAFasterClock) {
   FakeBroker broker{
       Published{state_topic, R"({"online":false,"timestamp":9000000000000})", 1, true}};
   const auto adapter = adapter_at(broker, sparkplug);
-  EXPECT_TRUE(comes_to_say(*adapter, broker, [](const Published& one) {
+  EXPECT_TRUE(eventually_publishes(*adapter, broker, [](const Published& one) {
     return one.topic == state_topic &&
            one.payload == R"({"online":true,"timestamp":9000000000001})";
   }));
@@ -75,7 +75,7 @@ TEST(MqttAdapter, TheConnectionIsKeptWhileTheHubCommits) {
   FakeBroker broker;
   const auto adapter = adapter_at(broker, sparkplug);
   ASSERT_TRUE(adapter->fetch("", 10));
-  broker.say("spBv1.0/p/NDATA/e", encode_payload({1, 1, {}}));
+  broker.publish("spBv1.0/p/NDATA/e", encode_payload({1, 1, {}}));
   // The adapter must acknowledge the message without any further call to fetch().
   EXPECT_TRUE(broker.hears([](const Heard& heard) { return heard.acknowledged > 0; }));
 }
@@ -84,9 +84,9 @@ TEST(MqttAdapter, ARebirthIsAskedForWithQosZero) {
   FakeBroker broker;
   const auto adapter = adapter_at(broker, sparkplug);
   ASSERT_TRUE(adapter->fetch("", 10));
-  broker.say("spBv1.0/p/NDATA/e", encode_payload({1, 1, {}}));
+  broker.publish("spBv1.0/p/NDATA/e", encode_payload({1, 1, {}}));
   const auto is_command = [](const Published& one) { return one.topic == "spBv1.0/p/NCMD/e"; };
-  ASSERT_TRUE(comes_to_say(*adapter, broker, is_command));
+  ASSERT_TRUE(eventually_publishes(*adapter, broker, is_command));
   const Heard heard = broker.heard();
   EXPECT_EQ(std::find_if(heard.published.begin(), heard.published.end(), is_command)->qos, 0);
 }
@@ -96,12 +96,12 @@ TEST(MqttAdapter, AReportAndItsAcknowledgementNameTheTopic) {
   const auto adapter =
       adapter_at(broker, R"("reports":[{"type":"r","topic":"mes/+","acknowledge_topic":"a"}])");
   auto page = adapter->fetch("", 10);
-  broker.say("mes/line2", R"({"id":"R-1"})");
+  broker.publish("mes/line2", R"({"id":"R-1"})");
   ASSERT_TRUE(adapter->wait_for_news(Millis{30'000}).value());
   page = adapter->fetch("", 10);
   EXPECT_EQ(integration::topic_in(page.value().messages.at(0).content_type), "mes/line2");
   EXPECT_TRUE(adapter->acknowledge(page->position));
-  EXPECT_TRUE(comes_to_say(*adapter, broker, [](const Published& one) {
+  EXPECT_TRUE(eventually_publishes(*adapter, broker, [](const Published& one) {
     return one.payload == R"({"id":"R-1","topic":"mes/line2","status":"accepted"})";
   }));
 }
@@ -126,8 +126,8 @@ TEST(MqttAdapter, ARetryAsksBeforeItSendsTheJobAgain) {
     const std::size_t sent = responds ? 1 : 2;
     EXPECT_TRUE(
         broker.hears([sent](const Heard& heard) { return heard.published.size() >= sent; }));
-    if (!responds) broker.say("a", R"({"key":"K","status":"unknown"})");
-    broker.say("a", R"({"key":"K","status":"accepted"})");
+    if (!responds) broker.publish("a", R"({"key":"K","status":"unknown"})");
+    broker.publish("a", R"({"key":"K","status":"accepted"})");
     EXPECT_EQ(result.get().verdict, integration::Verdict::done);
     EXPECT_EQ(broker.heard().published.back().topic, responds ? "q" : "job");
   }
@@ -149,7 +149,7 @@ TEST(MqttAdapter, AMachineThatDoesNotFitIntoThePositionIsReported) {
   count.name = "N";
   count.type = DataType::int32;
   count.raw = std::uint32_t{5};
-  broker.say("spBv1.0/p/NBIRTH/e", encode_payload({1, 0, {count}}));
+  broker.publish("spBv1.0/p/NBIRTH/e", encode_payload({1, 0, {count}}));
   ASSERT_TRUE(adapter->wait_for_news(Millis{30'000}).value());
   ASSERT_TRUE(adapter->fetch(adapter->fetch(full, 10).value().position, 10));
   EXPECT_EQ(board.all, std::set<std::string>{"counter_unsaved a p/idle"});

@@ -26,20 +26,22 @@ struct Plant {
     return metric;
   }
   Payload payload(std::vector<Metric> metrics) { return {time++, seq++ % 256, std::move(metrics)}; }
-  Events say(const char* kind, bool device, const Payload& payload) {
+  Events publish(const char* kind, bool device, const Payload& payload) {
     const std::string topic = std::string{"spBv1.0/p/"} + kind + "/e" + (device ? "/d" : "");
     return host.on_message(*parse_topic(topic), payload);
   }
   Events nbirth() {
     seq = 0;
-    return say("NBIRTH", false, payload({number("bdSeq", bd_seq)}));
+    return publish("NBIRTH", false, payload({number("bdSeq", bd_seq)}));
   }
   Events dbirth(std::uint64_t good) {
-    return say("DBIRTH", true, payload({number("Good", good, 1)}));
+    return publish("DBIRTH", true, payload({number("Good", good, 1)}));
   }
-  Events ddata(std::uint64_t good) { return say("DDATA", true, payload({number("", good, 1)})); }
+  Events ddata(std::uint64_t good) {
+    return publish("DDATA", true, payload({number("", good, 1)}));
+  }
   Events ndeath(std::uint64_t of) {
-    return say("NDEATH", false, {time++, std::nullopt, {number("bdSeq", of)}});
+    return publish("NDEATH", false, {time++, std::nullopt, {number("bdSeq", of)}});
   }
   std::vector<std::string> due(int ms = 0) { return host.rebirths_due(MonotonicTime{Millis{ms}}); }
 };
@@ -89,8 +91,8 @@ TEST(SparkplugHost, AMessageThatComesTwiceIsNoGap) {
   plant.nbirth();
   plant.dbirth(0);
   const Payload data = plant.payload({Plant::number("", 1, 1)});
-  EXPECT_EQ(plant.say("DDATA", true, data).size(), 1u);
-  EXPECT_TRUE(plant.say("DDATA", true, data).empty());
+  EXPECT_EQ(plant.publish("DDATA", true, data).size(), 1u);
+  EXPECT_TRUE(plant.publish("DDATA", true, data).empty());
   EXPECT_EQ(plant.host.duplicates(), 1u);
   EXPECT_EQ(plant.ddata(2).size(), 1u);
 }
@@ -149,7 +151,7 @@ TEST(SparkplugHost, AsksWhomItNeverHeardOfAndWhomItDoesNotUnderstand) {
   EXPECT_EQ(plant.due(), std::vector<std::string>{"p/e"});
   plant.nbirth();
   plant.dbirth(0);
-  EXPECT_TRUE(plant.say("DDATA", true, plant.payload({Plant::number("", 1, 99)})).empty());
+  EXPECT_TRUE(plant.publish("DDATA", true, plant.payload({Plant::number("", 1, 99)})).empty());
   EXPECT_EQ(plant.due(5000), std::vector<std::string>{"p/e"}) << "an alias nobody announced";
 }
 
@@ -184,7 +186,7 @@ TEST(SparkplugHost, HistoryIsToldAndDoesNotReplaceThePresent) {
   Plant plant;
   plant.nbirth();
   plant.dbirth(9);
-  const auto events = plant.say(
+  const auto events = plant.publish(
       "DDATA", true, plant.payload({at("Good", 4, 1300, true), at("Good", 3, 1200, true)}));
   EXPECT_EQ(metric_values(events, "Good"), (Values{"3", "4"})) << "in the order of their times";
   EXPECT_EQ(events.at(0).time, 1200u);
@@ -194,11 +196,11 @@ TEST(SparkplugHost, HistoryIsToldAndDoesNotReplaceThePresent) {
 TEST(SparkplugHost, EveryValueOfAMessageIsAState) {
   Plant plant;
   plant.nbirth();
-  plant.say("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
+  plant.publish("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
   // The counter restarts at zero with the next order.
-  const auto events = plant.say("DDATA", true,
-                                plant.payload({at("Good", 8, 2000), at("Good", 9, 2100),
-                                               at("Order", 2, 2200), at("Good", 0, 2200)}));
+  const auto events = plant.publish("DDATA", true,
+                                    plant.payload({at("Good", 8, 2000), at("Good", 9, 2100),
+                                                   at("Order", 2, 2200), at("Good", 0, 2200)}));
   EXPECT_EQ(metric_values(events, "Good"), (Values{"8", "9", "0"}));
   EXPECT_EQ(metric_values(events, "Order"), (Values{"1", "1", "2"}));
   EXPECT_EQ(events.at(1).time, 2100u);
@@ -207,25 +209,26 @@ TEST(SparkplugHost, EveryValueOfAMessageIsAState) {
 TEST(SparkplugHost, WhatWasStoredWhileCutOffBelongsToTheSessionBefore) {
   Plant plant;
   plant.nbirth();
-  plant.say("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
+  plant.publish("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
   plant.ndeath(0);
   plant.time = 5000;
   plant.bd_seq = 1;
   plant.nbirth();
-  plant.say("DBIRTH", true, plant.payload({at("Good", 0, 5001), at("Order", 2, 5001)}));
-  const auto events = plant.say("DDATA", true, plant.payload({at("Good", 12, 3000, true)}));
+  plant.publish("DBIRTH", true, plant.payload({at("Good", 0, 5001), at("Order", 2, 5001)}));
+  const auto events = plant.publish("DDATA", true, plant.payload({at("Good", 12, 3000, true)}));
   ASSERT_EQ(events.size(), 1u);
   EXPECT_EQ(to_string(events[0].session), "0@1000");
   EXPECT_EQ(metric_values(events, "Order"), Values{"1"}) << "as it was then";
-  EXPECT_EQ(metric_values(plant.say("DDATA", true, plant.payload({at("Good", 1, 5100)})), "Order"),
-            Values{"2"});
+  EXPECT_EQ(
+      metric_values(plant.publish("DDATA", true, plant.payload({at("Good", 1, 5100)})), "Order"),
+      Values{"2"});
 }
 
 TEST(SparkplugHost, WhatNobodyKnowsOfThePastIsNotGuessed) {
   Plant plant;
   plant.nbirth();
-  plant.say("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
-  const auto events = plant.say("DDATA", true, plant.payload({at("Good", 5, 500, true)}));
+  plant.publish("DBIRTH", true, plant.payload({at("Good", 7, 1001), at("Order", 1, 1001)}));
+  const auto events = plant.publish("DDATA", true, plant.payload({at("Good", 5, 500, true)}));
   ASSERT_EQ(events.size(), 1u);
   EXPECT_FALSE(events[0].session_known);
   EXPECT_EQ(events[0].unknown, std::set<std::string>{"Order"});

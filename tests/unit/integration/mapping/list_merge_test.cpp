@@ -55,14 +55,15 @@ struct ChangeTest : SourceTest {
     definition.source->types["replacement"] =
         mapping(R"("initial":{"status":{"$const":"confirmed"}})");
   }
-  void say(const std::string& type, const std::string& version, const std::string& lines) {
+  void deliver_message(const std::string& type, const std::string& version,
+                       const std::string& lines) {
     give({"A", version, type, "A", "application/json", R"({"id":"A","lines":)" + lines + "}"});
     run();
   }
 };
 
 TEST_F(ChangeTest, OfARecordThatIsNotThereParksAndSaysSo) {
-  say("change", "1", R"([{"line":"1"}])");
+  deliver_message("change", "1", R"([{"line":"1"}])");
   EXPECT_EQ(cluster.count("orders"), 0u);
   EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@1", "/reason"),
             "the message changes the record 'A' in 'orders', which does not exist. Replay the "
@@ -70,11 +71,11 @@ TEST_F(ChangeTest, OfARecordThatIsNotThereParksAndSaysSo) {
 }
 
 TEST_F(ChangeTest, OnlyANewRecordGetsItsBeginning) {
-  say("replacement", "1", R"([{"line":"1"}])");
+  deliver_message("replacement", "1", R"([{"line":"1"}])");
   EXPECT_EQ(cluster.text("orders", "A", "/status"), "confirmed");
   cluster.put("orders", "A", R"({"status":"released","lines":[{"line":"1"}]})");
-  say("replacement", "2", R"([{"line":"2"}])");
-  say("change", "3", R"([{"line":"3"}])");
+  deliver_message("replacement", "2", R"([{"line":"2"}])");
+  deliver_message("change", "3", R"([{"line":"3"}])");
   EXPECT_EQ(cluster.text("orders", "A", "/status"), "released");
   EXPECT_EQ(cluster.text("orders", "A", "/lines/1/line"), "3");
 }

@@ -28,12 +28,12 @@ class AdapterCheckTest : public ToolTest {
         out = [{name = '{key}', format = 'csv', type = ')" +
                                        type + "', " + fields + "}]");
   }
-  void expect(const std::vector<std::string>& files, int code, const std::string& said) {
+  void expect(const std::vector<std::string>& files, int code, const std::string& expected) {
     std::vector<std::string> arguments{"adapter", "check"};
     arguments.insert(arguments.end(), files.begin(), files.end());
     const Ran ran = tool(arguments);
     EXPECT_EQ(ran.code, code) << ran.out << ran.err;
-    EXPECT_THAT(ran.out + ran.err, HasSubstr(said));
+    EXPECT_THAT(ran.out + ran.err, HasSubstr(expected));
   }
 };
 

@@ -282,8 +282,8 @@ TEST_F(ImportReviewTest, WhatASheetShowsDifferentlyIsNamed) {
               HasSubstr("line 3: the row is hidden"));
   use(R"({"schema":{"properties":{"n":{"type":"integer"}}}})");
   for (const char* format : {"000000", "00\\.00", "0\\.0000"}) {
-    const std::string said = load_sheet({{"k", "n"}, {"A", number}}, format);
-    EXPECT_EQ(said.empty(), format == std::string{"000000"}) << said;
+    const std::string notices = load_sheet({{"k", "n"}, {"A", number}}, format);
+    EXPECT_EQ(notices.empty(), format == std::string{"000000"}) << notices;
     EXPECT_EQ(ok({"get", name_, "A"}), "{\"n\":1001}\n");
   }
 }

@@ -261,9 +261,9 @@ TEST_F(Reconcile, WhatIsExplainedWhileARunTakesPlaceStaysExplained) {
   put("orders", "b", R"({"n":1})");
   there.put("id-b", "b", R"({"n":2})");
   pass(Millis{60'000});
-  bool said = false;
+  bool is_explained = false;
   port.on_wait = [&] {
-    if (std::exchange(said, true)) return;
+    if (std::exchange(is_explained, true)) return;
     auto explained = *row(hub::discrepancies, "wms/orders/a");
     explained.set("state", json::Value::string("explained"));
     explained.set("explanation", json::Value::string("known"));
@@ -271,7 +271,7 @@ TEST_F(Reconcile, WhatIsExplainedWhileARunTakesPlaceStaysExplained) {
     put(hub::discrepancies, "wms/orders/a", json::to_text(explained));
   };
   ASSERT_TRUE(run());
-  ASSERT_TRUE(said);
+  ASSERT_TRUE(is_explained);
   EXPECT_THAT(found("explained"), ElementsAre(Pair("a", "differs")));
   EXPECT_EQ(row(hub::discrepancies, "wms/orders/a")->find("explanation")->text(), "known");
 }
