@@ -338,20 +338,20 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
           : is_silent(before) && status.state == kit::ChildState::starting)
     status.state = before.state;
   if (status.state != before.state || status.restarts != before.restarts) check_soon();
-  if (now - running.active_at > past_[service].setbacks.patience(running.answers_within))
+  if (now - running.active_at > past_[service].backoff.patience(running.answers_within))
     on_hung(service);
 }
 
 void ServiceHost::on_hung(const std::string& service) {
   const MonotonicTime now = parts_.clock->monotonic();
-  Setbacks& setbacks = past_[service].setbacks;
-  setbacks.on_failed(now, "it stopped responding on this node");
+  FailureBackoff& backoff = past_[service].backoff;
+  backoff.on_failed(now, "it stopped responding on this node");
   if (has_too_many_hung(service)) return;
   log_error(parts_.name,
             "{} '{}' does not respond and is being replaced. Its thread stays until its current "
             "call returns",
             parts_.tables.one, service);
-  setbacks.on_replaced();
+  backoff.on_replaced();
   const Running& running = running_.at(service);
   running.instances->close();
   failed_[service] = {now + move_wait, running.status};
@@ -374,7 +374,7 @@ std::string ServiceHost::declines(const record::StateReader& view, const Service
   if (has_too_many_hung(service.name))
     return "earlier instances still hang on this node. Restart the node to end their threads";
   const auto past = past_.find(service.name);
-  return past == past_.end() ? "" : past->second.setbacks.declines(parts_.clock->monotonic());
+  return past == past_.end() ? "" : past->second.backoff.declines(parts_.clock->monotonic());
 }
 
 void ServiceHost::forgive(const ServicePtr& service, const Placement& placed) {
@@ -546,8 +546,8 @@ void ServiceHost::on_down(const caf::down_msg& down) {
     failed.status.last_end = why;
     // A failure without a leader does not count, because it would have happened on any node.
     if (parts_.cluster->standing().leader)
-      past_[at->first].setbacks.on_failed(parts_.clock->monotonic(),
-                                          "it failed on this node: " + well_formed(why));
+      past_[at->first].backoff.on_failed(parts_.clock->monotonic(),
+                                         "it failed on this node: " + well_formed(why));
     running_.erase(at);
     break;
   }

@@ -27,9 +27,9 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/replica/replica_api.hpp"
+#include "actors/service_host/failure_backoff.hpp"
 #include "actors/service_host/quarantines.hpp"
 #include "actors/service_host/service_host_api.hpp"
-#include "actors/service_host/setbacks.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/cluster/branch.hpp"
 #include "runtime/cluster/node_port.hpp"
@@ -138,7 +138,7 @@ class ServiceHost final : public caf::event_based_actor {
   struct Past {
     ServicePtr service;
     std::uint64_t prefer = 0;
-    Setbacks setbacks = {};
+    FailureBackoff backoff = {};
   };
   struct Start {
     ServicePtr service;

@@ -12,7 +12,7 @@
 
 namespace mainstay::service_host {
 
-class Setbacks {
+class FailureBackoff {
  public:
   void on_failed(MonotonicTime now, std::string reason) {
     if (now >= until_) period_ = next_backoff(period_, period_min, period_max);
