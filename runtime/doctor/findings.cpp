@@ -52,7 +52,7 @@ std::vector<const Condition*> catalogue(std::span<const Condition> host) {
        {rollback_conditions(), cluster_conditions(), setup_conditions(), zone_conditions(),
         node_conditions(), overload_conditions(), time_conditions(), host, flow_conditions(),
         service_conditions(), work_conditions(), backup_conditions(), region_conditions(),
-        token_conditions(), alert_conditions(), sight_conditions()})
+        token_conditions(), alert_conditions(), visibility_conditions()})
     for (const Condition& condition : part) all.push_back(&condition);
   return all;
 }

@@ -79,7 +79,7 @@ std::span<const Condition> backup_conditions();
 std::span<const Condition> region_conditions();
 std::span<const Condition> token_conditions();
 std::span<const Condition> alert_conditions();
-std::span<const Condition> sight_conditions();
+std::span<const Condition> visibility_conditions();
 // Returns every condition, in the order in which findings are listed. The tool passes its checks of
 // the local host as `host`.
 std::vector<const Condition*> catalogue(std::span<const Condition> host = {});
@@ -100,4 +100,9 @@ struct Finding {
 std::vector<Finding> find_problems(const Evidence& evidence,
                                    const std::vector<const Condition*>& conditions);
 
+}  // namespace mainstay::doctor
+
+// Released names that remain for compatibility.
+namespace mainstay::doctor {
+inline constexpr auto& sight_conditions = visibility_conditions;
 }  // namespace mainstay::doctor

@@ -116,7 +116,7 @@ Target target_of(int fd) {
   char link[64];
   std::snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   file->fd = ::open(link, O_RDWR | O_CLOEXEC);
-  file->path_at_first_sight = path;
+  file->initial_path = path;
   file->durable_size = target.status.st_size;
   target.file = (target.disk->files[key] = std::move(file)).get();
   return target;

@@ -23,7 +23,7 @@ inline constexpr std::uint64_t disk_sector_bytes = 512;
 // The unsynced changes of one file.
 struct DiskFile {
   int fd = -1;  // A separate descriptor, so that a renamed or unlinked file can still be restored.
-  std::string path_at_first_sight;
+  std::string initial_path;
   off_t durable_size = 0;
   bool size_changed = false;
   // Maps each unsynced block to its content at the last sync. If the content is shorter than a

@@ -39,22 +39,22 @@ constexpr ListedKind listed_balances{"balance", "balances", "", "quantity"};
 
 // One observation of an item in one region. Each region has its own revisions, so only `value` can
 // be compared between regions.
-struct Sighting {
+struct ItemState {
   Hash128 value{};
   std::uint64_t revision = 0;
   bool is_ledger = false;  // This is set only for a declaration.
 
-  bool operator==(const Sighting&) const = default;
+  bool operator==(const ItemState&) const = default;
 };
 // The observations of the local region and of its peer, in that order. An empty element means that
 // the region lacks the item.
-using Sightings = std::array<std::optional<Sighting>, 2>;
+using ItemStates = std::array<std::optional<ItemState>, 2>;
 
-bool sightings_agree(const Sightings& seen) {
+bool item_states_agree(const ItemStates& seen) {
   return seen[0] && seen[1] ? seen[0]->value == seen[1]->value : !seen[0] && !seen[1];
 }
 
-Sighting sighting_of(const ListedKind& kind, const json::Value& item) {
+ItemState item_state_of(const ListedKind& kind, const json::Value& item) {
   const json::Value* value = item.find(kind.value_field);
   return {xxh3_128(value == nullptr ? std::string{} : json::canonical_text(*value)),
           number_at(item, "revision"),
@@ -74,7 +74,7 @@ std::string listed_key_of(const ListedKind& kind, const json::Value& item) {
 struct Candidate {
   const ListedKind* kind = nullptr;
   std::string collection, key;
-  Sightings seen;
+  ItemStates seen;
   int quiet_rounds = 0;
   // True for a declaration whose collection could not be compared yet, because the two regions
   // declare it differently.
@@ -106,28 +106,28 @@ Result<std::string> lookup_target(const Candidate& item) {
   return target + filter;
 }
 
-Result<std::optional<Sighting>> look_up_again(const Side& side, const Candidate& item) {
+Result<std::optional<ItemState>> look_up_again(const Side& side, const Candidate& item) {
   TRY_ASSIGN(const std::string target, lookup_target(item));
   const auto page = side.run->get(target);
-  if (!page && page.error().code == Errc::not_found) return std::optional<Sighting>{};
+  if (!page && page.error().code == Errc::not_found) return std::optional<ItemState>{};
   if (!page) return Failure{page.error()};
-  if (item.kind == &listed_declarations) return std::optional{sighting_of(*item.kind, *page)};
+  if (item.kind == &listed_declarations) return std::optional{item_state_of(*item.kind, *page)};
   for (const json::Value& found : items_at(*page, item.kind->list))
     if (listed_key_of(*item.kind, found) == item.key)
-      return std::optional{sighting_of(*item.kind, found)};
-  return std::optional<Sighting>{};
+      return std::optional{item_state_of(*item.kind, found)};
+  return std::optional<ItemState>{};
 }
 
 // Returns true if the record's history in region `own` shows that, after it was observed there, it
 // took the value that was observed in the other region.
 Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
-  const std::optional<Sighting>& wanted = item.seen.at(1 - own);
-  const std::uint64_t since = item.seen.at(own).value_or(Sighting{}).revision;
+  const std::optional<ItemState>& wanted = item.seen.at(1 - own);
+  const std::uint64_t since = item.seen.at(own).value_or(ItemState{}).revision;
   const std::string history = record_target(item.collection, item.key) + "/history?limit=1000";
   for (std::string target = history;;) {
     TRY_ASSIGN(const json::Value page, side.run->get(target));
     for (const json::Value& version : items_at(page, "versions")) {
-      const Sighting seen = sighting_of(listed_records, version);
+      const ItemState seen = item_state_of(listed_records, version);
       if (seen.revision <= since) return false;
       if (wanted ? seen.value == wanted->value : text_of(version, "type") == "delete") return true;
     }
@@ -163,7 +163,7 @@ Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
     if (revision > last) break;
     TRY_ASSIGN(sum, sum.plus(change));
     const json::Value balance = json::Value::object({{"quantity", text(sum.to_string())}});
-    if (seen ? seen->value == sighting_of(listed_balances, balance).value : sum.is_zero())
+    if (seen ? seen->value == item_state_of(listed_balances, balance).value : sum.is_zero())
       return true;
   }
   return false;
@@ -200,7 +200,7 @@ Result<void> check_lists_all_collections(const Side& side) {
                           text_of(identity, "name"), side.name));
 }
 
-bool have_comparable_contents(const Sightings& declared) {
+bool have_comparable_contents(const ItemStates& declared) {
   return declared[0] && declared[1] && declared[0]->is_ledger == declared[1]->is_ledger;
 }
 
@@ -229,11 +229,11 @@ class RegionComparer {
  private:
   Result<void> list_all(const std::vector<std::string>& wanted) {
     std::array<DeclaredCollections, 2> declared;
-    std::map<std::string, Sightings> declarations;
+    std::map<std::string, ItemStates> declarations;
     for (std::size_t side = 0; side < 2; ++side) {
       TRY_ASSIGN(declared.at(side), replicated_collections(*sides_.at(side), wanted));
       for (const auto& [name, item] : declared.at(side))
-        declarations[name].at(side) = sighting_of(listed_declarations, item);
+        declarations[name].at(side) = item_state_of(listed_declarations, item);
     }
     for (const std::string& name : wanted)
       if (!declarations.contains(name))
@@ -242,7 +242,7 @@ class RegionComparer {
                                          "name that your token may read");
     result_.collections = declarations.size();
     for (const auto& [name, seen] : declarations) {
-      if (!sightings_agree(seen))
+      if (!item_states_agree(seen))
         candidates_.push_back(
             {&listed_declarations, name, "", seen, 0, !have_comparable_contents(seen)});
       TRY(list_contents(name, seen));
@@ -250,9 +250,9 @@ class RegionComparer {
     return {};
   }
 
-  Result<void> list_contents(const std::string& collection, const Sightings& declared) {
+  Result<void> list_contents(const std::string& collection, const ItemStates& declared) {
     if (!have_comparable_contents(declared)) return {};
-    if (!declared[0].value_or(Sighting{}).is_ledger) return list_both(listed_records, collection);
+    if (!declared[0].value_or(ItemState{}).is_ledger) return list_both(listed_records, collection);
     TRY(list_both(listed_entries, collection));
     return list_both(listed_balances, collection);
   }
@@ -260,7 +260,7 @@ class RegionComparer {
   // Reads the two regions' lists alternately, so that only about one page of unmatched items is
   // kept in memory.
   Result<void> list_both(const ListedKind& kind, const std::string& collection) {
-    std::map<std::string, Sightings> unmatched;
+    std::map<std::string, ItemStates> unmatched;
     std::array<std::optional<std::string>, 2> after{std::string{}, std::string{}};
     std::array<std::uint64_t, 2> counts{};
     while (after[0] || after[1]) {
@@ -271,8 +271,8 @@ class RegionComparer {
       TRY_ASSIGN(const json::Value page, sides_.at(side)->run->get(target));
       for (const json::Value& item : items_at(page, kind.list)) {
         const auto [at, is_new] = unmatched.try_emplace(listed_key_of(kind, item));
-        at->second.at(side) = sighting_of(kind, item);
-        if (sightings_agree(at->second)) unmatched.erase(at);
+        at->second.at(side) = item_state_of(kind, item);
+        if (item_states_agree(at->second)) unmatched.erase(at);
         result_.items += is_new ? 1 : 0;
         ++counts.at(side);
       }
@@ -290,10 +290,10 @@ class RegionComparer {
       TRY(pair_.catch_up());
       std::vector<Candidate> open;
       for (Candidate& item : batch) {
-        Sightings seen;
+        ItemStates seen;
         TRY_ASSIGN(seen[0], look_up_again(*sides_[0], item));
         TRY_ASSIGN(seen[1], look_up_again(*sides_[1], item));
-        if (sightings_agree(seen)) {
+        if (item_states_agree(seen)) {
           if (item.has_unlisted_contents) TRY(list_contents(item.collection, seen));
           continue;
         }
@@ -315,7 +315,7 @@ class RegionComparer {
   // Returns true if the history of a frequently written item proves that the regions agree. Such an
   // item may never be observed with the same value in both regions. For a balance, the proof reads
   // the whole ledger again, so it is tried only in the last round.
-  Result<bool> changes_in_step(const Candidate& item, const Sightings& now, int round) const {
+  Result<bool> changes_in_step(const Candidate& item, const ItemStates& now, int round) const {
     if (item.kind == &listed_balances && round == recheck_rounds_max - 1) {
       TRY_ASSIGN(const bool matches_here, matches_its_entries(*sides_[0], item));
       return matches_here ? matches_its_entries(*sides_[1], item) : false;

@@ -67,7 +67,7 @@ void permission_denied(const Evidence& evidence, Found& found) {
   }
 }
 
-constexpr std::array sight_table{
+constexpr std::array visibility_table{
     Condition{"token-refused", Severity::critical, "a node rejects the API token that doctor uses",
               "doctor cannot check this node", token_refused},
     Condition{"node-not-trusted", Severity::critical,
@@ -92,8 +92,8 @@ constexpr std::array sight_table{
 
 }  // namespace
 
-std::span<const Condition> sight_conditions() {
-  return sight_table;
+std::span<const Condition> visibility_conditions() {
+  return visibility_table;
 }
 
 }  // namespace mainstay::doctor
