@@ -8,7 +8,7 @@ namespace mainstay::tool {
 namespace {
 
 constexpr const char* good = R"({"state":"good"})";
-constexpr const char* spoilt = R"({"state":"spoilt"})";
+constexpr const char* corrupted_value = R"({"state":"spoilt"})";
 
 Result<void> put_probe(Run& run, const std::string& key, const char* value,
                        const std::string& operation) {
@@ -21,7 +21,7 @@ Result<void> practise_record(Run& run, const std::string& key) {
   TRY(declare_probes(run));
   TRY(put_probe(run, key, good, ""));
   const std::string mistake = new_operation_id(run);
-  TRY(put_probe(run, key, spoilt, mistake));
+  TRY(put_probe(run, key, corrupted_value, mistake));
   TRY(bring_back(run, probes, key, mistake));
   TRY_ASSIGN(const http::Reply now,
              run.ask(http::Call{http::Method::get, record_target(probes, key)}));

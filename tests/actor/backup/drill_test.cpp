@@ -38,7 +38,7 @@ class DrillTest : public ServiceTest {
     return text.empty() ? json::Value::object() : json::parse(text).value();
   }
   // Corrupts every file whose name contains `part`, by removing its last byte.
-  void spoil(const std::string& part) {
+  void corrupt_file(const std::string& part) {
     for (const std::string& name : repository.names(part)) repository.files[name].pop_back();
   }
 
@@ -130,7 +130,7 @@ TEST_F(DrillTest, ADrillThatIsDatedInTheFutureIsRepeatedAtOnce) {
 
 TEST_F(DrillTest, ADamagedBackupIsAFailureThatIsTriedAgain) {
   const auto whole = repository.files;
-  spoil("/rows-");
+  corrupt_file("/rows-");
   start();
   pass(Millis{5'000});
   EXPECT_FALSE(json::flag_at(last(), "passed"));
@@ -144,7 +144,7 @@ TEST_F(DrillTest, OneThatFailsAtNightIsMadeAgainAfterAPauseOnly) {
   start();
   pass(Millis{5'000});
   ASSERT_TRUE(json::flag_at(last(), "passed")) << json::to_text(last());
-  spoil("/rows-");
+  corrupt_file("/rows-");
   clock.passed += std::chrono::hours{6};
   pass(Millis{11'000});
   const json::Value failed = last();

@@ -85,10 +85,10 @@ TEST_F(ReplicatorTest, AFaultIsReportedWhenAllNodesHaveFailed) {
 
 TEST_F(ReplicatorTest, APageThatFailsACheckIsNotProposed) {
   write_in_north();
-  const auto cause_for = [this](const std::function<void(record::Page&)>& spoil) {
+  const auto cause_for = [this](const std::function<void(record::Page&)>& corrupt) {
     for (int node = 0; node < 3; ++node) {
       record::Page page = page_of_one_commit();
-      spoil(page);
+      corrupt(page);
       deliver(page);
       EXPECT_FALSE(merge);
       if (!fetch) step();

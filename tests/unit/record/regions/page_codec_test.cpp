@@ -29,8 +29,8 @@ TEST_F(PageCodecTest, APageSurvivesAndEveryCutOrFlippedBitIsNoticed) {
 }
 
 TEST_F(PageCodecTest, ContentThatTheTablesCannotHoldIsCorrupt) {
-  using Spoil = void (*)(Page&);
-  const std::vector<Spoil> spoilers{
+  using Corruption = void (*)(Page&);
+  const std::vector<Corruption> corruptions{
       [](Page& page) { page.end = page.after; },
       [](Page& page) { page.commits[1].revision = page.commits[0].revision; },
       [](Page& page) { page.commits[0].operation.clear(); },
@@ -41,9 +41,9 @@ TEST_F(PageCodecTest, ContentThatTheTablesCannotHoldIsCorrupt) {
       [](Page& page) { page.commits[0].changes[0].key.push_back('\0'); },
       [](Page& page) { page.commits[0].changes[0].stamp.millis = UINT64_MAX; },
       [](Page& page) { page.commits[0].results.resize(limits::transaction_actions_max + 1); }};
-  for (const Spoil spoil : spoilers) {
+  for (const Corruption corrupt : corruptions) {
     Page page = page_;
-    spoil(page);
+    corrupt(page);
     EXPECT_EQ(south.refusal(merge_page(page)), Errc::corrupt);
   }
 }

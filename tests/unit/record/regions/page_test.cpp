@@ -63,9 +63,9 @@ TEST_F(PageTest, OnlyAPageWithCommitsNeedsDiskSpace) {
 TEST_F(PageTest, EachFaultOfThePeerIsNamedAndChangesNothing) {
   north.must(writing("orders", "A", "1"));
   const Page good = page_for(south, north).value();
-  const auto fault = [&](void (*spoil)(Page&)) -> std::string_view {
+  const auto fault = [&](void (*corrupt)(Page&)) -> std::string_view {
     Page page = good;
-    spoil(page);
+    corrupt(page);
     const auto refused = check_page(south.state, south.facts(), page);
     return refused ? to_string(refused->fault) : "none";
   };

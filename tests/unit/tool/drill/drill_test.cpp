@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 class RecordDrillTest : public ToolTest {};
 
-TEST_F(RecordDrillTest, ASpoiltRecordComesBack) {
+TEST_F(RecordDrillTest, ACorruptedRecordIsRestored) {
   EXPECT_THAT(ok({"drill", "record", "--plan"}),
               HasSubstr("would create, overwrite, restore and delete"));
   EXPECT_TRUE(node_.backend.commands.empty());

@@ -22,7 +22,7 @@ class RestoreEffectsTest : public ScriptedNodeTest {
     return row;
   }
   // Writes the record c/A, and overwrites it with an operation whose ID is "bad".
-  void spoil() {
+  void make_bad_write() {
     ok({"put", "c", "A", "1"});
     ok({"put", "c", "A", "2", "--operation", "bad"});
   }
@@ -69,7 +69,7 @@ TEST_F(RestoreEffectsTest, ARecordThatWasPurgedAfterTheRestorePointStaysDeleted)
 }
 
 TEST_F(RestoreEffectsTest, ActorsThatFollowTheCollectionAreNamed) {
-  spoil();
+  make_bad_write();
   script("GET /v1/collections/hub-follows/records",
          {reply(R"({"records":[{"key":"tally","value":{"loaded":["c add"]}},
                                {"key":"other","value":{"loaded":["cars add"]}}]})"),
@@ -79,7 +79,7 @@ TEST_F(RestoreEffectsTest, ActorsThatFollowTheCollectionAreNamed) {
 }
 
 TEST_F(RestoreEffectsTest, OnlyAnErasureAfterTheRestorePointMustBeRepeated) {
-  spoil();
+  make_bad_write();
   script("GET /v1/audit?", {reply(R"({"entries":[{"id":"e2","what":"other","time":"T2"},
                                                  {"id":"e1","what":"erase text","time":"T1"}]})")});
   script("GET " + record_target(record::system_collection::audit, "e1"),
@@ -89,7 +89,7 @@ TEST_F(RestoreEffectsTest, OnlyAnErasureAfterTheRestorePointMustBeRepeated) {
 }
 
 TEST_F(RestoreEffectsTest, ARestoreByTimeUsesAWriteThatLostAConflict) {
-  spoil();
+  make_bad_write();
   lose_write("2020-01-01T00:00:00Z");
   script("GET /v1/cluster/time", {reply("{}")});
   EXPECT_THAT(exits(0, {"restore", "record", "c", "A", "--at", "2020-01-02T00:00:00Z"}).err,
@@ -98,7 +98,7 @@ TEST_F(RestoreEffectsTest, ARestoreByTimeUsesAWriteThatLostAConflict) {
 }
 
 TEST_F(RestoreEffectsTest, ARestoreByOperationOnlyNamesTheConflict) {
-  spoil();
+  make_bad_write();
   lose_write("2001-01-01T00:00:00Z");
   EXPECT_THAT(exits(0, {"restore", "record", "c", "A", "--before", "bad"}).err,
               HasSubstr("`mainstay conflict take k1`"));
@@ -106,7 +106,7 @@ TEST_F(RestoreEffectsTest, ARestoreByOperationOnlyNamesTheConflict) {
 }
 
 TEST_F(RestoreEffectsTest, ASilentRegionCausesAWarning) {
-  spoil();
+  make_bad_write();
   script("GET /v1/region",
          {reply(R"({"link":{"lag_ms":1500000000000},"lease":{"duration_ms":9000}})"),
           reply(R"({"link":{"lag_ms":20},"lease":{"duration_ms":9000}})")});
@@ -115,7 +115,7 @@ TEST_F(RestoreEffectsTest, ASilentRegionCausesAWarning) {
 }
 
 TEST_F(RestoreEffectsTest, AnUnusableRestorePointChangesNothing) {
-  spoil();
+  make_bad_write();
   script("GET /v1/operations/idle", {reply(R"({"state":"refused"})")});
   EXPECT_THAT(exits(4, {"restore", "record", "c", "A", "--before", "idle"}).err,
               HasSubstr("did not change any record. Its state is refused"));
