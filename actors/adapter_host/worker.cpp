@@ -14,9 +14,9 @@ namespace {
 
 // The longest time that a worker runs steps before it handles its mailbox, which may hold a request
 // to exit.
-constexpr Millis at_a_time{100};
+constexpr Millis time_slice{100};
 // A worker waits this long after a change, so that it handles closely spaced changes together.
-constexpr Millis gather{3};
+constexpr Millis batching_delay{3};
 constexpr Millis pause_min{1};
 
 }  // namespace
@@ -54,7 +54,7 @@ void Worker::on_work_tick() {
     }
     job_ = *std::move(made);
   }
-  const MonotonicTime until = clock_.monotonic() + at_a_time;
+  const MonotonicTime until = clock_.monotonic() + time_slice;
   for (;;) {
     const auto step = job_->step();
     if (!step) {
@@ -87,7 +87,7 @@ void Worker::rest() {
   cluster_.wait_revision(cluster_.revision(), clock_.monotonic() + pause,
                          [self](const Result<record::Revision>& revision) {
                            if (const auto worker = caf::actor_cast<caf::actor>(self))
-                             caf::delayed_anon_send(worker, revision ? gather : at_a_time,
+                             caf::delayed_anon_send(worker, revision ? batching_delay : time_slice,
                                                     WorkTick{});
                          });
 }

@@ -8,7 +8,7 @@ namespace {
 
 constexpr Millis pause_after_refusal{50};
 // A request without a response is sent again after this time.
-constexpr Millis silence{1000};
+constexpr Millis resend_after{1000};
 // A conflict is retried for this long, because a newly elected leader needs a moment to contact
 // every voter. Leaders of releases before 0.6.0 also report a change that is still in progress as a
 // conflict.
@@ -18,7 +18,8 @@ constexpr Millis conflict_retried_for{500};
 
 // Returns whether a rejection is temporary, for example during an election or another membership
 // change.
-bool AdminRequests::is_passing(const wire::AdminReply& reply, Waiting& waiting, MonotonicTime now) {
+bool AdminRequests::is_temporary_rejection(const wire::AdminReply& reply, Waiting& waiting,
+                                           MonotonicTime now) {
   using Kind = wire::AdminRequest::Kind;
   if (reply.refused != Errc::conflict) {
     waiting.conflict_since.reset();
@@ -50,7 +51,7 @@ std::vector<AdminRequests::Due> AdminRequests::due(MonotonicTime now, NodeId lea
   for (auto& [id, waiting] : waiting_) {
     const NodeId to = is_for_the_node(waiting.request) ? waiting.request.member.id : leader;
     if (!to || now < waiting.next_try) continue;
-    waiting.next_try = now + silence;
+    waiting.next_try = now + resend_after;
     requests.push_back({to, waiting.request});
   }
   return requests;
@@ -60,7 +61,7 @@ void AdminRequests::answered(const wire::AdminReply& reply, MonotonicTime now) {
   const auto at = waiting_.find(reply.id);
   if (at == waiting_.end()) return;
   Waiting& waiting = at->second;
-  if (!reply.done && is_passing(reply, waiting, now)) {
+  if (!reply.done && is_temporary_rejection(reply, waiting, now)) {
     waiting.next_try = now + pause_after_refusal;
     waiting.last_refusal = reply.message;
     return;

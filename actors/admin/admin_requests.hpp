@@ -52,7 +52,8 @@ class AdminRequests {
     std::optional<MonotonicTime> conflict_since = {};
   };
 
-  static bool is_passing(const wire::AdminReply& reply, Waiting& waiting, MonotonicTime now);
+  static bool is_temporary_rejection(const wire::AdminReply& reply, Waiting& waiting,
+                                     MonotonicTime now);
 
   std::uint64_t next_id_;
   std::map<std::uint64_t, Waiting> waiting_;

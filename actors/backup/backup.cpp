@@ -133,7 +133,7 @@ void Backup::on_tick() {
     if (now >= inspect_again_)
       inspect_repository();
     else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
-      ask();
+      start_read_barrier();
   }
   if (auto order = next_order()) begin(*std::move(order));
   report_.write();
@@ -144,7 +144,7 @@ void Backup::on_tick() {
 // interval of BackupTick.
 void Backup::on_request_tick() {
   self_.delayed_send(&self_, request_tick, BackupRequestTick{});
-  if (order_ || !goes_on_ || !request()) return;
+  if (order_ || !is_log_current_ || !request()) return;
   if (auto order = next_order()) begin(*std::move(order));
 }
 
@@ -153,7 +153,7 @@ void Backup::on_written(const service::Submitted& written) {
   report_.on_written(written);
   if (claim_ticket_ == 0 || !report_.has_stored(claim_ticket_)) return;
   claim_ticket_ = 0;
-  ask();
+  start_read_barrier();
 }
 
 // --- the log ---
@@ -217,7 +217,7 @@ void Backup::follow_key_change() {
   if (log_busy_ || order_ || new_set_ || !update_keys()) return;
   guard_ = make_guard();
   session_.reset();
-  goes_on_ = false;
+  is_log_current_ = false;
   inspect_again_ = {};
   limit_promise(std::nullopt);
   show_trouble();
@@ -235,7 +235,7 @@ void Backup::accept_new_repository() {
   report_.set("archived_entry", {});
   limit_promise(std::nullopt);
   session_.reset();
-  goes_on_ = false;
+  is_log_current_ = false;
   inspect_again_ = log_trouble_.again = set_trouble_.again = {};
   log_trouble_.text.clear();
   log_trouble_.waits.reset();
@@ -305,8 +305,8 @@ void Backup::on_seen(const RepositorySeen& message) {
   lister_.note_contents(
       fmt::format("{} {} {}", seen.sets.size(), base_ ? base_->entry : 0, loss_.text));
   if (!loss_.text.empty()) report_.write();
-  if (!seen.needs_claim) return ask();
-  goes_on_ = false;
+  if (!seen.needs_claim) return start_read_barrier();
+  is_log_current_ = false;
   claim_ticket_ = report_.insist();
   report_.write();
 }
@@ -342,7 +342,7 @@ void Backup::adopt(const backup::RepositorySession::State& state) {
 void Backup::end_session(const std::string& what, const Error& error) {
   session_.reset();
   inspect_again_ = {};
-  log_busy_ = goes_on_ = false;
+  log_busy_ = is_log_current_ = false;
   const Cause conflict =
       guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
   failed(log_trouble_, what, error,
@@ -352,7 +352,7 @@ void Backup::end_session(const std::string& what, const Error& error) {
 
 // Starts a read barrier. Once it completes, this node has applied every write that was acknowledged
 // before this call.
-void Backup::ask() {
+void Backup::start_read_barrier() {
   log_busy_ = true;
   asked_at_ = self_.wall();
   asked_ = kit::now_of(self_);
@@ -386,9 +386,9 @@ void Backup::on_saved(const LogSaved& saved) {
   self_.hold_log(awaits_set ? std::min(log_.needed_from, changed) : log_.needed_from);
   if (saved.step->next == Next::save) return save();
   log_busy_ = false;
-  const bool went_on = std::exchange(goes_on_, saved.step->next == Next::promise);
-  if (goes_on_) {
-    promise(saved.step->saved);
+  const bool went_on = std::exchange(is_log_current_, saved.step->next == Next::promise);
+  if (is_log_current_) {
+    report_restorable(saved.step->saved);
     if (new_set_)
       inspect_repository();  // A request may be waiting for this scan to confirm its backup.
     return;
@@ -431,8 +431,8 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
 
 // Reports the time up to which the cluster can be restored, after the log has been archived up to a
 // read barrier.
-void Backup::promise(const backup::Archiver::Saved& saved) {
-  is_over(log_trouble_);
+void Backup::report_restorable(const backup::Archiver::Saved& saved) {
+  clear_error(log_trouble_);
   saved_ = saved.revision;
   // The last backup's revision is unknown, so count from the current revision.
   if (in_set_ == 0) in_set_ = saved_;
@@ -480,7 +480,8 @@ void Backup::show_gap(Index first, Index last) {
 
 // --- errors ---
 
-void Backup::failed(Trouble& trouble, const std::string& what, const Error& error, Cause cause) {
+void Backup::failed(RetriedError& trouble, const std::string& what, const Error& error,
+                    Cause cause) {
   trouble.cause = cause;
   trouble.again = kit::now_of(self_) + trouble.waits.next();
   self_.count("failures_total", "Failed attempts to archive the log or to create a backup", 1);
@@ -491,7 +492,7 @@ void Backup::failed(Trouble& trouble, const std::string& what, const Error& erro
   show_trouble();
 }
 
-void Backup::is_over(Trouble& trouble) {
+void Backup::clear_error(RetriedError& trouble) {
   if (trouble.text.empty()) return;
   self_.info("backups work again. The previous error was: {}", trouble.text);
   trouble.waits.reset();
@@ -521,7 +522,7 @@ void Backup::watch_threads(MonotonicTime now) {
 
 void Backup::show_trouble() {
   Notice worst = hang_;
-  for (const Trouble* trouble : {&log_trouble_, &set_trouble_})
+  for (const RetriedError* trouble : {&log_trouble_, &set_trouble_})
     if (worst.text.empty()) worst = {trouble->text, trouble->since, trouble->cause};
   for (const Notice* notice : {&misplaced_, &loss_, &other_keys_})
     if (worst.text.empty()) worst = *notice;

@@ -72,8 +72,8 @@ class Backup {
     std::shared_ptr<store::ChangeTracker> tracker = {};
   };
   // A persistent error, with the time at which it began and the time of the next retry.
-  struct Trouble {
-    Trouble(Millis min, Millis max, Random& random) : waits{min, max, random} {}
+  struct RetriedError {
+    RetriedError(Millis min, Millis max, Random& random) : waits{min, max, random} {}
 
     integration::Backoff waits;
     std::string text;
@@ -98,7 +98,7 @@ class Backup {
   void accept_new_repository();
   Result<void> connect();
   void inspect_repository();
-  void ask();
+  void start_read_barrier();
   void save();
   Result<void> check_other_services(const backup::ClaimsByService& claims);
   void adopt(const backup::RepositorySession::State& state);
@@ -106,7 +106,7 @@ class Backup {
 
   // --- what can be restored ---
   void note_losses(const backup::RepositorySession::Seen& seen);
-  void promise(const backup::Archiver::Saved& saved);
+  void report_restorable(const backup::Archiver::Saved& saved);
   // Limits the reported restorable time to `until`. An empty `until` means that nothing can be
   // restored.
   void limit_promise(std::optional<WallTime> until);
@@ -131,9 +131,9 @@ class Backup {
   void flush_trackers();
 
   // --- errors ---
-  void failed(Trouble& trouble, const std::string& what, const Error& error,
+  void failed(RetriedError& trouble, const std::string& what, const Error& error,
               cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
-  void is_over(Trouble& trouble);
+  void clear_error(RetriedError& trouble);
   void watch_threads(MonotonicTime now);
   void show_trouble();
   void show_problem_gauge(bool any);
@@ -151,13 +151,13 @@ class Backup {
   bool log_busy_ = false;
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.
-  bool goes_on_ = false;
+  bool is_log_current_ = false;
   // The ticket of the report that must be stored before the service claims the repository, or 0.
   std::uint64_t claim_ticket_ = 0;
   std::string accepted_by_;  // The ID of the request that last accepted a replaced repository.
   WallTime asked_at_{};      // The time at which the last read barrier began.
   backup::SavedLog log_;
-  Trouble log_trouble_;
+  RetriedError log_trouble_;
 
   // The newest backup that is complete and encrypted with the current keys.
   std::optional<backup::SetName> base_;
@@ -177,7 +177,7 @@ class Backup {
   MonotonicTime set_again_{};
   std::optional<Order> order_;  // The backup in progress.
   std::optional<backup::TrackedBackup> tracked_;
-  Trouble set_trouble_;
+  RetriedError set_trouble_;
 
   // A problem that is not the error of a retried attempt, with the time at which it began.
   struct Notice {

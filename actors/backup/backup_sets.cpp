@@ -44,7 +44,7 @@ void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   // The repository's listing may show a backup only after a delay.
   if (unlisted_set_ && base_ && base_->entry >= unlisted_set_->entry) {
     unlisted_set_.reset();
-    is_over(set_trouble_);
+    clear_error(set_trouble_);
   }
   if (!made) return;
   if (base_ && base_->entry >= made->entry) return answer_new_set("done", made->text());
@@ -124,8 +124,8 @@ std::optional<Backup::Order> Backup::next_order() {
   // Two backups of the same data in the same second would have the same name.
   const bool is_too_soon =
       base_ && base_->taken_at == std::chrono::floor<std::chrono::seconds>(self_.wall());
-  const bool is_ready =
-      goes_on_ && !new_set_ && !is_too_soon && records.version() == records.newest_row_version();
+  const bool is_ready = is_log_current_ && !new_set_ && !is_too_soon &&
+                        records.version() == records.newest_row_version();
   if (const auto asked = request()) {
     if (asked->new_repository && asked->operation != accepted_by_) return std::nullopt;
     const bool increment = asked->what == "increment";
@@ -195,7 +195,7 @@ void Backup::on_made(const SetMade& made) {
     if (made.made.error().code == Errc::busy) set_trouble_.again = kit::now_of(self_) + busy_wait;
     return;
   }
-  is_over(set_trouble_);
+  clear_error(set_trouble_);
   const backup::Manifest& manifest = made.made->manifest;
   if (!manifest.full) tracked_ = backup::TrackedBackup{manifest, std::move(tracker)};
   const MonotonicTime now = kit::now_of(self_);
@@ -206,7 +206,7 @@ void Backup::on_made(const SetMade& made) {
   new_set_ = SetName::of(manifest);
   if (MUTANT(set_answered_before_check)) answer_new_set("done", new_set_->text());
   inspect_again_ = {};
-  if (!log_busy_ && goes_on_) inspect_repository();
+  if (!log_busy_ && is_log_current_) inspect_repository();
 }
 
 void Backup::report_set(const backup::MadeSet& made, double seconds) {

@@ -16,7 +16,7 @@ constexpr Millis answer_max{900};
 
 // Returns the increase of a counter that another actor keeps. If the counter has decreased, that
 // actor has restarted and counted from zero again.
-double grown(std::uint64_t before, std::uint64_t now) {
+double counter_increase(std::uint64_t before, std::uint64_t now) {
   return static_cast<double>(now >= before ? now - before : now);
 }
 
@@ -99,7 +99,7 @@ void MetricsActor::take_links(const peer_link::LinkStatus& status) {
   for (std::size_t i = 0; i < peer_link::refusals; ++i) {
     const std::string reason{to_string(static_cast<peer_link::Refusal>(i))};
     const std::uint64_t before = std::exchange(refused_[i], status.refused[i]);
-    links_refused(metrics_.registry, reason).add(grown(before, status.refused[i]));
+    links_refused(metrics_.registry, reason).add(counter_increase(before, status.refused[i]));
   }
   metrics_.certificate_expires.set(static_cast<double>(status.certificate_expires_unix));
   metrics_.ca_certificate_expires.set(static_cast<double>(status.ca_expires_unix));
@@ -110,7 +110,7 @@ void MetricsActor::take_links(const peer_link::LinkStatus& status) {
 void MetricsActor::take_children(std::size_t supervisor, const kit::ChildList& list) {
   for (const kit::ChildStatus& child : list.children) {
     const std::uint64_t before = std::exchange(restarts_[child.name], child.restarts);
-    actor_restarts(metrics_.registry, child.name).add(grown(before, child.restarts));
+    actor_restarts(metrics_.registry, child.name).add(counter_increase(before, child.restarts));
   }
   children_[supervisor] = list.children;
   overview_.actors.clear();

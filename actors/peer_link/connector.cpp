@@ -115,7 +115,7 @@ void Connector::run() {
     }
     take_dials();
     accept_waiting();
-    ring();
+    fire_alarm_if_due();
   }
   attempts_.clear();
 }
@@ -144,7 +144,7 @@ void Connector::wait() {
   for (std::size_t i = 0; i < attempts_.size(); ++i) ready_[i] = polled[i + 2].revents != 0;
 }
 
-void Connector::ring() {
+void Connector::fire_alarm_if_due() {
   {
     const std::lock_guard lock{mutex_};
     if (sys::monotonic_now() < alarm_) return;
@@ -223,7 +223,7 @@ bool Connector::try_next_address(Attempt& attempt, std::string& why) {
 }
 
 bool Connector::advance(Attempt& attempt) {
-  return attempt.connecting ? finish_connect(attempt) : go_on(attempt);
+  return attempt.connecting ? finish_connect(attempt) : continue_handshake(attempt);
 }
 
 bool Connector::finish_connect(Attempt& attempt) {
@@ -237,10 +237,10 @@ bool Connector::finish_connect(Attempt& attempt) {
   attempt.connecting = false;
   attempt.stream =
       std::make_unique<tls::Stream>(contexts_->current(), attempt.socket.get(), tls::Role::dialler);
-  return go_on(attempt);
+  return continue_handshake(attempt);
 }
 
-bool Connector::go_on(Attempt& attempt) {
+bool Connector::continue_handshake(Attempt& attempt) {
   switch (attempt.stream->handshake()) {
     case tls::Progress::want_read:
       attempt.wanted = POLLIN;

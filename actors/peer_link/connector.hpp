@@ -99,14 +99,14 @@ class Connector {
   void run();
   void wait();
   void take_dials();
-  void ring();
+  void fire_alarm_if_due();
   void accept_waiting();
   void start_dial(Dial dial);
   bool try_next_address(Attempt& attempt, std::string& why);
   // These return false when the attempt is over.
   bool advance(Attempt& attempt);
   bool finish_connect(Attempt& attempt);
-  bool go_on(Attempt& attempt);
+  bool continue_handshake(Attempt& attempt);
   void hand_over(Attempt& attempt);
   void give_up(Attempt& attempt, Refusal reason, const std::string& why);
   void wake();

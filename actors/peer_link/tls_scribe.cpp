@@ -92,15 +92,16 @@ class TlsScribe final : public caf::io::scribe {
   // has buffered data.
   void receive() {
     for (std::size_t received = 0; !detached();) {
-      if (wanted_ > limits_.frame_bytes_max) return go_on(tls::Progress::failed, nullptr);
+      if (wanted_ > limits_.frame_bytes_max) return wait_or_close(tls::Progress::failed, nullptr);
       if (received >= received_bytes_max) return receive_soon();
       input_.resize(wanted_);
       const auto moved = stream_->read(input_.data() + filled_, wanted_ - filled_);
-      if (moved.count == 0) return go_on(moved.progress, &TlsScribe::receive);
+      if (moved.count == 0) return wait_or_close(moved.progress, &TlsScribe::receive);
       received += moved.count;
       filled_ += moved.count;
       if (filled_ == wanted_) consume(&loop_, input_.data(), std::exchange(filled_, 0));
-      if (!stream_->has_pending()) return go_on(tls::Progress::want_read, &TlsScribe::receive);
+      if (!stream_->has_pending())
+        return wait_or_close(tls::Progress::want_read, &TlsScribe::receive);
     }
   }
 
@@ -108,18 +109,18 @@ class TlsScribe final : public caf::io::scribe {
     if (detached()) return;
     const tls::Progress progress = write();
     sending_ = progress != tls::Progress::done;
-    if (sending_) go_on(progress, &TlsScribe::send);
+    if (sending_) wait_or_close(progress, &TlsScribe::send);
   }
 
   // Writes pending output. Returns Progress::done once all of it has been written.
   tls::Progress write() {
-    while (sent_ < leaving_.size() || !output_.empty()) {
-      if (sent_ == leaving_.size()) {
-        leaving_.clear();
-        leaving_.swap(output_);
+    while (sent_ < writing_.size() || !output_.empty()) {
+      if (sent_ == writing_.size()) {
+        writing_.clear();
+        writing_.swap(output_);
         sent_ = 0;
       }
-      const auto moved = stream_->write(leaving_.data() + sent_, leaving_.size() - sent_);
+      const auto moved = stream_->write(writing_.data() + sent_, writing_.size() - sent_);
       if (moved.count == 0)
         return moved.progress == tls::Progress::done ? tls::Progress::failed : moved.progress;
       sent_ += moved.count;
@@ -129,7 +130,7 @@ class TlsScribe final : public caf::io::scribe {
 
   // Handles a read or write that cannot continue. Calls `again` once the socket is ready, or closes
   // the connection after a failure or the end of the stream.
-  void go_on(tls::Progress progress, void (TlsScribe::*again)()) {
+  void wait_or_close(tls::Progress progress, void (TlsScribe::*again)()) {
     if (detached()) return;
     if (progress == tls::Progress::done || progress == tls::Progress::failed) {
       cut(descriptor_);
@@ -138,7 +139,7 @@ class TlsScribe final : public caf::io::scribe {
     socket_.async_wait(
         progress == tls::Progress::want_read ? Socket::wait_read : Socket::wait_write,
         [self = Self{this}, again](boost::system::error_code error) {
-          error ? self->go_on(tls::Progress::failed, nullptr) : (*self.*again)();
+          error ? self->wait_or_close(tls::Progress::failed, nullptr) : (*self.*again)();
         });
   }
 
@@ -157,7 +158,7 @@ class TlsScribe final : public caf::io::scribe {
   std::size_t wanted_ = 0, filled_ = 0;
   std::vector<char> output_;  // BASP appends to this buffer.
   // The buffer being written. It must not change until TLS has consumed all of it.
-  std::vector<char> leaving_;
+  std::vector<char> writing_;
   std::size_t sent_ = 0;  // The bytes of that buffer already written.
   bool receiving_ = false;
   bool sending_ = false;

@@ -67,39 +67,48 @@ caf::behavior Replica::make_behavior() {
   if (options_.own_ticker) pace_.emplace(tick_period, kit::now_of(*this));
   await_tick();
   return {
-      [this](peer_link::FrameReceived& received) { on_frame(std::move(received.frame)), soon(); },
-      [this](const AskReadPoint& ask) { awake().ask_read_point(ask.context), soon(); },
+      [this](peer_link::FrameReceived& received) {
+        on_frame(std::move(received.frame)), run_effects_soon();
+      },
+      [this](const AskReadPoint& ask) {
+        ticked_driver().ask_read_point(ask.context), run_effects_soon();
+      },
       [this](RunEffects) { on_run_effects(); },
-      [this](const storage::PersistDone& event) { awake().stored(event.sequence), soon(); },
+      [this](const storage::PersistDone& event) {
+        ticked_driver().stored(event.sequence), run_effects_soon();
+      },
       [this](const storage::AppliedUpTo& event) {
         driver_.set_version(storage_->version);
-        awake().applied(event.index, event.checks, event.work_left), soon();
+        ticked_driver().applied(event.index, event.checks, event.work_left), run_effects_soon();
       },
-      [this](ExpectOutcomes) { awake().expect_outcomes(), soon(); },
+      [this](ExpectOutcomes) { ticked_driver().expect_outcomes(), run_effects_soon(); },
       [this](const kit::Tick& tick) {
         on_tick(tick.periods, 0, std::chrono::duration_cast<Micros>(clock_.monotonic() - tick.due));
-        soon();
+        run_effects_soon();
       },
       [this](const storage::SnapshotPulled& event) {
-        if (event.lacks_writes) return awake().snapshot_lacks_writes(event.snapshot), soon();
-        awake().snapshot_received(event.snapshot, event.ok), soon();
+        if (event.lacks_writes)
+          return ticked_driver().snapshot_lacks_writes(event.snapshot), run_effects_soon();
+        ticked_driver().snapshot_received(event.snapshot, event.ok), run_effects_soon();
       },
-      [this](const storage::Scrubbed& event) { awake().scrubbed(event.whole), soon(); },
+      [this](const storage::Scrubbed& event) {
+        ticked_driver().scrubbed(event.whole), run_effects_soon();
+      },
       [this](ProposeBatch& batch) {
-        awake().propose(NodeId{}, batch.id, std::move(batch.batch)), soon();
+        ticked_driver().propose(NodeId{}, batch.id, std::move(batch.batch)), run_effects_soon();
       },
       [this](const Administer& ask) {
         driver_.set_version(storage_->version);
-        awake().administer(NodeId{}, ask.request), soon();
+        ticked_driver().administer(NodeId{}, ask.request), run_effects_soon();
       },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
-      [this](SetDraining set) { awake().set_draining(set.draining), publish_soon(); },
+      [this](SetDraining set) { ticked_driver().set_draining(set.draining), publish_soon(); },
       [this](const peer_link::PeerUp& up) {
-        awake().peer_up(up.node, up.hello.cluster_version_max, up.hello.release);
+        ticked_driver().peer_up(up.node, up.hello.cluster_version_max, up.hello.release);
         publish_soon();
       },
       [this](const peer_link::PeerDown& down) {
-        majority_.forget(down.node), awake().peer_down(down.node), publish_soon();
+        majority_.forget(down.node), ticked_driver().peer_down(down.node), publish_soon();
       },
       [](const peer_link::PeerCongested&) {},
   };
@@ -107,7 +116,7 @@ caf::behavior Replica::make_behavior() {
 
 // Returns the driver after delivering the ticks that were skipped while the replica was idle. Every
 // input goes through this function, because those ticks happened before the input.
-Driver& Replica::awake() {
+Driver& Replica::ticked_driver() {
   if (sleeps_ > 0) take_ticks();
   return driver_;
 }
@@ -148,12 +157,12 @@ void Replica::on_tick(std::uint32_t periods, std::uint32_t slept, Micros latenes
 
 void Replica::publish_soon() {
   ticks_since_publish_ = ticks_per_publish;
-  soon();
+  run_effects_soon();
 }
 
 // Runs the driver once the mailbox has been drained. RunEffects goes to the end of the mailbox, so
 // that one run handles all inputs that are already waiting.
-void Replica::soon() {
+void Replica::run_effects_soon() {
   if (kit::nothing_else_waits(*this)) return on_run_effects();
   if (!std::exchange(scheduled_, true)) caf::event_based_actor::send(this, RunEffects{});
 }
@@ -173,8 +182,8 @@ void Replica::on_frame(wire::Frame frame) {
   if (std::holds_alternative<wire::AdminRequest>(frame.body))
     driver_.set_version(storage_->version);
   const auto* report = std::get_if<wire::ClockReport>(&frame.body);
-  if (report == nullptr) return awake().receive(frame.from, std::move(frame.body));
-  awake().receive(frame.from, *report);
+  if (report == nullptr) return ticked_driver().receive(frame.from, std::move(frame.body));
+  ticked_driver().receive(frame.from, *report);
   majority_.report(frame.from, report->wall_millis, clock_.monotonic());
   compare_clocks();
 }

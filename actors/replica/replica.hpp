@@ -69,7 +69,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   const char* name() const override { return "replica"; }
 
  private:
-  Driver& awake();
+  Driver& ticked_driver();
   void take_ticks();
   void await_tick();
   void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
@@ -78,7 +78,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   void on_frame(wire::Frame frame);
   void compare_clocks();
   void show_clock(const ClockStatus& clock);
-  void soon();
+  void run_effects_soon();
   void publish();
   void measure(const View& view);
   void measure_members(const consensus::Status& status);

@@ -26,7 +26,7 @@ namespace {
 // An idle service checks for changes at least this often.
 constexpr Millis rest_max{10'000};
 // Changes that arrive within this time are delivered as one batch.
-constexpr Millis gather{3};
+constexpr Millis batch_delay{3};
 constexpr Millis again_after{1'000};
 constexpr Millis same_rejection_logged_every{60'000};
 
@@ -399,7 +399,7 @@ Result<void> Hosted::follow_feed() {
     batch_ = Batch{step.changes->up_to};
     send(this, *std::move(step.changes));
   } else {
-    rest(step.seen);
+    wait_for_changes(step.seen);
   }
   return {};
 }
@@ -415,12 +415,12 @@ Result<void> Hosted::commit_step(Follower::Step step) {
   return {};
 }
 
-void Hosted::rest(record::Revision seen) {
+void Hosted::wait_for_changes(record::Revision seen) {
   parts_.cluster->wait_revision(
       seen, parts_.clock->monotonic() + rest_max,
       [self = caf::actor_cast<caf::actor_addr>(this)](const Result<record::Revision>& revision) {
         if (const auto to = caf::actor_cast<caf::actor>(self))
-          caf::delayed_anon_send(to, revision ? gather : again_after, FollowTick{});
+          caf::delayed_anon_send(to, revision ? batch_delay : again_after, FollowTick{});
       });
 }
 

@@ -124,7 +124,7 @@ class Hosted final : public service::Self, public Supervision {
   void schedule_follow();
   Result<void> follow_feed();
   Result<void> commit_step(Follower::Step step);
-  void rest(record::Revision seen);
+  void wait_for_changes(record::Revision seen);
   void catch_temporary_errors();
   void on_failure();
   void on_submitted(const service::Submitted& answer);

@@ -377,8 +377,8 @@ std::string ServiceHost::declines(const record::StateReader& view, const Service
   return past == past_.end() ? "" : past->second.backoff.declines(parts_.clock->monotonic());
 }
 
-void ServiceHost::forgive(const ServicePtr& service, const Placement& placed) {
-  Past& past = past_[service->name];
+void ServiceHost::reset_failures_if_changed(const ServicePtr& service, const Placement& placed) {
+  FailureHistory& past = past_[service->name];
   if (past.service != service) failed_.erase(service->name);
   if (past.service != service || past.prefer != placed.prefer || placed.paused)
     past = {service, placed.prefer};
@@ -415,9 +415,9 @@ void ServiceHost::stop_undefined() {
   std::erase_if(past_, is_undefined);
 }
 
-std::optional<std::uint64_t> ServiceHost::ours(const record::StateReader& view,
-                                               const Service& service,
-                                               const std::optional<Placement>& placed) const {
+std::optional<std::uint64_t> ServiceHost::local_epoch(
+    const record::StateReader& view, const Service& service,
+    const std::optional<Placement>& placed) const {
   if (quarantines_.reasons().contains(service.name)) return std::nullopt;
   if (placed && placed->paused) return std::nullopt;
   if (const std::string first = placement::definition_name(service.name);
@@ -456,8 +456,8 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     std::optional<Placement> placed;
     if (const auto value = record::find_value(view, tables.placed, service->name))
       if (auto row = placement::placement_of(tables, *value)) placed = *std::move(row);
-    forgive(service, placed.value_or(Placement{}));
-    const std::optional<std::uint64_t> epoch = ours(view, *service, placed);
+    reset_failures_if_changed(service, placed.value_or(Placement{}));
+    const std::optional<std::uint64_t> epoch = local_epoch(view, *service, placed);
     const auto running = running_.find(service->name);
     if (running != running_.end() &&
         (epoch != running->second.epoch || running->second.service != service ||

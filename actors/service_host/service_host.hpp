@@ -135,7 +135,7 @@ class ServiceHost final : public caf::event_based_actor {
   };
   // The failure history of a service on this node. It is reset when the definition changes, or when
   // an operator pauses or moves the service.
-  struct Past {
+  struct FailureHistory {
     ServicePtr service;
     std::uint64_t prefer = 0;
     FailureBackoff backoff = {};
@@ -190,13 +190,13 @@ class ServiceHost final : public caf::event_based_actor {
   std::vector<Start> stop_and_start(const record::StateReader& view,
                                     std::vector<record::Command>& writes);
   void stop_undefined();
-  void forgive(const ServicePtr& service, const placement::Placement& placed);
+  void reset_failures_if_changed(const ServicePtr& service, const placement::Placement& placed);
   bool has_too_many_hung(const std::string& service) const;
   std::string declines(const record::StateReader& view, const Service& service) const;
   // Returns the epoch with which the service may run on this node, or nothing if it must not run
   // here.
-  std::optional<std::uint64_t> ours(const record::StateReader& view, const Service& service,
-                                    const std::optional<placement::Placement>& placed) const;
+  std::optional<std::uint64_t> local_epoch(const record::StateReader& view, const Service& service,
+                                           const std::optional<placement::Placement>& placed) const;
   record::Version term_of(const Service& service) const;
   bool is_ending(const Service& service, std::uint64_t epoch) const;
   void start(const Start& what);
@@ -232,7 +232,7 @@ class ServiceHost final : public caf::event_based_actor {
   std::map<std::string, Failed> failed_;
   // The services that are stopping, by the address of their supervisor.
   std::map<caf::actor_addr, Ending> ending_;
-  std::map<std::string, Past> past_;
+  std::map<std::string, FailureHistory> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);
   std::string trouble_;

@@ -51,7 +51,7 @@ caf::behavior Applier::make_behavior() {
   shared_->durable_applied = records_.durable_applied();
   shared_->version = records_.version();
   show_revision();
-  holds_from_ = kit::now_of(*this) + options_.holds_return;
+  keep_whole_log_until_ = kit::now_of(*this) + options_.holds_return;
   snapshot_used_until_ = kit::now_of(*this) + snapshot_kept_for;
   show_rollback_point();
   await_sync_tick();
@@ -285,7 +285,8 @@ void Applier::compact() {
   // A downgrade waits for the log to be compacted, so it skips the grace period after startup once
   // all holds are known.
   const bool is_lowered = records_.version() < record::newest_version();
-  const bool all_held = now < holds_from_ && !(is_lowered && shared_->holds.is_complete());
+  const bool all_held =
+      now < keep_whole_log_until_ && !(is_lowered && shared_->holds.is_complete());
   replica::LogNeeds needs;
   needs.durable = records_.durable_applied();
   needs.log_bytes = shared_->log_used;

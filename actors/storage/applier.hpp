@@ -90,7 +90,7 @@ class Applier final : public caf::event_based_actor {
   MonotonicTime copy_began_;
   MonotonicTime next_copy_;  // The earliest time for the next snapshot copy.
   // The entire log is kept until this time. After it, only registered holds count.
-  MonotonicTime holds_from_;
+  MonotonicTime keep_whole_log_until_;
   MonotonicTime snapshot_used_until_;  // A member may fetch the snapshot file until then.
   bool lacks_space_ = false;           // The last copy did not fit on the disk.
   bool prune_due_ = false;             // There may be unused snapshot files.

@@ -83,7 +83,7 @@ std::string_view etag_in(const http::Response& response) {
 
 // Returns whether the response is a temporary error, which does not indicate a problem with the
 // release.
-bool is_for_now(const http::Response& response) {
+bool is_temporary_error(const http::Response& response) {
   return response.status == 429 || response.status > 501;
 }
 
@@ -156,7 +156,7 @@ std::optional<upgrade::Answers> ShadowReader::read(record::Revision revision) {
   upgrade::Answers answers;
   for (const upgrade::ShadowRead& one : reads) {
     const auto response = own_get(router_, one.target);
-    if (!response || is_for_now(*response)) return std::nullopt;
+    if (!response || is_temporary_error(*response)) return std::nullopt;
     if (response->status == 200)
       answers[one.name] = upgrade::parts_of(one, etag_in(*response), response->body.view());
   }

@@ -115,7 +115,7 @@ void Upgrader::check_readiness() {
   if (self_.ready_since != 0) return;
   if (serves_since_ == MonotonicTime{}) {
     serves_since_ = now;
-    is_kept(parts_.installation->record_ready());
+    succeeded_or_log(parts_.installation->record_ready());
   }
   // The leader cannot see links between followers, but the next step of an upgrade needs them. The
   // node therefore reports itself ready only once it has all its links, or has waited long enough
@@ -150,15 +150,15 @@ Result<void> Upgrader::poll_plan() {
   parts_.storage->on_trial = choice.trial == self_.release;
   parts_.storage->upgrade_ahead = plan && plan->is_open() && self_.release == plan->from &&
                                   plan->state != upgrade::State::returning;
-  if (plan) obey(*plan, choice);
+  if (plan) follow_plan(*plan, choice);
   if (leaving_) return {};
   if (plan) take_windows_over(*plan);
   if (plan) rehearse(*plan);
   if (plan && between(workloads_watched_, parts_.clock->monotonic()) >= watch_workloads_every)
-    is_kept(watch_workloads(*plan));
+    succeeded_or_log(watch_workloads(*plan));
   TRY(publish_status(plan));
   if (!plan || !plan->is_open()) return {};
-  TRY(conduct(*plan));
+  TRY(advance_plan(*plan));
   auto compared = compare_answers(*plan);
   measure(*plan);  // This comes last, so that the work above does not delay the probes.
   return compared;
@@ -167,7 +167,7 @@ Result<void> Upgrader::poll_plan() {
 // Switches this node to the release that the plan assigns to it. A finished plan still applies to a
 // node on trial that missed its end. A plan is ignored if the running release is neither its source
 // nor its target, as can happen after a restore.
-void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
+void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   const std::string release = plan.release_for(parts_.node.value);
   const bool on_trial = choice.trial == self_.release;
   if (plan.state == upgrade::State::checking || release.empty()) return;
@@ -177,7 +177,7 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
     // Confirm the running release. The next plan may begin before this node has seen the end of the
     // plan that installed this release.
     if (!plan.is_open() || (on_trial && release == plan.from))
-      is_kept(parts_.installation->choose(release));
+      succeeded_or_log(parts_.installation->choose(release));
     return;
   }
   if (release == choice.failed) return;
@@ -186,12 +186,12 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   if (!accepted) return;
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
-  if (as_trial && !is_kept(announce_leaving(plan))) return;
+  if (as_trial && !succeeded_or_log(announce_leaving(plan))) return;
   // From here on, no further snapshot is made for the upgrade.
   if (as_trial) parts_.storage->on_trial = true;
   const std::uint64_t applied = parts_.backend->cluster().applied;
-  if (is_kept(as_trial ? parts_.installation->choose_for_trial(release, applied)
-                       : parts_.installation->choose(release)))
+  if (succeeded_or_log(as_trial ? parts_.installation->choose_for_trial(release, applied)
+                                : parts_.installation->choose(release)))
     leave();
 }
 
@@ -220,7 +220,7 @@ Result<void> Upgrader::announce_leaving(const upgrade::Plan& plan) {
 }
 
 // Returns whether `change` succeeded, and logs the error if it did not.
-bool Upgrader::is_kept(const Result<void>& change) {
+bool Upgrader::succeeded_or_log(const Result<void>& change) {
   if (!change) log_warn("upgrader", "{}", to_string(change.error()));
   return change.has_value();
 }
@@ -239,7 +239,8 @@ void Upgrader::return_alone() {
   const auto value = row(upgrade::plan_key);
   const auto plan = value ? upgrade::plan_of(*value) : upgrade::Plan{};
   if (plan && !plan->is_open()) return;
-  if (is_kept(parts_.installation->give_up("the node found no leader for one minute"))) leave();
+  if (succeeded_or_log(parts_.installation->give_up("the node found no leader for one minute")))
+    leave();
 }
 
 // Restores this node's latency measurements from its row after a restart. They are kept until the
@@ -386,7 +387,7 @@ upgrade::Facts Upgrader::facts() {
 
 // Only the leader advances the plan. If two nodes both believe that they lead, the version check on
 // the plan's record prevents conflicting writes.
-Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
+Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!parts_.backend->standing().leads) {
     leads_since_ = {};

@@ -39,7 +39,7 @@ constexpr std::size_t page_records_max = 2'000;
 constexpr const char* purge_marks = "hub-purged";  // A purge writes here as it deletes records.
 constexpr const char* hub_inbox = "hub-inbox";     // Adapters record each inbound message here.
 
-bool is_same_work(const FollowRule& one, const FollowRule& other) {
+bool has_same_target(const FollowRule& one, const FollowRule& other) {
   return one.collection == other.collection && one.method == other.method;
 }
 
@@ -73,7 +73,7 @@ class Following::Page {
       routed.push_back(std::move(version));
     }
     for (const record::Record& version : routed)
-      if (is_passed(version)) position_.stamps[version.origin_region] = version.stamp;
+      if (may_advance_stamp(version)) position_.stamps[version.origin_region] = version.stamp;
     return true;
   }
 
@@ -82,7 +82,7 @@ class Following::Page {
     const std::string after = position_.loading == id ? position_.after : "";
     const bool is_reload = position_.reloading.contains(id);
     for (const auto& [old, routed] : position_.retired) {
-      if (is_reload || !is_same_work(rule_of(old), rule) || (routed.has_heir && old != id))
+      if (is_reload || !has_same_target(rule_of(old), rule) || (routed.has_heir && old != id))
         continue;
       predecessors_.emplace(routed.had_other_method ? predecessors_.end() : predecessors_.begin(),
                             rule_of(old), routed);
@@ -171,7 +171,7 @@ class Following::Page {
   }
 
   // Returns whether the version's entire commit is routed and its stamp is not in the future.
-  bool is_passed(const record::Record& version) const {
+  bool may_advance_stamp(const record::Record& version) const {
     return version.revision <= position_.done.revision &&
            version.stamp.millis <=
                std::max(view_.counters().stamp.millis, pairing_.stamp_floor.millis);
@@ -227,20 +227,21 @@ class Following::Page {
   // If several rules for one method are added, only the last to load notifies the former actors.
   bool is_last_successor(const FollowRule& rule) const {
     return std::ranges::all_of(rules_, [&](const FollowRule& other) {
-      return !is_same_work(other, rule) || other.key == rule.key ||
+      return !has_same_target(other, rule) || other.key == rule.key ||
              position_.loaded.contains(id_of(other));
     });
   }
 
   // Loads a record for a rule whose key field has changed. If the record belongs to another actor
   // as a result, the former actor receives `deleted`, just as if the record's key had changed.
-  void hand_on(const FollowRule& rule, cluster::Change change, const record::Record& stored) {
+  void migrate_record(const FollowRule& rule, cluster::Change change,
+                      const record::Record& stored) {
     // Adding the feed position keeps the messages of successive rule changes in order.
     change.position += (position_.done.revision & 0xffff'ffff) << 12;
     const std::string key = change.removed ? "" : actor_key(rule, change.key, change.value);
     std::set<std::string> settled;
     for (const FollowRule& other : rules_)
-      if (is_same_work(other, rule) && !change.removed)
+      if (has_same_target(other, rule) && !change.removed)
         settled.insert(actor_key(other, change.key, change.value));
     bool has_arrived = false;
     for (const auto& [old, routed] : predecessors_) {
@@ -277,7 +278,7 @@ class Following::Page {
     }
     if (is_reload && (stored.revision <= position_.reload_after || position_.was_routed(stored)))
       return;
-    if (!is_reload && is_passed(stored)) {
+    if (!is_reload && may_advance_stamp(stored)) {
       HlcStamp& last = position_.stamps[stored.origin_region];
       last = std::max(last, stored.stamp);
     }
@@ -302,7 +303,7 @@ class Following::Page {
     if (predecessors_.empty())
       add(rule, change, stored, !stored.tombstone);
     else
-      hand_on(rule, std::move(change), stored);
+      migrate_record(rule, std::move(change), stored);
   }
 
   bool is_purge(record::Revision revision) {

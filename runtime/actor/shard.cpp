@@ -295,7 +295,7 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   if (is_answered)
     TRY(answer(item, message, draft));
   else if (message.error)
-    TRY(bury(item, std::move(message), draft));
+    TRY(make_dead_letter(item, std::move(message), draft));
   else if (!message.hash.empty())
     draft.put(collection_, item.name,
               to_text(mail::receipt_of(message, std::move(item.reply.text), now_millis())));
@@ -346,7 +346,7 @@ Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& dr
 
 // Turns a failed message into a dead letter. A timer keeps its name, so that the actor can still
 // cancel or replace it.
-Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
+Result<void> Shard::make_dead_letter(Item& item, mail::Row message, Draft& draft) {
   const std::string error = message.error.value_or(Error{}).message;
   if (dead_letters_ >= cluster::dead_letters::letters_max) {
     item.rejection.reset();

@@ -153,7 +153,7 @@ class Shard {
   Result<bool> run_stored(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
   Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
-  Result<void> bury(Item& item, mail::Row message, Draft& draft);
+  Result<void> make_dead_letter(Item& item, mail::Row message, Draft& draft);
   Result<void> overtake_letters(const Item& item, const mail::Row& message, Draft& draft) const;
   std::string describe(const mail::Row& message) const;
   void complete(Mailbox& box, const record::Outcome& outcome);

@@ -164,7 +164,7 @@ void Notifier::notify() {
   if (now - diagnosed_ >= interval + lateness_max && now - observed_ >= interval)
     observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
   if (!definition_) return;
-  const Peers peers = hear_peers(survey);
+  const Peers peers = merge_peer_statuses(survey);
   // Just after the definition changes, the other nodes may not have reported their changed
   // receivers yet, so the comparison waits for `delay`.
   is_outvoted_ = now - changed_ >= definition_->delay &&
@@ -197,7 +197,7 @@ void Notifier::retry_deferred() {
 }
 
 // Decodes the alert status of each peer, and merges the alerts that it has sent into `tracker_`.
-Notifier::Peers Notifier::hear_peers(const doctor::Survey& survey) {
+Notifier::Peers Notifier::merge_peer_statuses(const doctor::Survey& survey) {
   Peers peers;
   for (const doctor::SurveyedNode& node : survey.nodes) {
     if (node.unknown || node.member.id == parts_.node) continue;

@@ -93,7 +93,7 @@ class Notifier {
   Millis check_interval() const;
   void recall_alerts(const Peers& peers);
   void observe(const Reading& reading);
-  Peers hear_peers(const doctor::Survey& survey);
+  Peers merge_peer_statuses(const doctor::Survey& survey);
   bool is_settled() const;
   bool is_sender(const std::string& channel, const Peers& peers) const;
   bool reaches_nobody() const;

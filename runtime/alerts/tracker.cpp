@@ -79,7 +79,7 @@ void sort_by_urgency(std::vector<Notice>& notices) {
 
 // Removes each `firing` notice whose problem is a consequence of another `firing` notice. If two
 // problems explain each other, the first notice is kept.
-std::vector<Notice> without_effects(const std::vector<Notice>& notices) {
+std::vector<Notice> without_consequences(const std::vector<Notice>& notices) {
   std::vector<Notice> kept;
   for (const Notice& notice : notices) {
     const auto is_cause = [&notice](const Notice& other) {
@@ -297,7 +297,7 @@ std::vector<Notice> Tracker::due(const Channel& channel, const Definition& defin
   }
   if (!is_due) return {};
   sort_by_urgency(notices);
-  return without_effects(notices);
+  return without_consequences(notices);
 }
 
 void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& notices,

@@ -168,7 +168,7 @@ void run_backup(const CallPtr& call) {
 
 // Returns the write that deletes the stored state of a backup or drill service that is no longer
 // defined.
-Result<Write> forgetting(const record::StateReader& view, const std::string& name) {
+Result<Write> write_to_forget_service(const record::StateReader& view, const std::string& name) {
   const std::string kind = services_in(view)[name].kind;
   if (kind == backups::kind || kind == backups::drill_kind)
     return fail(Errc::conflict, "service '" + name +
@@ -196,7 +196,7 @@ void forget_service(const CallPtr& call) {
   change_rows(
       call, "forget backup service", *name,
       [name = *name](const record::StateReader& view, const std::string& /*operation*/) {
-        return forgetting(view, name);
+        return write_to_forget_service(view, name);
       },
       {},
       [name = *name](const record::StateReader&) {

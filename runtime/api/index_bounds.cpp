@@ -139,10 +139,12 @@ std::string IndexBound::warning(const SeekIndex& seek, bool is_equality, bool is
 std::string IndexBound::type_warning(const SeekIndex& seek, bool is_equality) const {
   const bool is_text = value_.is(json::Type::string);
   if (is_equality) {
-    const json::Value twin = is_text ? json::parse(value_.text()).value_or(json::Value{})
-                                     : json::Value::string(json::to_text(value_));
-    const std::string key = record::index_key(twin).value_or("");
-    if ((!is_text || twin.is(json::Type::number) || twin.is(json::Type::boolean)) &&
+    const json::Value other_type_value = is_text
+                                             ? json::parse(value_.text()).value_or(json::Value{})
+                                             : json::Value::string(json::to_text(value_));
+    const std::string key = record::index_key(other_type_value).value_or("");
+    if ((!is_text || other_type_value.is(json::Type::number) ||
+         other_type_value.is(json::Type::boolean)) &&
         seek(key) == key)
       return fmt::format("{}: the index has this value as {}, which the query does not match",
                          seek(key_) == key_ ? "doubt" : "mismatch",

@@ -27,7 +27,7 @@ constexpr std::size_t name_bytes_max = 64;
 constexpr std::size_t grants_max = 64;
 
 // Returns `count` characters, each chosen uniformly at random from `alphabet`.
-std::string drawn(std::size_t count, std::string_view alphabet) {
+std::string random_text(std::size_t count, std::string_view alphabet) {
   std::string text;
   while (text.size() < count) {
     const std::uint64_t word = sys::system_random().next();
@@ -282,14 +282,14 @@ void list_tokens(const CallPtr& call) {
 }  // namespace
 
 std::string make_secret() {
-  return drawn(token_secret_size,
-               "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
+  return random_text(token_secret_size,
+                     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
 }
 
 NewToken draw_token(TokenRecord token) {
   NewToken made;
   made.record = std::move(token);
-  made.id = drawn(token_id_size, "abcdefghijklmnopqrstuvwxyz0123456789");
+  made.id = random_text(token_id_size, "abcdefghijklmnopqrstuvwxyz0123456789");
   made.text = "mst_" + made.id + "_" + make_secret();
   made.record.hash = hash_of_token(made.text);
   record::Action action;

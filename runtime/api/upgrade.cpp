@@ -179,10 +179,10 @@ void show_upgrade_progress(const CallPtr& call) {
   });
 }
 
-Result<upgrade::Wish> wish_of(const Call& call, std::string& wrong_at) {
+Result<upgrade::UpgradeRequest> wish_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(need_flows(call.principal, {upgrade::rows}));
-  upgrade::Wish wanted;
+  upgrade::UpgradeRequest wanted;
   TRY_ASSIGN(const Value body, body_of(call.request));
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(wanted.to, members.text("to"));
@@ -215,7 +215,7 @@ Result<void> check_lowering(const Call& call, const upgrade::Plan& plan, std::ui
                   "To downgrade anyway, use --accept-loss (in the API, set accept_loss to true)");
 }
 
-std::string upgrade_command_of(const upgrade::Wish& wish, bool lowers_version) {
+std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_version) {
   std::string command = lowers_version ? tool_command({"downgrade", "--to", wish.to})
                                        : tool_command({"upgrade", "run", "--to", wish.to});
   if (wish.watch != Millis{watch_default_ms})
@@ -326,7 +326,7 @@ void warn_about_return_to(const Call& call, const record::StateReader& view,
 }
 
 Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateReader& view,
-                                         const upgrade::Wish& wish) {
+                                         const upgrade::UpgradeRequest& wish) {
   const ClusterView cluster = call.backend().cluster();
   const upgrade::Facts facts = upgrade::facts_of(cluster, hosts_in(view));
   TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, cluster.leader.value));

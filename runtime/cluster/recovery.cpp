@@ -191,17 +191,17 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   };
   // If the repository is wrong or has diverged, the data that the service saved earlier may not be
   // in it.
-  const bool is_void =
+  const bool is_repository_invalid =
       saved.cause == Cause::repository_wrong || saved.cause == Cause::repository_diverged;
   exposure.service = saved.name;
-  if (!is_void) exposure.restorable_until = saved.restorable_until;
+  if (!is_repository_invalid) exposure.restorable_until = saved.restorable_until;
   if (!now) return judged(State::unknown, Cause::stale);
   const auto age_of = [until = *now](std::optional<WallTime> time) {
     return std::max(Millis{}, std::chrono::floor<Millis>(until - time.value_or(until)));
   };
   if (saved.at) exposure.report_age = age_of(saved.at);
   const bool runs = saved.state == "running";
-  const Cause fault = runs || is_void ? saved.cause : Cause::not_running;
+  const Cause fault = runs || is_repository_invalid ? saved.cause : Cause::not_running;
   exposure.reason = fault == Cause::not_running ? "its state is " + saved.state : saved.problem;
   const Millis unsaved =
       saved.unsaved_commits == 0
@@ -209,11 +209,11 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
           : age_of(saved.unsaved_since ? saved.unsaved_since : saved.restorable_until);
   const bool is_late = unsaved > unsaved_time_max;
   exposure.needs_attention =
-      is_void || is_late || (!saved.restorable_until && saved.running.empty()) ||
+      is_repository_invalid || is_late || (!saved.restorable_until && saved.running.empty()) ||
       (saved.cause != Cause::definitions_differ && age_of(saved.problem_since) > unsaved_time_max);
   if (!saved.restorable_until)
     return judged(State::no_backup, fault == Cause::none ? Cause::not_confirmed : fault);
-  if (is_void) return judged(State::failing, fault);
+  if (is_repository_invalid) return judged(State::failing, fault);
   if (saved.state == "unknown") return judged(State::unknown, Cause::stale);
   exposure.lost_commits = saved.unsaved_commits;
   if (saved.unsaved_commits) exposure.lost_time = unsaved;

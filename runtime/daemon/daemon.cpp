@@ -68,7 +68,7 @@ std::atomic<const upgrade::Installation*> successor{nullptr};
 
 // Restarts the process as another release if `successor` is set, and otherwise returns `exit_code`.
 // If the restart fails, it returns a failure code, so that the process supervisor tries again.
-int go_on_or(int exit_code) {
+int switch_release_or_return(int exit_code) {
   end_child_groups();
   const upgrade::Installation* installation = successor;
   if (installation == nullptr) return exit_code;
@@ -80,7 +80,7 @@ int go_on_or(int exit_code) {
 // Exits without running destructors or exit handlers. This is safe, because all data that must be
 // durable is already on disk.
 [[noreturn]] void end_at_once(int exit_code, const std::string& why) {
-  exit_code = go_on_or(exit_code);
+  exit_code = switch_release_or_return(exit_code);
   log_at(exit_code == EXIT_SUCCESS ? LogLevel::warn : LogLevel::error, "mainstayd",
          "{}: exiting with code {}", why, exit_code);
   std::fflush(nullptr);
@@ -447,7 +447,7 @@ int run(const config::Config& config, const Surroundings& around) {
   }
   log_info("mainstayd", "stopped");
   store->reset();
-  return go_on_or(exit_code);
+  return switch_release_or_return(exit_code);
 }
 
 int rehearse(const config::Config& config, const Surroundings& around) {

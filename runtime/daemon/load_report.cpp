@@ -13,9 +13,9 @@ using State = http::AgentReport::State;
 
 // How long a node may lack a leader or lag before it reports `down`. This is longer than several
 // elections in a row.
-constexpr Millis moment{5'000};
+constexpr Millis election_grace{5'000};
 
-bool passes_by_itself(const api::Check& check) {
+bool is_transient_check(const api::Check& check) {
   return check.name == "leader" || check.name == "applied";
 }
 
@@ -24,9 +24,9 @@ bool passes_by_itself(const api::Check& check) {
 bool LoadReporter::waits_for_a_moment(const std::vector<api::Check>& checks) {
   const MonotonicTime now = clock_.monotonic();
   failing_since_ = failing_since_.value_or(now);
-  return was_ready_ && now - *failing_since_ < moment &&
+  return was_ready_ && now - *failing_since_ < election_grace &&
          std::all_of(checks.begin(), checks.end(),
-                     [](const api::Check& check) { return check.ok || passes_by_itself(check); });
+                     [](const api::Check& check) { return check.ok || is_transient_check(check); });
 }
 
 http::AgentReport LoadReporter::report() {

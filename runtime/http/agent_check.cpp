@@ -26,9 +26,10 @@ constexpr double disk_write_fine_ms = 20;
 // One agent-check connection. It writes the line and shuts down its sending side. It then reads and
 // discards all input, so that the kernel does not reset the connection before the client has read
 // the line.
-class Question : public std::enable_shared_from_this<Question> {
+class CheckConnection : public std::enable_shared_from_this<CheckConnection> {
  public:
-  Question(tcp::socket socket, std::string line, std::function<void(Question*)> closed)
+  CheckConnection(tcp::socket socket, std::string line,
+                  std::function<void(CheckConnection*)> closed)
       : socket_{std::move(socket)},
         timer_{socket_.get_executor()},
         line_{std::move(line)},
@@ -66,7 +67,7 @@ class Question : public std::enable_shared_from_this<Question> {
   tcp::socket socket_;
   asio::steady_timer timer_;
   const std::string line_;
-  std::function<void(Question*)> closed_;
+  std::function<void(CheckConnection*)> closed_;
   std::array<char, 256> dropped_{};
 };
 
@@ -133,11 +134,12 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
   }
 
   void answer(tcp::socket socket) {
-    auto question = std::make_shared<Question>(std::move(socket), agent_line(check_()),
-                                               [self = weak_from_this()](Question* closed) {
-                                                 if (auto core = self.lock())
-                                                   core->open_.erase(closed->shared_from_this());
-                                               });
+    auto question =
+        std::make_shared<CheckConnection>(std::move(socket), agent_line(check_()),
+                                          [self = weak_from_this()](CheckConnection* closed) {
+                                            if (auto core = self.lock())
+                                              core->open_.erase(closed->shared_from_this());
+                                          });
     open_.insert(question);
     question->start();
   }
@@ -146,7 +148,7 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
   const AgentCheck check_;
   tcp::acceptor acceptor_;
   asio::steady_timer pause_;
-  std::unordered_set<std::shared_ptr<Question>> open_;
+  std::unordered_set<std::shared_ptr<CheckConnection>> open_;
 };
 
 AgentListener::AgentListener(std::shared_ptr<IoThread> thread, AgentCheck check)

@@ -61,7 +61,7 @@ bool may_stay(const PlanInput& input, const Placement& row) {
 
 // Returns the names of all adapters, services and shards that need a placement. A service that runs
 // on every node needs none.
-std::set<std::string> things_of(const PlanInput& input) {
+std::set<std::string> names_to_place(const PlanInput& input) {
   std::set<std::string> names;
   for (const auto& [name, row] : input.placed) names.insert(name);
   for (const Node& node : input.nodes)
@@ -159,7 +159,7 @@ std::set<std::uint64_t> Steadiness::update(const PlanInput& input, MonotonicTime
 std::vector<Placement> plan(const PlanInput& input) {
   Load load;
   std::vector<Placement> staying, moving;
-  for (const std::string& name : things_of(input)) {
+  for (const std::string& name : names_to_place(input)) {
     const auto placed = input.placed.find(name);
     Placement row = placed != input.placed.end() ? placed->second : first_placement(input, name);
     row.name = name;

@@ -62,7 +62,7 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
   if (options_.saves_wakeups) deferral_.tick(periods);
   idle_ticks_ += periods;
   learner_pace_.tick(periods, lateness);
-  gathers_behind_ = 0;
+  batching_until_ = 0;
   founding_ticks_ -= std::min(founding_ticks_, periods);
   watch_reach(std::min(periods, catch_up_ticks_max));
   for (std::uint32_t i = 0; i < std::min(periods, catch_up_ticks_max); ++i) core_.tick();
@@ -144,7 +144,7 @@ void Driver::ask_read_point(std::uint64_t context) {
 // Returns the leader and the members that have responded to it recently and are still connected. A
 // member counts only after its first acknowledgement, because a new leader initially assumes that
 // all members are active.
-std::vector<NodeId> Driver::answering(const consensus::Status& status) const {
+std::vector<NodeId> Driver::responsive_nodes(const consensus::Status& status) const {
   std::vector<NodeId> nodes{status.id};
   for (const consensus::MemberStatus& member : status.members) {
     const bool link_lost = releases_.contains(member.id) && !connected_.contains(member.id);
@@ -161,7 +161,7 @@ Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& req
   // on it.
   if (!status.membership_committed)
     return fail(Errc::busy, "another membership change is in progress. Retry when it has finished");
-  TRY_ASSIGN(auto next, plan_change(status.membership, request, answering(status)));
+  TRY_ASSIGN(auto next, plan_change(status.membership, request, responsive_nodes(status)));
   if (!next) return consensus::Index{0};
   auto index = core_.propose_membership(*std::move(next));
   if (!index && index.error().code == Errc::conflict)
@@ -366,7 +366,7 @@ void Driver::pull(const consensus::SnapshotMeta& snapshot, NodeId source) {
 }
 
 void Driver::take_committed(std::vector<Entry> entries) {
-  if (entries.back().index >= gathers_behind_) gathers_behind_ = 0;
+  if (entries.back().index >= batching_until_) batching_until_ = 0;
   deferral_.count_committed(entries.size());
   for (const Entry& entry : entries) {
     if (entry.kind != EntryKind::batch) deferral_.suspend();
@@ -440,7 +440,7 @@ void Driver::send_frames(NodeId to, std::vector<Message> messages) {
 bool Driver::may_propose() const {
   return !proposals_.empty() && core_->role() == CoreRole::leader &&
          in_flight_.size() < options_.persists_in_flight_max &&
-         (gathers_behind_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max) &&
+         (batching_until_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max) &&
          log_has_room();
 }
 
@@ -457,7 +457,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof&
     }
     has_proposed_ = true;
     last_entry_millis_ = wall_millis;
-    gathers_behind_ = pace_.one_a_tick() ? never_committed : *index;
+    batching_until_ = pace_.one_a_tick() ? never_committed : *index;
     for (const Bytes& batch : batches) learner_pace_.count_written(batch.size());
     for (const Proposal& proposal : entry)
       answer(proposal.from, {proposal.id, true, Errc::internal, core_->term(), *index});
@@ -516,7 +516,7 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
   const bool differs = names_this(verdict->differing);
   const bool is_dispensable = suspect() && !no_majority_ && !names_this(verdict->agreeing);
   if (quarantined_ || (!differs && !is_dispensable)) return;
-  if (!is_dispensable && !damaged_ && is_of_releases(*verdict)) {
+  if (!is_dispensable && !damaged_ && differs_by_release(*verdict)) {
     log_error(
         "replica",
         "this node's records have diverged from those of the nodes that run a different release");
@@ -538,7 +538,7 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
 // node. One of the two releases then applies entries incorrectly, and the majority does not show
 // which. The upgrade is rolled back, and the nodes recompute their records
 // (runtime/store/recompute.hpp).
-bool Driver::is_of_releases(const record::Verdict& verdict) const {
+bool Driver::differs_by_release(const record::Verdict& verdict) const {
   return options_.upgrading && options_.upgrading() &&
          std::none_of(verdict.agreeing.begin(), verdict.agreeing.end(), [this](NodeId node) {
            const auto peer = releases_.find(node);

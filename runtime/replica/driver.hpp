@@ -185,9 +185,9 @@ class Driver {
   void watch_leader();
   void report(consensus::Index index, Hash128 hash);
   void judge(const std::optional<record::Verdict>& verdict);
-  bool is_of_releases(const record::Verdict& verdict) const;
+  bool differs_by_release(const record::Verdict& verdict) const;
   void trust();
-  std::vector<NodeId> answering(const consensus::Status& status) const;
+  std::vector<NodeId> responsive_nodes(const consensus::Status& status) const;
   // Defined in driver_version.cpp.
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
@@ -215,7 +215,7 @@ class Driver {
   consensus::RecordedCore core_;
   ProposalQueue proposals_;
   // Queued proposals wait until this entry is committed. 0 means that they need not wait.
-  consensus::Index gathers_behind_ = 0;
+  consensus::Index batching_until_ = 0;
   EntryPace pace_;
   LearnerPace learner_pace_;
   Deferral deferral_{options_.deferral};

@@ -35,8 +35,8 @@ void ParticipationTracker::observe(const consensus::Message& message, MonotonicT
   const bool from_leader = message.type == Type::append || message.type == Type::heartbeat ||
                            message.type == Type::snapshot;
   if (!from_leader || message.to_incarnation != own_) return;
-  Heard& heard = heard_[message.from];
-  if (message.term != heard.term) heard = Heard{.term = message.term};
+  LeaderReport& heard = heard_[message.from];
+  if (message.term != heard.term) heard = LeaderReport{.term = message.term};
   heard.at = now;
   if (message.type == Type::append) {
     // A new leader learns the commit index only when its first entry is committed.
@@ -88,7 +88,7 @@ void ParticipationTracker::follow(const consensus::Status& status, consensus::In
   leading_term_ = 0;
   const auto found = heard_.find(status.leader);
   if (found == heard_.end() || found->second.term != status.term) return;
-  const Heard& heard = found->second;
+  const LeaderReport& heard = found->second;
   state_.voters = heard.voters;
   state_.voters_taking_part = heard.voters_taking_part;
   state_.takes_part = heard.takes_part;

@@ -62,7 +62,7 @@ class ParticipationTracker {
 
  private:
   // The latest information from one node as the leader of `term`.
-  struct Heard {
+  struct LeaderReport {
     consensus::Term term = 0;
     MonotonicTime at{};
     std::optional<consensus::Index> commit = {};
@@ -83,7 +83,7 @@ class ParticipationTracker {
   const Incarnation own_;
   std::optional<MonotonicTime> started_;
   CatchUp self_;
-  std::map<NodeId, Heard> heard_;
+  std::map<NodeId, LeaderReport> heard_;
   consensus::Term leading_term_ = 0;  // 0 while this node is not the leader.
   consensus::Index term_start_ = 0;   // The last log index when this node became the leader.
   std::map<NodeId, CatchUp> members_;

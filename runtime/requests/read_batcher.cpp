@@ -35,7 +35,7 @@ void ReadBatcher::read_point(std::uint64_t context, std::uint64_t index, Monoton
   if (!asked_ || asked_->context != context) return;
   Round round = std::move(*asked_);
   asked_.reset();
-  be_patient(std::chrono::ceil<Millis>(now - round.asked));
+  adapt_timeout(std::chrono::ceil<Millis>(now - round.asked));
   if (index == 0) {
     not_before_ = now + options_.retry_pause;
     again(std::move(round.reads));
@@ -55,13 +55,13 @@ void ReadBatcher::applied(std::uint64_t index, MonotonicTime now) {
 }
 
 void ReadBatcher::leader_changed() {
-  patience_ = options_.round_timeout;
+  round_timeout_ = options_.round_timeout;
   take_back();
 }
 
 void ReadBatcher::expire(MonotonicTime now) {
-  if (asked_ && now - asked_->asked >= patience_) {
-    be_patient(patience_);
+  if (asked_ && now - asked_->asked >= round_timeout_) {
+    adapt_timeout(round_timeout_);
     take_back();
   }
   give_up(queue_, now);
@@ -69,8 +69,8 @@ void ReadBatcher::expire(MonotonicTime now) {
   for (auto& [index, round] : confirmed_) give_up(round.reads, now);
 }
 
-void ReadBatcher::be_patient(Millis took) {
-  patience_ = std::clamp(2 * took, options_.round_timeout, options_.round_timeout_max);
+void ReadBatcher::adapt_timeout(Millis took) {
+  round_timeout_ = std::clamp(2 * took, options_.round_timeout, options_.round_timeout_max);
 }
 
 std::size_t ReadBatcher::waiting() const {

@@ -39,7 +39,9 @@ using ReadHandler = std::function<void(Result<void>)>;
 class ReadBatcher {
  public:
   explicit ReadBatcher(const ReadBatcherOptions& options)
-      : options_{options}, next_context_{options.first_context}, patience_{options.round_timeout} {}
+      : options_{options},
+        next_context_{options.first_context},
+        round_timeout_{options.round_timeout} {}
   // Completes all waiting reads with not_ready.
   ~ReadBatcher();
   ReadBatcher(const ReadBatcher&) = delete;
@@ -82,7 +84,7 @@ class ReadBatcher {
     std::vector<Read> reads;
   };
 
-  void be_patient(Millis took);
+  void adapt_timeout(Millis took);
   void take_back();
   void again(std::vector<Read> reads);
   void serve(Round round, MonotonicTime now);
@@ -93,7 +95,7 @@ class ReadBatcher {
   std::uint64_t applied_ = 0;
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
-  Millis patience_;  // The timeout of the outstanding round.
+  Millis round_timeout_;  // The timeout of the outstanding round.
   MonotonicTime not_before_{};
   std::vector<Read> queue_;
   std::optional<Round> asked_;

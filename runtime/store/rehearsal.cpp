@@ -15,7 +15,7 @@ namespace {
 constexpr const char* rehearsal_name = "rehearsal";
 // The copy needs free space of this multiple of its size, because it grows while entries are
 // applied and rows are converted.
-constexpr std::uint64_t room_for_one = 2;
+constexpr std::uint64_t copy_growth_factor = 2;
 // The copy is synced in pieces of this size, so that a flush of the node's log waits for at most
 // one piece.
 constexpr std::size_t copy_piece_bytes = limits::mib;
@@ -36,7 +36,7 @@ Result<void> check_room_for_copy(NodeStore& node) {
   const StoreOptions& options = node.options();
   TRY_ASSIGN(const std::uint64_t free, options.free_bytes(options.directory));
   const std::uint64_t wanted =
-      room_for_one * (node.records().bytes_used() + node.log().usage().used_bytes) +
+      copy_growth_factor * (node.records().bytes_used() + node.log().usage().used_bytes) +
       options.free_bytes_resume;
   if (free >= wanted) return {};
   return fail(

@@ -113,7 +113,7 @@ void Scrub::abandon() {
 // --- the scrubbing thread ---
 
 // Returns true if the scan has already passed the changed row.
-bool Scrub::Position::is_behind(const RowChange& change) const {
+bool Scrub::Position::has_passed(const RowChange& change) const {
   if (table == std::size(scrubbed)) return true;
   for (std::size_t i = 0; i < table; ++i)
     if (scrubbed[i] == change.table) return true;
@@ -167,7 +167,7 @@ Result<Txn> Scrub::next_moment(Views& views) {
     sum_ = {};
   }
   for (const RowChange& change : pending_)
-    if (position_.is_behind(change)) sum_ = add(sum_, change.delta);
+    if (position_.has_passed(change)) sum_ = add(sum_, change.delta);
   pending_.clear();
   return views.begin();
 }

@@ -68,7 +68,7 @@ class Scrub {
   struct Position {
     std::size_t table = 0;
     std::string key;
-    bool is_behind(const RowChange& change) const;
+    bool has_passed(const RowChange& change) const;
   };
 
   Result<void> walk(Views& views, const GoOn& go_on);

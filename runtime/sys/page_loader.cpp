@@ -45,7 +45,7 @@ void PageLoader::run() {
     const bool has_more = load_next_piece();
     if (!has_more) split_next_piece();
     Millis pause = has_more ? Millis{0} : growth_check_interval;
-    if (!has_more && loaded_ <= split_) pause = std::max(pause, options_.flushed_after);
+    if (!has_more && loaded_ <= split_until_) pause = std::max(pause, options_.flushed_after);
     std::unique_lock guard{mutex_};
     if (stopped_.wait_for(guard, pause, [this] { return stopping_; })) return;
   }
@@ -75,13 +75,13 @@ bool PageLoader::load_next_piece() {
 }
 
 void PageLoader::split_next_piece() {
-  if (loaded_ <= split_) return;
-  const std::uint64_t bytes = std::min(loaded_ - split_, loaded_piece_bytes);
-  ::madvise(const_cast<char*>(mapping_.data()) + split_, bytes, MADV_DONTNEED);
-  ::posix_fadvise(file_.descriptor(), static_cast<off_t>(split_), static_cast<off_t>(bytes),
+  if (loaded_ <= split_until_) return;
+  const std::uint64_t bytes = std::min(loaded_ - split_until_, loaded_piece_bytes);
+  ::madvise(const_cast<char*>(mapping_.data()) + split_until_, bytes, MADV_DONTNEED);
+  ::posix_fadvise(file_.descriptor(), static_cast<off_t>(split_until_), static_cast<off_t>(bytes),
                   POSIX_FADV_DONTNEED);
-  load(split_, bytes);
-  split_ += bytes;
+  load(split_until_, bytes);
+  split_until_ += bytes;
 }
 
 void PageLoader::load(std::uint64_t offset, std::uint64_t bytes) {

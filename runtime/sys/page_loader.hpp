@@ -50,7 +50,8 @@ class PageLoader {
   const Options options_;
   const std::uint64_t first_size_;
   std::uint64_t loaded_ = 0;
-  std::uint64_t split_ = first_size_;  // The data before this offset is cached as single pages.
+  std::uint64_t split_until_ =
+      first_size_;  // The data before this offset is cached as single pages.
   // The file's size at the second most recent check. The data up to here should have reached the
   // disk.
   std::uint64_t flushed_size_ = first_size_;

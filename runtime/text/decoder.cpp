@@ -38,11 +38,11 @@ constexpr std::array signatures{
 
 // `bytes` is the length of a text's valid UTF-8 prefix. `cut` is true if the rest is empty or is
 // only an incomplete character.
-struct Good {
+struct ValidPrefix {
   std::size_t bytes = 0;
   bool cut = false;
 };
-Good good_utf8(std::string_view text) {
+ValidPrefix good_utf8(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size()) {
     const std::size_t bytes = code_point_at(text, at).bytes;
@@ -109,7 +109,7 @@ std::size_t windows_byte(std::string_view bytes, const Charset& charset) {
 
 // Returns true if the bytes are plausible in this encoding.
 bool can_be(const Charset& charset, std::string_view bytes, bool last) {
-  const Good utf8 = good_utf8(bytes);
+  const ValidPrefix utf8 = good_utf8(bytes);
   const bool is_utf8 = utf8.bytes == bytes.size() || (utf8.cut && !last);
   if (charset.name == "utf-8") return is_utf8;
   // Some programs declare "utf-16" in files that are not UTF-16, so a zero byte is required.
@@ -137,7 +137,7 @@ std::string_view word_at(std::string_view bytes, std::size_t at) {
 
 // Returns true if the text contains control characters, private-use characters or invalid bytes,
 // which real text would not.
-bool is_nobodys(std::string_view text) {
+bool is_implausible_text(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {
     const CodePoint point = code_point_at(text, at);
     const bool is_private = point.value >= 0xE000 && point.value < 0xF900;
@@ -158,7 +158,7 @@ std::string readings(std::string_view word) {
     std::string read;
     std::string_view left = word;
     const Converter::Stop stop = Converter{"UTF-8", charset_of(name)->reading}.convert(left, read);
-    if (stop != Converter::Stop::end || is_nobodys(read) || seen.size() == readings_max ||
+    if (stop != Converter::Stop::end || is_implausible_text(read) || seen.size() == readings_max ||
         std::find(seen.begin(), seen.end(), read) != seen.end())
       continue;
     text += fmt::format("{}{} reads \"{}\"", seen.empty() ? "" : ", ", name, read);
@@ -233,7 +233,7 @@ Result<void> Decoder::take(std::string_view bytes, bool last, std::string& out) 
 bool Decoder::convert_some(std::size_t& at, bool last, std::string& out) {
   const std::string_view bytes = std::string_view{held_}.substr(at);
   if (!converter_) {
-    const Good good = good_utf8(bytes);
+    const ValidPrefix good = good_utf8(bytes);
     out.append(bytes.substr(0, good.bytes));
     at += good.bytes;
     return good.bytes == bytes.size() || (good.cut && !last);

@@ -22,7 +22,7 @@ class RowScanner {
 
   std::optional<ScannedRow> row() {
     while (true) {
-      const std::size_t begin = behind_spaces(at_);
+      const std::size_t begin = after_spaces(at_);
       const bool quoted =
           form_.quote != '\0' && begin < text_.size() && text_[begin] == form_.quote;
       if (quoted) at_ = begin + 1;
@@ -39,7 +39,7 @@ class RowScanner {
   }
 
  private:
-  std::size_t behind_spaces(std::size_t at) const {
+  std::size_t after_spaces(std::size_t at) const {
     if (form_.keep_spaces) return at;
     return std::min(text_.find_first_not_of(' ', at), text_.size());
   }
@@ -71,7 +71,7 @@ class RowScanner {
       field += form_.quote;
       ++at_;
     }
-    at_ = behind_spaces(at_);
+    at_ = after_spaces(at_);
     if (at_ < text_.size() && text_[at_] != form_.separator && text_[at_] != '\r' &&
         text_[at_] != '\n')
       row_.fault =

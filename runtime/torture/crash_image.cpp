@@ -232,10 +232,11 @@ Result<void> CrashImages::finish_sync(std::uint32_t number, std::uint64_t sync) 
 // Makes the pending directory operations durable, up to the last one that affects `directory`.
 void CrashImages::finish_directory_sync(const std::string& directory) {
   const std::string wanted = directory == "." ? std::string{} : directory;
-  const auto last = std::find_if(namings_.rbegin(), namings_.rend(), [&](const Naming& naming) {
-    return parent_of(naming.from) == wanted ||
-           (naming.kind == RecordKind::rename && parent_of(naming.to) == wanted);
-  });
+  const auto last =
+      std::find_if(namings_.rbegin(), namings_.rend(), [&](const DirectoryChange& naming) {
+        return parent_of(naming.from) == wanted ||
+               (naming.kind == RecordKind::rename && parent_of(naming.to) == wanted);
+      });
   Tree tree{names_, {directories_.begin(), directories_.end()}};
   for (auto at = namings_.begin(); at != last.base(); ++at) tree.apply(at->kind, at->from, at->to);
   namings_.erase(namings_.begin(), last.base());

@@ -69,7 +69,7 @@ class CrashImages {
     // began.
     std::map<std::uint64_t, std::uint64_t> syncs;
   };
-  struct Naming {  // A directory operation, such as a rename or an unlink.
+  struct DirectoryChange {  // A directory operation, such as a rename or an unlink.
     RecordKind kind;
     std::string from, to;
   };
@@ -88,7 +88,7 @@ class CrashImages {
   // The file ID of each path, as the process sees it.
   std::map<std::string, std::uint32_t> live_names_;
   std::vector<std::string> directories_;
-  std::vector<Naming> namings_;  // The directory operations that are not synced yet.
+  std::vector<DirectoryChange> namings_;  // The directory operations that are not synced yet.
   // The next provisional ID for a file of the base copy. The recording replaces it when it names
   // the file.
   std::uint32_t next_base_file_ = 1'000'000;

@@ -46,7 +46,7 @@ Result<Opened> open_elsewhere(const fs::path& tool, const fs::path& image, std::
 
 }  // namespace
 
-void Nemesis::crash_images(Struck& struck) {
+void Nemesis::crash_images(InjectedFault& struck) {
   const std::uint32_t node = struck.node;
   const auto seen = view(node);
   if (seen && number_at(*seen, "cluster_version_stored") > record::newest_version()) {
@@ -135,7 +135,7 @@ void Nemesis::judge_image(const std::string& where, const Result<Opened>& opened
             where, opened->term, opened->vote, before.term, before.vote));
 }
 
-void Nemesis::check_images(Struck& struck, const std::vector<Promise>& promises,
+void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& promises,
                            const fs::path& base, const fs::path& recording) {
   const fs::path work = options_.directory / "images";
   const std::uint32_t node = struck.node;

@@ -39,7 +39,7 @@ bool comes_back_as_other(const Fault& fault, std::uint32_t node) {
 
 }  // namespace
 
-std::string Struck::target() const {
+std::string InjectedFault::target() const {
   if (!site.empty()) return site;
   return node == 0 ? "all" : fmt::format("node {}", node);
 }
@@ -227,7 +227,7 @@ std::string Nemesis::obstacle(const Fault& fault) const {
 bool Nemesis::strike(const Fault& fault) {
   idle_until(fault.at);
   if (interrupted_) return false;
-  Struck struck;
+  InjectedFault struck;
   bool well = true;
   struck.fault = fault;
   struck.left_out = obstacle(fault);
@@ -255,14 +255,14 @@ bool Nemesis::strike(const Fault& fault) {
   return well;
 }
 
-void Nemesis::choose_programs(const Struck& struck) {
+void Nemesis::choose_programs(const InjectedFault& struck) {
   const Ends ends = ends_of(struck.fault.kind);
   for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
     if (ends == Ends::everybody || (ends == Ends::one && node == struck.node))
       lab_.choose_other(node, comes_back_as_other(struck.fault, node));
 }
 
-void Nemesis::act(Struck& struck) {
+void Nemesis::act(InjectedFault& struck) {
   if (is_site_fault(struck.fault.kind)) return act_on_site(struck);
   switch (need_of(struck.fault.kind)) {
     case Need::nothing:
@@ -277,7 +277,7 @@ void Nemesis::act(Struck& struck) {
   }
 }
 
-void Nemesis::act_on_process(Struck& struck) {
+void Nemesis::act_on_process(InjectedFault& struck) {
   const Fault& fault = struck.fault;
   switch (fault.kind) {
     case FaultKind::kill:
@@ -306,13 +306,13 @@ void Nemesis::act_on_process(Struck& struck) {
   }
 }
 
-void Nemesis::kill_all(Struck& struck) {
+void Nemesis::kill_all(InjectedFault& struck) {
   struck.node = 0;
   for (std::uint32_t node = 1; node <= lab_.nodes(); ++node) lab_.kill(node);
   for (std::uint32_t node = 1; node <= lab_.nodes(); ++node) start(node);
 }
 
-void Nemesis::drain(std::uint32_t node, Struck& struck) {
+void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
   Process* process = lab_.process(node);
   if (process == nullptr) return;
   const auto seen = later_data_.contains(node) ? view(node) : std::nullopt;
@@ -332,7 +332,7 @@ void Nemesis::drain(std::uint32_t node, Struck& struck) {
   start(node);
 }
 
-bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& struck) {
+bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFault& struck) {
   struck.node = 0;
   for (const std::uint32_t node : nodes) {
     if (interrupted_) return false;
@@ -349,7 +349,7 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& str
   return true;
 }
 
-void Nemesis::membership(Struck& struck) {
+void Nemesis::membership(InjectedFault& struck) {
   const std::uint32_t leading = leader(Millis{5000});
   if (struck.node == leading || struck.fault.node == 0) struck.node = leading % lab_.nodes() + 1;
   const auto seen = view(struck.node);
@@ -433,7 +433,7 @@ bool Nemesis::go_to_version(std::uint64_t to) {
   return false;
 }
 
-void Nemesis::finalize(Struck& struck) {
+void Nemesis::finalize(InjectedFault& struck) {
   std::vector<std::uint32_t> earlier;
   for (const std::uint32_t node : all_nodes(lab_)) {
     lab_.choose_other(node, false);
@@ -450,14 +450,14 @@ void Nemesis::finalize(Struck& struck) {
 }
 
 bool Nemesis::allow_first_release() {
-  Struck unseen;
+  InjectedFault unseen;
   // The leader may still be about to raise the version, so wait until it has.
   wait_until(well_within, [this] { return all_have(newest_version()) || interrupted_; });
   for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
   return go_to_version(1) && drain_in_turn(all_nodes(lab_), unseen);
 }
 
-void Nemesis::downgrade(Struck& struck) {
+void Nemesis::downgrade(InjectedFault& struck) {
   struck.node = 0;
   if (!go_to_version(1)) return;
   std::vector<std::uint32_t> back;
@@ -479,7 +479,7 @@ SyncFailure fail_next_sync(Process& process, Control& control, Millis within) {
   return failure;
 }
 
-void Nemesis::sync_error(Struck& struck) {
+void Nemesis::sync_error(InjectedFault& struck) {
   Process* process = lab_.process(struck.node);
   if (process == nullptr) {
     struck.left_out = "the node was not running";
@@ -501,7 +501,7 @@ void Nemesis::sync_error(Struck& struck) {
         "fault";
 }
 
-void Nemesis::act_on_disk(Struck& struck) {
+void Nemesis::act_on_disk(InjectedFault& struck) {
   const Fault& fault = struck.fault;
   switch (fault.kind) {
     case FaultKind::sync_error:

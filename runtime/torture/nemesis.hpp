@@ -37,7 +37,7 @@ inline constexpr const char* moves = "homes move when they are told to";
 }  // namespace check
 
 // The record of one injected fault.
-struct Struck {
+struct InjectedFault {
   Fault fault;
   std::uint32_t node = 0;  // The affected node, or 0 for all nodes.
   // The times since the start of the run at which the fault began, was undone, and all nodes were
@@ -111,30 +111,30 @@ class Nemesis {
   // `io_error`.
   Result<void> pair_regions();
 
-  const std::vector<Struck>& struck() const { return struck_; }
+  const std::vector<InjectedFault>& struck() const { return struck_; }
 
  private:
-  using Act = std::function<void(Struck&)>;
+  using Act = std::function<void(InjectedFault&)>;
   // Returns the reason why the fault must be skipped, or "" if it can be injected.
   std::string obstacle(const Fault& fault) const;
-  void choose_programs(const Struck& struck);
-  void act(Struck& struck);
-  void act_on_process(Struck& struck);
-  void act_on_network(Struck& struck);
-  void act_on_disk(Struck& struck);
+  void choose_programs(const InjectedFault& struck);
+  void act(InjectedFault& struck);
+  void act_on_process(InjectedFault& struck);
+  void act_on_network(InjectedFault& struck);
+  void act_on_disk(InjectedFault& struck);
 
-  void kill_all(Struck& struck);
-  void drain(std::uint32_t node, Struck& struck);
+  void kill_all(InjectedFault& struck);
+  void drain(std::uint32_t node, InjectedFault& struck);
   // Drains and restarts the nodes one by one, waiting for recovery after each. Returns false if the
   // cluster did not recover, and then skips the remaining nodes.
-  bool drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& struck);
-  void membership(Struck& struck);
-  void flap(Struck& struck);
-  void sync_error(Struck& struck);
+  bool drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFault& struck);
+  void membership(InjectedFault& struck);
+  void flap(InjectedFault& struck);
+  void sync_error(InjectedFault& struck);
 
   // Faults that change the cluster version.
-  void finalize(Struck& struck);
-  void downgrade(Struck& struck);
+  void finalize(InjectedFault& struck);
+  void downgrade(InjectedFault& struck);
   bool go_to_version(std::uint64_t to);
   // Returns the highest cluster version that all members support, or 0 if a member is disconnected.
   std::uint64_t newest_version();
@@ -147,52 +147,52 @@ class Nemesis {
     std::uint64_t position = 0;  // The position in the recording from which this must hold.
     std::uint64_t index = 0, term = 0;
   };
-  void crash_images(Struck& struck);
+  void crash_images(InjectedFault& struck);
   std::vector<Promise> watch_promises(std::uint32_t node, Millis lasts);
-  void check_images(Struck& struck, const std::vector<Promise>& promises,
+  void check_images(InjectedFault& struck, const std::vector<Promise>& promises,
                     const std::filesystem::path& base, const std::filesystem::path& recording);
   // Checks one opened image. `before` is the state that was already durable at an earlier position.
   void judge_image(const std::string& where, const Result<Opened>& opened, const Promise& promised,
                    const Opened& before);
 
   // Faults that shift clocks by days or years (time_faults.cpp).
-  void clock_jump(Struck& struck);
-  void skip_time(Struck& struck);
+  void clock_jump(InjectedFault& struck);
+  void skip_time(InjectedFault& struck);
   void set_true_clocks();
   // For the duration `time`, checks the timestamps of new writes. It then checks the retries of
   // earlier writes.
   void probe_for(Millis time);
 
   // Rolling a node back to an earlier disk image (rollback.cpp).
-  void rollback(Struck& struck);
+  void rollback(InjectedFault& struck);
   // Copies the node's data to `image`. Returns the reason for a failure, or "" on success.
   std::string take_disk_image(std::uint32_t node, const std::filesystem::path& image);
-  void roll_back(Struck& struck, const std::filesystem::path& image);
+  void roll_back(InjectedFault& struck, const std::filesystem::path& image);
   // Waits until all nodes except `absent` have every committed entry. Returns the index of such an
   // entry, or 0 if they do not catch up.
   std::uint64_t replicate_without(std::uint32_t absent);
   std::uint64_t applied_by(std::uint32_t node);
 
-  void overload(Struck& struck);  // Defined in overload.cpp.
+  void overload(InjectedFault& struck);  // Defined in overload.cpp.
 
   // Replacing a node whose disk is lost (replacement.cpp).
-  void replace(Struck& struck);
+  void replace(InjectedFault& struck);
   // Makes all nodes discard the beginning of their logs, so that an empty node needs a snapshot.
   bool cut_logs();
   std::int64_t metric_of(std::uint32_t node, std::string_view name);
 
   // Faults of zones and regions (site_faults.cpp).
-  void act_on_site(Struck& struck);
+  void act_on_site(InjectedFault& struck);
   void link_sites(std::uint32_t from, std::uint32_t to, const Link& link);
   void cut_site(std::uint32_t site, bool in, bool out);
   void kill_site(std::uint32_t site);
-  void cut_zone_link(Struck& struck, std::uint32_t zone);
-  void hand_over(Struck& struck);
-  void take_over(Struck& struck);
+  void cut_zone_link(InjectedFault& struck, std::uint32_t zone);
+  void hand_over(InjectedFault& struck);
+  void take_over(InjectedFault& struck);
   // Waits until this region is the primary and accepts writes to the collections that it owns (its
   // homes). Reports a violation otherwise.
-  void await_primary(Struck& struck, std::uint32_t region);
-  void await_regions(const Struck& struck);
+  void await_primary(InjectedFault& struck, std::uint32_t region);
+  void await_regions(const InjectedFault& struck);
   // Returns the nodes of the only cluster, or of the primary region.
   std::vector<std::uint32_t> leading_cluster() const;
 
@@ -222,7 +222,7 @@ class Nemesis {
   const std::atomic<bool>& interrupted_;
   const NemesisOptions options_;
   SeededRandom random_;
-  std::vector<Struck> struck_;
+  std::vector<InjectedFault> struck_;
   std::string one_version_;  // Why the cluster version cannot be changed. It is empty if it can.
   // The nodes that may store data of a cluster version above 1. An earlier release cannot start on
   // them.
@@ -237,4 +237,9 @@ class Nemesis {
   std::map<std::uint32_t, MonotonicTime> start_again_;
 };
 
+}  // namespace mainstay::torture
+
+// Released names that remain for compatibility.
+namespace mainstay::torture {
+using Struck = InjectedFault;
 }  // namespace mainstay::torture

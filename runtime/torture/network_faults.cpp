@@ -36,7 +36,7 @@ void Nemesis::cut_from_others(std::uint32_t node, bool in, bool out) {
   }
 }
 
-void Nemesis::flap(Struck& struck) {
+void Nemesis::flap(InjectedFault& struck) {
   const auto until = sys::monotonic_now() + struck.fault.lasts;
   for (bool apart = true; sys::monotonic_now() < until && !interrupted_; apart = !apart) {
     if (apart)
@@ -47,7 +47,7 @@ void Nemesis::flap(Struck& struck) {
   }
 }
 
-void Nemesis::act_on_network(Struck& struck) {
+void Nemesis::act_on_network(InjectedFault& struck) {
   const Fault& fault = struck.fault;
   const auto amount = fault.amount;
   Link link;

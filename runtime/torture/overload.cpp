@@ -48,7 +48,7 @@ struct FloodTally {
 
 // Sends one new batch for each batch that succeeds, and one more per node at every step. The load
 // therefore grows until it exceeds any machine's capacity.
-void Nemesis::overload(Struck& struck) {
+void Nemesis::overload(InjectedFault& struck) {
   const auto term = [this, node = struck.node] {
     std::optional<json::Value> seen;
     wait_until(flood_answer_within, [&] { return (seen = view(node)).has_value(); });

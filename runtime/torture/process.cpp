@@ -52,7 +52,7 @@ std::vector<std::string> variables_of(const Command& command) {
 }
 
 // Runs in the child between fork and exec, so it may only make system calls.
-[[noreturn]] void become(char* const* words, char* const* variables, int output, int space) {
+[[noreturn]] void exec_child(char* const* words, char* const* variables, int output, int space) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (space >= 0 && ::setns(space, CLONE_NEWNET) != 0) ::_exit(not_started);
   const int nothing = ::open("/dev/null", O_RDONLY);
@@ -99,7 +99,7 @@ Result<Process> Process::start(const Command& command) {
   if (output < 0) return Failure{sys::system_error("open", command.output, errno)};
   const int id = ::fork();
   if (id == 0)
-    become(word_pointers.data(), variable_pointers.data(), output, command.network_namespace);
+    exec_child(word_pointers.data(), variable_pointers.data(), output, command.network_namespace);
   const int error = errno;
   ::close(output);
   if (id < 0) return Failure{sys::system_error("start", command.words.at(0), error)};

@@ -44,7 +44,7 @@ bool Nemesis::cut_logs() {
   });
 }
 
-void Nemesis::replace(Struck& struck) {
+void Nemesis::replace(InjectedFault& struck) {
   if (!cut_logs())
     return evidence_.wrong(check::transfers, "the nodes did not discard their old log entries");
   const std::uint32_t leading = leader(replaced_within);

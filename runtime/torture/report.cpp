@@ -62,7 +62,7 @@ std::string left_out_lines(const Outcome& outcome) {
   add(outcome.abilities.no_network, "network faults");
   add(outcome.abilities.no_hook, "disk faults, clock faults and crash images");
   add(outcome.abilities.no_mount, "disk-full faults");
-  for (const Struck& struck : outcome.struck)
+  for (const InjectedFault& struck : outcome.struck)
     if (!listed.contains(struck.left_out))
       add(struck.left_out, std::string{to_string(struck.fault.kind)});
   return lines;
@@ -76,7 +76,7 @@ std::string fault_lines(const Outcome& outcome) {
     std::size_t times = 0, left_out = 0;
     Millis gap{0}, request{0}, well{0};
     for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
-      const Struck& struck = outcome.struck[i];
+      const InjectedFault& struck = outcome.struck[i];
       if (struck.fault.kind != static_cast<FaultKind>(kind)) continue;
       if (!struck.happened()) {
         ++left_out;
@@ -185,8 +185,9 @@ double percent_in_time(std::uint64_t requests, std::uint64_t late) {
 
 std::string verdict_text(const Outcome& outcome) {
   const double ran = std::max(0.001, seconds_of(outcome.ran));
-  const auto happened = static_cast<std::size_t>(std::count_if(
-      outcome.struck.begin(), outcome.struck.end(), [](const Struck& s) { return s.happened(); }));
+  const auto happened =
+      static_cast<std::size_t>(std::count_if(outcome.struck.begin(), outcome.struck.end(),
+                                             [](const InjectedFault& s) { return s.happened(); }));
   std::string text = fmt::format(
       "mainstay {} {}: {}\n"
       "seed {}, {} nodes{}, {:.0f} s of load on {}, {}\n\n",
@@ -222,7 +223,7 @@ std::string verdict_text(const Outcome& outcome) {
 json::Value verdict_document(const Outcome& outcome) {
   json::Array faults;
   for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
-    const Struck& struck = outcome.struck[i];
+    const InjectedFault& struck = outcome.struck[i];
     json::Value fault =
         json::Value::object({{"kind", text(std::string{to_string(struck.fault.kind)})},
                              {"who", text(struck.target())},

@@ -28,7 +28,7 @@ struct Outcome {
   std::string replay;     // The command that runs the same plan again.
   std::string directory;  // The directory of the logs and the report.
   Abilities abilities;
-  std::vector<Struck> struck;
+  std::vector<InjectedFault> struck;
   // The number of planned faults that were skipped because earlier ones took too long.
   std::size_t no_time = 0;
   std::vector<Check> checks;

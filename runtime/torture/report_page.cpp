@@ -48,7 +48,7 @@ class Plot {
   // Draws a shaded background for the duration of each fault.
   std::string shadows(double height) const {
     std::string out;
-    for (const Struck& struck : outcome_.struck) {
+    for (const InjectedFault& struck : outcome_.struck) {
       if (!struck.happened()) continue;
       out += fmt::format(
           R"(<rect x="{:.1f}" y="0" width="{:.1f}" height="{:.0f}" fill="{}" opacity="0.12"/>)",
@@ -146,7 +146,7 @@ std::string fault_rows(const Outcome& outcome, const Plot& plot) {
   double y = 0;
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
     std::string bars;
-    for (const Struck& struck : outcome.struck) {
+    for (const InjectedFault& struck : outcome.struck) {
       if (!struck.happened() || struck.fault.kind != static_cast<FaultKind>(kind)) continue;
       bars += fmt::format(
           R"(<rect x="{:.1f}" y="{:.0f}" width="{:.1f}" height="{:.0f}" fill="{}"><title>{}</title></rect>)",
@@ -183,7 +183,7 @@ std::string checks_table(const Outcome& outcome) {
 std::string faults_table(const Outcome& outcome) {
   std::string rows;
   for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
-    const Struck& struck = outcome.struck[i];
+    const InjectedFault& struck = outcome.struck[i];
     const std::string happened =
         struck.happened()
             ? fmt::format("<td>{} ms</td><td>{} ms</td><td>{} ms</td><td>{}</td>",

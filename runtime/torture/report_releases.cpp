@@ -27,7 +27,7 @@ std::string gap_text(Millis gap) {
 
 // Returns a step's title. This is the nodes' releases after the step, such as "0.5.1 0.5.0 0.5.0",
 // or the name of the change to the cluster version.
-std::string title_of(const Struck& step) {
+std::string title_of(const InjectedFault& step) {
   if (step.fault.kind != FaultKind::other_release) return std::string{to_string(step.fault.kind)};
   return fmt::format("{}", fmt::join(step.releases, " "));
 }
@@ -36,7 +36,7 @@ std::string step_lines(const Outcome& outcome) {
   std::string lines = fmt::format("{:<24} {:>12} {:>12} {:>7} {:>11}\n", "THE NODES RUN",
                                   "NO WRITE FOR", "NO READ FOR", "ERRORS", "READY AFTER");
   for (std::size_t i = 0; i < outcome.struck.size(); ++i) {
-    const Struck& step = outcome.struck[i];
+    const InjectedFault& step = outcome.struck[i];
     if (!is_step(step.fault.kind) || !step.happened()) continue;
     const Outcome::Effect& effect = outcome.effects[i];
     lines +=

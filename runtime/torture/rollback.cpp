@@ -65,7 +65,7 @@ std::uint64_t Nemesis::replicate_without(std::uint32_t absent) {
   return everywhere ? index : 0;
 }
 
-void Nemesis::roll_back(Struck& struck, const fs::path& image) {
+void Nemesis::roll_back(InjectedFault& struck, const fs::path& image) {
   const std::uint32_t node = struck.node;
   idle(struck.fault.lasts);
   lab_.kill(node);
@@ -97,7 +97,7 @@ void Nemesis::roll_back(Struck& struck, const fs::path& image) {
                               : "the node caught up";
 }
 
-void Nemesis::rollback(Struck& struck) {
+void Nemesis::rollback(InjectedFault& struck) {
   const fs::path image = lab_.home(struck.node) / "image";
   struck.left_out = take_disk_image(struck.node, image);
   if (struck.happened()) roll_back(struck, image);

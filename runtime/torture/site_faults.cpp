@@ -30,7 +30,7 @@ double seconds_since(MonotonicTime began) {
 
 }  // namespace
 
-void Nemesis::act_on_site(Struck& struck) {
+void Nemesis::act_on_site(InjectedFault& struck) {
   const Fault& fault = struck.fault;
   const std::uint32_t site = lab_.sites().site_of(struck.node);
   struck.site = lab_.sites().name_of(site);
@@ -81,7 +81,7 @@ void Nemesis::kill_site(std::uint32_t site) {
 
 // --- Zones ---
 
-void Nemesis::cut_zone_link(Struck& struck, std::uint32_t zone) {
+void Nemesis::cut_zone_link(InjectedFault& struck, std::uint32_t zone) {
   const Sites sites = lab_.sites();
   const std::uint32_t other = (zone + 1) % sites.count();
   struck.site += fmt::format(" and {}", sites.name_of(other));
@@ -129,7 +129,7 @@ std::vector<std::uint32_t> Nemesis::leading_cluster() const {
   return lab_.sites().cluster_of(lab_.sites().nodes_of(primary_).front());
 }
 
-void Nemesis::hand_over(Struck& struck) {
+void Nemesis::hand_over(InjectedFault& struck) {
   struck.site = region_name(primary_);
   std::vector<std::string> words{"region", "hand-over"};
   if (primary_ == south) words.emplace_back("--back");
@@ -138,7 +138,7 @@ void Nemesis::hand_over(Struck& struck) {
   await_primary(struck, peer_of(primary_));
 }
 
-void Nemesis::take_over(Struck& struck) {
+void Nemesis::take_over(InjectedFault& struck) {
   const std::uint32_t lost = primary_;
   struck.site = region_name(lost);
   if (lab_.network() != nullptr) {
@@ -154,7 +154,7 @@ void Nemesis::take_over(Struck& struck) {
   idle_until(struck.from + struck.fault.lasts);
 }
 
-void Nemesis::await_primary(Struck& struck, std::uint32_t region) {
+void Nemesis::await_primary(InjectedFault& struck, std::uint32_t region) {
   primary_ = region;
   const bool moved = wait_until(primary_within, [&] {
     if (options_.regions->writes_to_home(region)) return true;
@@ -173,7 +173,7 @@ void Nemesis::await_primary(Struck& struck, std::uint32_t region) {
                     region_name(region), primary_within.count() / 1000, to_string(struck.fault)));
 }
 
-void Nemesis::await_regions(const Struck& struck) {
+void Nemesis::await_regions(const InjectedFault& struck) {
   RegionPair& regions = *options_.regions;
   for (const std::uint32_t region : {north, south}) regions.set_down(region, false);
   evidence_.count_examined(check::converges);

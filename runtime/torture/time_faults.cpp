@@ -31,7 +31,7 @@ void Nemesis::probe_for(Millis time) {
 
 // Shifts the clocks of the largest possible minority. All of them move by the same amount, so that
 // they agree with each other.
-void Nemesis::clock_jump(Struck& struck) {
+void Nemesis::clock_jump(InjectedFault& struck) {
   probe_->write(skipped_);
   const std::uint32_t minority = (lab_.nodes() - 1) / 2;
   for (std::uint32_t i = 0; i < minority; ++i) {
@@ -46,7 +46,7 @@ void Nemesis::clock_jump(Struck& struck) {
 
 // Lets days pass on all nodes. The load is paused, so that the probe's write is the first one after
 // the jump.
-void Nemesis::skip_time(Struck& struck) {
+void Nemesis::skip_time(InjectedFault& struck) {
   const bool stops = struck.fault.kind == FaultKind::long_stop;
   struck.node = 0;
   probe_->write(skipped_);

@@ -122,8 +122,8 @@ void expect_time_checks(Evidence& evidence) {
   evidence.expect(check::deduplicated, "retries");
 }
 
-void waive_time_checks(const std::vector<Struck>& struck, Evidence& evidence) {
-  if (std::any_of(struck.begin(), struck.end(), [](const Struck& one) {
+void waive_time_checks(const std::vector<InjectedFault>& struck, Evidence& evidence) {
+  if (std::any_of(struck.begin(), struck.end(), [](const InjectedFault& one) {
         return one.happened() && is_time_fault(one.fault.kind);
       }))
     return;
@@ -133,14 +133,14 @@ void waive_time_checks(const std::vector<Struck>& struck, Evidence& evidence) {
 
 // Excuses the checks whose faults were skipped or never planned, because they had nothing to
 // examine.
-void waive_checks(const std::vector<Struck>& struck, Layout layout, Evidence& evidence) {
+void waive_checks(const std::vector<InjectedFault>& struck, Layout layout, Evidence& evidence) {
   const auto never = [&struck](FaultKind kind) {
-    return std::none_of(struck.begin(), struck.end(), [kind](const Struck& one) {
+    return std::none_of(struck.begin(), struck.end(), [kind](const InjectedFault& one) {
       return one.happened() && one.fault.kind == kind;
     });
   };
-  const bool no_fault =
-      std::none_of(struck.begin(), struck.end(), [](const Struck& one) { return one.happened(); });
+  const bool no_fault = std::none_of(struck.begin(), struck.end(),
+                                     [](const InjectedFault& one) { return one.happened(); });
   if (no_fault) evidence.waive(check::recovers);
   if (layout == Layout::one_site && never(FaultKind::crash_images)) evidence.waive(check::images);
   if (layout == Layout::one_site && never(FaultKind::overload)) evidence.waive(check::overload);
@@ -151,8 +151,8 @@ void waive_checks(const std::vector<Struck>& struck, Layout layout, Evidence& ev
 }
 
 // Returns true if [from, to] overlaps a fault that left no quorum, including the recovery from it.
-bool without_majority(const std::vector<Struck>& struck, Millis from, Millis to) {
-  return std::any_of(struck.begin(), struck.end(), [&](const Struck& one) {
+bool without_majority(const std::vector<InjectedFault>& struck, Millis from, Millis to) {
+  return std::any_of(struck.begin(), struck.end(), [&](const InjectedFault& one) {
     return one.happened() && !leaves_majority(one.fault.kind) && one.from <= to &&
            one.well + effect_after >= from;
   });
@@ -174,7 +174,7 @@ void measure(Outcome& outcome, const Timeline& timeline) {
     if (!without_majority(outcome.struck, gap.from, gap.from + gap.lasted))
       outcome.longest_gap = std::max(outcome.longest_gap, gap.lasted);
   }
-  for (const Struck& struck : outcome.struck) {
+  for (const InjectedFault& struck : outcome.struck) {
     const Millis until = (is_step(struck.fault.kind) ? struck.well : struck.healed) + effect_after;
     outcome.effects.push_back(
         {timeline.longest_gap(struck.from, until), timeline.longest_request(struck.from, until),
@@ -474,12 +474,12 @@ class Torture {
     return found;
   }
 
-  static std::string runs(const Struck& struck) {
+  static std::string runs(const InjectedFault& struck) {
     return fmt::format("the nodes run {}", fmt::join(struck.releases, " "));
   }
 
-  void report_last_fault(const std::vector<Struck>& struck) const {
-    const Struck& last = struck.back();
+  void report_last_fault(const std::vector<InjectedFault>& struck) const {
+    const InjectedFault& last = struck.back();
     report_progress_(to_string(last.fault) +
                      (last.happened()
                           ? fmt::format("; {}; recovered after {} ms{}{}", last.target(),

@@ -354,7 +354,7 @@ Result<void> check_ended(const json::Value& last) {
                                   " is in progress. Finalize it or roll it back first");
 }
 
-Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leader) {
+Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint64_t leader) {
   const std::string& to = wish.to;
   if (is_older(to, first_to_know))
     return fail(Errc::conflict, "release " + to +

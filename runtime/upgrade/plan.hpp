@@ -133,7 +133,7 @@ struct Facts {
 Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts);
 
 // The options of an operator's request for an upgrade.
-struct Wish {
+struct UpgradeRequest {
   std::string to;
   Millis watch{};
   bool accept_gap = false, accept_loss = false, skip_rehearsal = false, skip_shadow_reads = false;
@@ -145,7 +145,7 @@ Result<void> check_ended(const json::Value& last);
 
 // Returns a plan for all nodes, without a number. Fails with `conflict` if the upgrade cannot
 // start, and names the node that prevents it.
-Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leader);
+Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint64_t leader);
 
 // Returns the version to which the cluster must be lowered before nodes can run `release`, or
 // nullopt if that is not needed.
@@ -175,4 +175,9 @@ std::optional<Plan> next(const Plan& plan, const Facts& facts, std::uint64_t now
 // it stays unchanged.
 std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts& facts);
 
+}  // namespace mainstay::upgrade
+
+// Released names that remain for compatibility.
+namespace mainstay::upgrade {
+using Wish = UpgradeRequest;
 }  // namespace mainstay::upgrade

@@ -96,7 +96,7 @@ bool feed_pages(const std::string& input) {
   endpoint.url = "https://erp.invalid/api";
   adapters::HttpCalls calls{endpoint, stopped_clock};
   adapters::HttpPages pages{calls};
-  adapters::HttpPages::Question question;
+  adapters::HttpPages::Query question;
   question.checks_shifts = has_word(words, "shifts");
   std::string at;
   do {

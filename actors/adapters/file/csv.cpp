@@ -115,7 +115,7 @@ std::string head_of(const Table& table, const CsvForm& form) {
 }
 
 // A row together with the information that assigns it to a message.
-struct PlacedRow {
+struct GroupedRow {
   std::size_t number = 0;
   // Identifies the row's group. If it is empty, the row continues the group above.
   std::string name;
@@ -126,9 +126,9 @@ struct PlacedRow {
 };
 
 // Iterates over the rows of a validated table, and assigns each row to its group.
-class PlacedRows {
+class GroupedRows {
  public:
-  PlacedRows(Table table, const CsvForm& form, Grouping grouping, RowRules rules)
+  GroupedRows(Table table, const CsvForm& form, Grouping grouping, RowRules rules)
       : table_{std::move(table)},
         head_{head_of(table_, form)},
         grouping_{std::move(grouping)},
@@ -139,7 +139,7 @@ class PlacedRows {
   // The error that made next() stop before the end of the table, if any.
   const std::optional<Error>& failure() const { return failure_; }
 
-  std::optional<PlacedRow> next() {
+  std::optional<GroupedRow> next() {
     while (!failure_) {
       auto read = table_.next();
       ++number_;
@@ -155,13 +155,13 @@ class PlacedRows {
       // A CSV row's syntax error need not be recorded, because decoding the message detects it
       // again.
       if (why.empty() && is_sheet()) why = std::move(row->fault);
-      return PlacedRow{number_,  grouping_.name_of(*row), std::move(row->text), std::move(why),
-                       is_alone, origins_of(*row)};
+      return GroupedRow{number_,  grouping_.name_of(*row), std::move(row->text), std::move(why),
+                        is_alone, origins_of(*row)};
     }
     return std::nullopt;
   }
 
-  FilePart part_at(const PlacedRow& row) const { return {row.number, head_}; }
+  FilePart part_at(const GroupedRow& row) const { return {row.number, head_}; }
 
  private:
   Table table_;
@@ -172,7 +172,7 @@ class PlacedRows {
   std::size_t number_ = 0;
 };
 
-void add_row(FilePart& part, PlacedRow row) {
+void add_row(FilePart& part, GroupedRow row) {
   part.body.append(row.text).append("\n");
   append_origins(part.cells, row.cells);
   if (row.rejection.empty() || std::exchange(part.is_rejected, true)) return;
@@ -183,9 +183,9 @@ void add_row(FilePart& part, PlacedRow row) {
 }
 
 // Streams the parts of a table in which the rows of each group are adjacent.
-class Neighbours {
+class AdjacentGroups {
  public:
-  explicit Neighbours(PlacedRows rows) : rows_{std::move(rows)}, ahead_{rows_.next()} {}
+  explicit AdjacentGroups(GroupedRows rows) : rows_{std::move(rows)}, ahead_{rows_.next()} {}
 
   std::optional<FilePart> next() {
     if (ready_.empty() && ahead_) read_group(*std::move(ahead_));
@@ -201,7 +201,7 @@ class Neighbours {
  private:
   // Reads the group that starts with `first`. A rejected row in the middle of a group becomes a
   // separate part and does not end the group.
-  void read_group(PlacedRow first) {
+  void read_group(GroupedRow first) {
     const std::string name = first.name;
     const bool is_group = !first.is_alone;
     ready_.push_back(rows_.part_at(first));
@@ -215,8 +215,8 @@ class Neighbours {
     }
   }
 
-  PlacedRows rows_;
-  std::optional<PlacedRow> ahead_;
+  GroupedRows rows_;
+  std::optional<GroupedRow> ahead_;
   std::deque<FilePart> ready_;
   bool has_failed_ = false;
 };
@@ -232,7 +232,7 @@ FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
 }
 
 // Groups rows that are scattered across the file. This holds all rows in memory.
-Result<FileParts> gather(PlacedRows rows, const CsvForm& form) {
+Result<FileParts> gather(GroupedRows rows, const CsvForm& form) {
   std::vector<FilePart> parts;
   std::unordered_map<std::string, std::size_t> part_indexes;
   std::size_t part_index = 0;
@@ -280,7 +280,7 @@ bool is_value(std::string_view name) {
 
 // Returns the shape of a value, with each digit replaced by 9. For example, "SO-1001" gives
 // "SO-9999". Returns "" if the text has so few digits that it may be a column name, such as a year.
-std::string kind_of_value(std::string_view field) {
+std::string shape_of_value(std::string_view field) {
   std::string kind{field};
   std::size_t digits = 0;
   for (char& c : kind)
@@ -310,8 +310,8 @@ Result<void> check_header(const Table& table, const CsvForm& form,
     return missing("the file has only one row, and '" + *value +
                    "' does not look like a column name");
   for (std::size_t i = 0; first && i < std::min(names.size(), first->fields.size()); ++i) {
-    const std::string kind = kind_of_value(names[i]);
-    if (!kind.empty() && kind == kind_of_value(first->fields[i]))
+    const std::string kind = shape_of_value(names[i]);
+    if (!kind.empty() && kind == shape_of_value(first->fields[i]))
       return missing("the first line contains '" + names[i] +
                      "', which looks like data because the same column of the next row contains '" +
                      first->fields[i] + "'");
@@ -414,9 +414,9 @@ Result<FileParts> table_parts(const std::function<Result<Table>()>& open, const 
   RowRules rules{first, form, grouping.columns()};
   TRY_ASSIGN(const bool apart, check_rows(first, form, grouping, rules));
   TRY_ASSIGN(Table table, open());
-  PlacedRows placed{std::move(table), form, grouping, std::move(rules)};
+  GroupedRows placed{std::move(table), form, grouping, std::move(rules)};
   if (apart) return gather(std::move(placed), form);
-  const auto rows = std::make_shared<Neighbours>(std::move(placed));
+  const auto rows = std::make_shared<AdjacentGroups>(std::move(placed));
   return FileParts{[rows] { return rows->next(); }};
 }
 

@@ -237,8 +237,8 @@ void Archive::watch(const std::string& name, const std::string& stamp, const std
                     const std::string& reason) {
   // On a server, the stamp from a listing is not comparable with the result of `stamp_at()`. The
   // stamp is left empty there, so the first check reads the file.
-  const bool is_near = folder_.local_path(options_.archive).has_value();
-  add({name, path_of(name, version, reason), version, stamp, is_near ? stamp : "", {}, {}});
+  const bool is_local = folder_.local_path(options_.archive).has_value();
+  add({name, path_of(name, version, reason), version, stamp, is_local ? stamp : "", {}, {}});
 }
 
 void Archive::add(Watched file) {
@@ -252,7 +252,7 @@ void Archive::add(Watched file) {
 
 void Archive::return_what_grew() {
   const MonotonicTime now = clock_.monotonic();
-  const bool is_near = folder_.local_path(options_.archive).has_value();
+  const bool is_local = folder_.local_path(options_.archive).has_value();
   std::deque<Watched> still;
   for (Watched& file : std::exchange(watched_, {})) {
     bool is_over = now - file.since > watched_for;
@@ -265,7 +265,7 @@ void Archive::return_what_grew() {
         is_over = go_back(file, *stamp);
       else if (grown)
         file.stamp = std::move(*stamp);
-      file.next = now + std::max<MonotonicTime::duration>((now - file.since) / (is_near ? 4 : 1),
+      file.next = now + std::max<MonotonicTime::duration>((now - file.since) / (is_local ? 4 : 1),
                                                           options_.settle / 4);
     }
     if (!is_over) still.push_back(std::move(file));

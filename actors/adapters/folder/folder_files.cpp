@@ -47,12 +47,12 @@ WallTime FolderFiles::wall_time(const std::string& directory, std::int64_t time)
 
 // Returns the files with their write times. A file whose time is not known yet gets the current
 // time.
-Result<std::vector<FolderFiles::Left>> FolderFiles::dated(const std::string& directory,
-                                                          const std::vector<FolderEntry>& files) {
+Result<std::vector<FolderFiles::WaitingFile>> FolderFiles::dated(
+    const std::string& directory, const std::vector<FolderEntry>& files) {
   std::size_t requests = folder_.local_path(directory) ? SIZE_MAX : server_dates_max;
   Times& times = times_[directory];
   Times known = std::exchange(times, {});
-  std::vector<Left> all;
+  std::vector<WaitingFile> all;
   for (const FolderEntry& file : files) {
     const std::pair name{file.name, file.stamp};
     const std::string path = directory + "/" + file.name;
@@ -69,12 +69,12 @@ Result<std::vector<FolderFiles::Left>> FolderFiles::dated(const std::string& dir
   return all;
 }
 
-LeftFiles FolderFiles::summary_of(std::vector<Left> files) {
-  std::sort(files.begin(), files.end(), [](const Left& a, const Left& b) {
+LeftFiles FolderFiles::summary_of(std::vector<WaitingFile> files) {
+  std::sort(files.begin(), files.end(), [](const WaitingFile& a, const WaitingFile& b) {
     return std::tie(b.is_overdue, a.written, a.path) < std::tie(a.is_overdue, b.written, b.path);
   });
   LeftFiles summary;
-  for (Left& file : files) {
+  for (WaitingFile& file : files) {
     if (++summary.count == 1) summary.since = time_text(file.written);
     if (file.is_overdue) ++summary.overdue;
     if (summary.names.size() < LeftFiles::names_max) summary.names.push_back(std::move(file.path));
@@ -84,27 +84,27 @@ LeftFiles FolderFiles::summary_of(std::vector<Left> files) {
 
 Result<LeftFiles> FolderFiles::unread() {
   const std::string& directory = source_.options().directory;
-  TRY_ASSIGN(std::vector<Left> files, dated(directory, source_.passed_over()));
+  TRY_ASSIGN(std::vector<WaitingFile> files, dated(directory, source_.passed_over()));
   const WallTime now = clock_.wall();
-  std::erase_if(files, [&](const Left& file) {
+  std::erase_if(files, [&](const WaitingFile& file) {
     return is_unfinished(file.path.substr(directory.size() + 1)) &&
            now - file.written < upload_pause_max;
   });
-  for (Left& file : files)
+  for (WaitingFile& file : files)
     file.is_overdue = std::chrono::abs(now - file.written) >= misnamed_wait_max;
   return summary_of(std::move(files));
 }
 
 Result<LeftFiles> FolderFiles::uncollected() {
   if (clock_.monotonic() < next_listing_) return uncollected_;
-  std::vector<Left> all;
+  std::vector<WaitingFile> all;
   for (const auto& [directory, is_emptied] : outbound_) {
     TRY_ASSIGN(const bool exists, folder_.exists(directory + "/"));
     if (!exists) continue;
     TRY_ASSIGN(std::vector<FolderEntry> entries, folder_.list(directory));
     std::erase_if(entries, [](const FolderEntry& entry) { return is_unfinished(entry.name); });
-    TRY_ASSIGN(std::vector<Left> files, dated(directory, entries));
-    for (Left& file : files) {
+    TRY_ASSIGN(std::vector<WaitingFile> files, dated(directory, entries));
+    for (WaitingFile& file : files) {
       file.is_overdue = is_emptied && clock_.wall() - file.written >= collection_wait_max;
       all.push_back(std::move(file));
     }

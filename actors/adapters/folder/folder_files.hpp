@@ -35,7 +35,7 @@ class FolderFiles final : public integration::ExchangeFiles {
 
  private:
   // A file that is still waiting to be read or collected.
-  struct Left {
+  struct WaitingFile {
     std::string path;
     WallTime written;
     bool is_overdue = false;
@@ -44,9 +44,9 @@ class FolderFiles final : public integration::ExchangeFiles {
   using Times = std::map<std::pair<std::string, std::string>, WallTime>;
 
   WallTime wall_time(const std::string& directory, std::int64_t time) const;
-  Result<std::vector<Left>> dated(const std::string& directory,
-                                  const std::vector<FolderEntry>& files);
-  static integration::LeftFiles summary_of(std::vector<Left> files);
+  Result<std::vector<WaitingFile>> dated(const std::string& directory,
+                                         const std::vector<FolderEntry>& files);
+  static integration::LeftFiles summary_of(std::vector<WaitingFile> files);
 
   Folder& folder_;
   const sys::Clock& clock_;

@@ -167,7 +167,7 @@ Result<bool> FolderSource::wait_for_news(Millis longest) {
 
 // Restores the original name of a file that an operator moved back from the quarantine. Such a file
 // has the first digits of its content hash in its name.
-void FolderSource::give_name_back(FolderEntry& entry) {
+void FolderSource::restore_original_name(FolderEntry& entry) {
   const auto name = name_of_archived(entry.name);
   if (!name) return;
   const std::string from = options_.directory + "/" + entry.name;
@@ -220,10 +220,10 @@ void FolderSource::warn_of_unmatched_files(const std::vector<FolderEntry>& all) 
     passed_over_.push_back(entry);
     if (!is_temporary && ++count == 1) first = utf8_name(entry.name);
   }
-  if (count > strangers_)
+  if (count > unmatched_files_)
     log_warn("adapter", "{}: ignoring files that match no pattern ({} in total), for example '{}'",
              options_.directory, count, first);
-  strangers_ = count;
+  unmatched_files_ = count;
 }
 
 Result<std::vector<FolderEntry>> FolderSource::list_and_watch(const Position& at) {
@@ -242,7 +242,7 @@ Result<std::vector<FolderEntry>> FolderSource::list_and_watch(const Position& at
              "{}. The adapter cannot watch the folder, so it checks for new files periodically",
              watched.error().message);
   is_watched_ = path && watched;
-  for (FolderEntry& entry : all) give_name_back(entry);
+  for (FolderEntry& entry : all) restore_original_name(entry);
   if (doubts_) TRY(doubts_->review());
   return all;
 }
@@ -259,13 +259,13 @@ Result<bool> FolderSource::list_anew(Position& at) {
   // old entry is committed. Otherwise the position might not change, and the file would never be
   // acknowledged.
   const bool has_lookalike = std::any_of(at.done.begin(), at.done.end(), [&](const Done& file) {
-    return put_away_.contains(file.key()) && present.contains({file.name, file.stamp});
+    return acknowledged_.contains(file.key()) && present.contains({file.name, file.stamp});
   });
   // On a server, an entry stays until it is acknowledged. Only the acknowledgement verifies that
   // the right file was moved.
   const bool is_local = folder_.local_path(options_.directory).has_value();
   forget_done(at, [&](const Done& file) {
-    return put_away_.contains(file.key()) ||
+    return acknowledged_.contains(file.key()) ||
            (is_local && !present.contains({file.name, file.stamp}));
   });
   if (has_lookalike) return false;
@@ -399,15 +399,15 @@ Result<void> FolderSource::open_next(const Position& at) {
 Result<Page> FolderSource::fetch(const std::string& position, std::size_t messages_max) {
   TRY(prepare());
   TRY_ASSIGN(Position at, parse(position));
-  decltype(put_away_) still_listed;
+  decltype(acknowledged_) still_listed;
   for (const Done& file : at.done)
-    if (put_away_.contains(file.key())) still_listed.insert(file.key());
-  put_away_ = std::move(still_listed);
+    if (acknowledged_.contains(file.key())) still_listed.insert(file.key());
+  acknowledged_ = std::move(still_listed);
   const bool goes_on = round_valid_ && position == expected_ && cursor_ < round_.size() &&
-                       at.done.size() < relist_done + put_away_.size();
+                       at.done.size() < relist_done + acknowledged_.size();
   bool has_round = true;
   if (goes_on) {
-    forget_done(at, [&](const Done& file) { return put_away_.contains(file.key()); });
+    forget_done(at, [&](const Done& file) { return acknowledged_.contains(file.key()); });
   } else {
     TRY_ASSIGN(has_round, list_anew(at));
   }
@@ -454,7 +454,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
   return page;
 }
 
-Result<void> FolderSource::put_away(const Done& file) {
+Result<void> FolderSource::archive_file(const Done& file) {
   std::string content;
   // If the file is not waiting, it was already archived, or its sender removed or replaced it.
   TRY_ASSIGN(const bool is_waiting, archive_.is_waiting(file.name, file.stamp, file.hash, content));
@@ -473,7 +473,7 @@ Result<void> FolderSource::put_away(const Done& file) {
   }
   if (!folder_.local_path(options_.directory))
     TRY(archive_.return_if_other(file.name, file.stamp, file.hash, file.reason));
-  put_away_.insert(file.key());
+  acknowledged_.insert(file.key());
   seen_.erase(file.name);
   order_.forget(file.name);
   return {};
@@ -485,9 +485,9 @@ Result<void> FolderSource::acknowledge(const std::string& position) {
   Result<void> outcome;
   bool any = false;
   for (const Done& file : at.done) {
-    if (put_away_.contains(file.key())) continue;
+    if (acknowledged_.contains(file.key())) continue;
     any = true;
-    if (auto done = put_away(file); !done && outcome) outcome = std::move(done);
+    if (auto done = archive_file(file); !done && outcome) outcome = std::move(done);
   }
   if (!any) return outcome;
   TRY(folder_.sync(options_.archive));

@@ -106,7 +106,7 @@ class FolderSource {
 
   // Creates any missing directories.
   Result<void> prepare();
-  void give_name_back(FolderEntry& entry);
+  void restore_original_name(FolderEntry& entry);
   bool give_utf8_name(FolderEntry& entry);
   void forget_done(Position& at, const std::function<bool(const Done& file)>& has_gone) const;
   void warn_of_unmatched_files(const std::vector<FolderEntry>& all);
@@ -123,7 +123,7 @@ class FolderSource {
   // Returns nullopt if the file no longer exists.
   Result<std::optional<Opened>> open(const std::string& path, const std::string& name,
                                      const std::string& stamp, const VersionOf& version_of);
-  Result<void> put_away(const Done& file);
+  Result<void> archive_file(const Done& file);
   Result<bool> list_backfill(const integration::Range& range, const std::string& begun,
                              std::vector<Archive::Archived>& files);
 
@@ -151,11 +151,12 @@ class FolderSource {
   // The files that an earlier instance archived have been passed to Archive::watch().
   bool watches_ = false;
   // The entries of the position's `done` that are acknowledged.
-  std::set<std::tuple<std::string, std::string, std::string>> put_away_;
+  std::set<std::tuple<std::string, std::string, std::string>> acknowledged_;
   // The position at which a page of a backfill ended within a file, and that file.
   std::optional<std::pair<std::string, Opened>> left_;
 
-  std::size_t strangers_ = 0;  // The number of files that matched no pattern in the last listing.
+  std::size_t unmatched_files_ =
+      0;  // The number of files that matched no pattern in the last listing.
   std::vector<FolderEntry> passed_over_;
   std::vector<std::string> files_of_page_;
 

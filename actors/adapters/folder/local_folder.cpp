@@ -38,7 +38,7 @@ Result<FolderEntry> stat_file(const Path& path) {
 
 // Converts an error on a file to `unavailable` if its directory is missing. The folder was then
 // unmounted or moved, so the file is not at fault and will return with the folder.
-Error blamed(const Path& file, const Error& error) {
+Error attribute_error(const Path& file, const Error& error) {
   struct stat status {};
   if (::stat(file.parent_path().c_str(), &status) == 0 && S_ISDIR(status.st_mode)) return error;
   return Error{Errc::unavailable, error.message};
@@ -73,15 +73,15 @@ Result<std::vector<FolderEntry>> LocalFolder::list(const std::string& directory)
 Result<std::string> LocalFolder::read(const std::string& path, std::size_t bytes_max) {
   const Path whole = root_ / path;
   const auto file = sys::File::open(whole, sys::File::Mode::read);
-  if (!file) return Failure{blamed(whole, file.error())};
+  if (!file) return Failure{attribute_error(whole, file.error())};
   const auto size = file->size();
-  if (!size) return Failure{blamed(whole, size.error())};
+  if (!size) return Failure{attribute_error(whole, size.error())};
   if (*size > bytes_max)
     return fail(Errc::too_large, "'" + whole.string() + "' has " + std::to_string(*size) +
                                      " bytes, but the limit is " + std::to_string(bytes_max) +
                                      " (file_bytes_max)");
   auto content = file->read_at(0, static_cast<std::size_t>(*size));
-  if (!content) return Failure{blamed(whole, content.error())};
+  if (!content) return Failure{attribute_error(whole, content.error())};
   return content;
 }
 

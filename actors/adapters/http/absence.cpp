@@ -57,10 +57,11 @@ std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
 // way than `reply`, which makes `reply` suspect.
 Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                        const http::Reply& reply) {
-  const Fillings real = as_text(fillings_of(effect));
-  const Fillings unused = [&real](std::string_view name) -> Result<std::optional<Filling>> {
+  const Substitutions real = as_text(fillings_of(effect));
+  const Substitutions unused =
+      [&real](std::string_view name) -> Result<std::optional<Substitution>> {
     TRY_ASSIGN(auto filling, real(name));
-    if (filling && name != "type") filling = Filling{filling->text + "0987"};
+    if (filling && name != "type") filling = Substitution{filling->text + "0987"};
     return filling;
   };
   const auto call = query_call(out.lookup, out.lookup_body, unused);

@@ -24,7 +24,7 @@ using json::Value;
 // The most bytes of a response that an error message quotes.
 constexpr std::size_t quoted_bytes_max = 500;
 constexpr std::size_t matched_bytes_max = 64U << 10;
-constexpr Millis left_alone_max{24 * 3'600'000};
+constexpr Millis pause_max{24 * 3'600'000};
 
 // Returns true if the JSON text is null, or an empty string, array or object.
 bool is_nothing(std::string_view part) {
@@ -111,15 +111,15 @@ std::optional<Millis> pause_of(std::string_view text, WallTime now) {
   const bool is_number =
       !whole.empty() && text.find_first_not_of("0123456789.") == std::string_view::npos;
   if (is_number && whole.size() <= seconds_digits_max)
-    return std::min(left_alone_max, Millis{1'000 * std::stol(whole)});
+    return std::min(pause_max, Millis{1'000 * std::stol(whole)});
   const Millis asked = std::chrono::floor<Millis>(now.time_since_epoch());
   if (is_number) {
     const auto until = millis_since_1970(whole);
-    return until ? std::clamp(Millis{*until} - asked, Millis{0}, left_alone_max) : left_alone_max;
+    return until ? std::clamp(Millis{*until} - asked, Millis{0}, pause_max) : pause_max;
   }
   const auto until = parse_http_date(text);
   if (!until) return std::nullopt;
-  return std::clamp(std::chrono::ceil<Millis>(*until - now), Millis{0}, left_alone_max);
+  return std::clamp(std::chrono::ceil<Millis>(*until - now), Millis{0}, pause_max);
 }
 
 }  // namespace

@@ -74,7 +74,9 @@ class Completion {
   }
 
   Result<Value> read_object(const HttpPoll& detail, const Value& item) {
-    const Fillings fillings = [&item](std::string_view name) { return field_filling(item, name); };
+    const Substitutions fillings = [&item](std::string_view name) {
+      return field_filling(item, name);
+    };
     TRY_ASSIGN(const http::Call call,
                query_call(detail.path, detail.body, fillings, detail.headers));
     TRY_ASSIGN(const Value body, get(call, detail.answers));

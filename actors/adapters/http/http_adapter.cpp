@@ -33,7 +33,7 @@ std::uint64_t number_of(const Value& state, std::string_view member) {
   return config::parse_integer(text_at(state, "/" + std::string{member})).value_or(0);
 }
 
-HttpPages::Question question_of(const HttpPoll& poll, const Value& state) {
+HttpPages::Query question_of(const HttpPoll& poll, const Value& state) {
   const std::string since = text_of(state, "since");
   const Millis span{number_of(state, "span")};
   return {.since = since.empty() ? poll.since_first : earlier(since, poll.overlap + span),
@@ -45,8 +45,8 @@ HttpPages::Question question_of(const HttpPoll& poll, const Value& state) {
 // Returns true if the next request can use a later `since` instead of the next page. This is
 // preferred for a list that is sorted by modification time, because concurrent changes shift rows
 // between numbered pages. Paging is needed only if an entire page lies within the overlap.
-bool can_skip(const HttpPoll& poll, const HttpPages::Question& question,
-              const HttpPages::Piece& piece, const std::string& seen) {
+bool can_skip(const HttpPoll& poll, const HttpPages::Query& question, const HttpPages::Piece& piece,
+              const std::string& seen) {
   const bool is_page = !piece.next.empty() && !piece.next.starts_with('@');
   return poll.ascending && is_page && is_later(earlier(seen, poll.overlap), question.since);
 }
@@ -108,7 +108,7 @@ HttpAdapter::HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock)
     : options_{std::move(options)}, clock_{clock}, boot_{boot_id()} {
   if (!options_.endpoint) return;
   calls_ = std::make_unique<HttpCalls>(*options_.endpoint, clock_);
-  for (auto* pages : {&past_, &observed_}) pages->emplace(*calls_);
+  for (auto* pages : {&backfill_reader_, &observed_}) pages->emplace(*calls_);
 }
 
 integration::AdapterTraits HttpAdapter::traits() const {
@@ -196,9 +196,9 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
 
   const std::string next = text_of(state, "next");
   if (next.empty()) state.set("began", Value::number(sys::millis_of(clock_.wall())));
-  const HttpPages::Question question = question_of(poll, state);
+  const HttpPages::Query question = question_of(poll, state);
   HttpPages& pages =
-      news_.try_emplace(poll.details.empty() ? "" : poll.type, *calls_).first->second;
+      poll_readers_.try_emplace(poll.details.empty() ? "" : poll.type, *calls_).first->second;
   auto piece = pages.read(poll, question, next, messages_max);
   if (!piece) {
     // A link to the next page can expire, for example when the external system restarts. The poll
@@ -239,7 +239,7 @@ Result<void> HttpAdapter::open() {
 
 Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t messages_max) {
   TRY(open());
-  TRY_ASSIGN(Value at, parse_position(position == failed_at_ ? goes_on_at_ : position));
+  TRY_ASSIGN(Value at, parse_position(position == failed_at_ ? resume_at_ : position));
   Page page;
   // A failed poll must not block messages from the webhook.
   std::optional<Error> failed;
@@ -267,7 +267,7 @@ Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t message
   }
   const bool fails = failed && page.messages.empty();
   failed_at_ = fails ? position : "";
-  goes_on_at_ = fails ? json::to_text(at) : "";
+  resume_at_ = fails ? json::to_text(at) : "";
   if (fails) return Failure{*failed};
   page.position = json::to_text(at);
   return page;
@@ -351,11 +351,11 @@ Result<Page> HttpAdapter::backfill(const integration::Range& range, const std::s
         Errc::invalid_argument,
         "the adapter definition has no [[settings.poll]] table for the type '" + range.type + "'");
   TRY_ASSIGN(HttpPages::Piece piece,
-             past_->read(*at,
-                         {.since = range.from.empty() ? at->since_first : range.from,
-                          .until = range.to,
-                          .checks_shifts = true},
-                         position, messages_max));
+             backfill_reader_->read(*at,
+                                    {.since = range.from.empty() ? at->since_first : range.from,
+                                     .until = range.to,
+                                     .checks_shifts = true},
+                                    position, messages_max));
   return Page{
       .messages = std::move(piece.messages), .position = piece.next, .more = !piece.next.empty()};
 }

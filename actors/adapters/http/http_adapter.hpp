@@ -98,8 +98,8 @@ class HttpAdapter final : public integration::Adapter,
   // The page readers for polls. Polls, backfills and reconciliation have separate readers, because
   // each may be in the middle of a page. Polls share the reader with the key "". A poll with detail
   // requests has its own, keyed by type, so that it can continue after a failure.
-  std::map<std::string, HttpPages> news_;
-  std::optional<HttpPages> past_;
+  std::map<std::string, HttpPages> poll_readers_;
+  std::optional<HttpPages> backfill_reader_;
   std::optional<HttpPages> observed_;
   std::map<std::string, LookupEvidence> evidence_;  // The evidence for each operation type.
   // Notices of unconfirmed operations that must still be withdrawn.
@@ -114,9 +114,9 @@ class HttpAdapter final : public integration::Adapter,
   // The type of the poll that failed last, until it completes a pass. It is "" otherwise.
   std::string failing_;
   // The hub stores no position after a failed fetch. If the next fetch gets the same position
-  // `failed_at_`, it continues from `goes_on_at_` instead, so that the next poll gets its turn.
+  // `failed_at_`, it continues from `resume_at_` instead, so that the next poll gets its turn.
   std::string failed_at_;
-  std::string goes_on_at_;
+  std::string resume_at_;
 };
 
 Result<std::unique_ptr<integration::Adapter>> make_http_adapter(

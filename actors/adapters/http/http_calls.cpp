@@ -104,7 +104,7 @@ Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool
   if (!reply) return reply;
   // In a 2xx response, Retry-After only suggests when to poll for a result, so it causes no pause.
   if (const auto pause = retry_after(reply->headers, clock_.wall()); pause && reply->status >= 300)
-    rests_until_ = clock_.monotonic() + *pause;
+    paused_until_ = clock_.monotonic() + *pause;
   const bool is_own = server.endpoint == url_.endpoint;
   if (is_own && (endpoint_.login || uses_csrf_)) keep_cookies(reply->headers);
   reply->body = utf8_body(std::move(reply->body), reply->headers);
@@ -188,13 +188,13 @@ Result<http::Reply> HttpCalls::attempt(http::Call call, bool* sent) {
 
 Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
   if (sent != nullptr) *sent = false;
-  if (const MonotonicTime now = clock_.monotonic(); now < rests_until_)
+  if (const MonotonicTime now = clock_.monotonic(); now < paused_until_)
     return fail(
         Errc::busy,
         to_string(url_.endpoint) +
             " asked the adapter to wait before it sends more requests. The next call is allowed "
             "in " +
-            std::to_string(std::chrono::ceil<std::chrono::seconds>(rests_until_ - now).count()) +
+            std::to_string(std::chrono::ceil<std::chrono::seconds>(paused_until_ - now).count()) +
             " s");
   if (!endpoint_.login) return attempt(std::move(call), sent);
   if (!logged_in_ || clock_.monotonic() >= renew_at_) TRY(log_in());
@@ -321,7 +321,8 @@ void add_header(http::Call& call, std::string_view name, std::string value) {
     call.headers.emplace_back(name, std::move(value));
 }
 
-Result<void> add_headers(http::Call& call, const HttpHeaders& headers, const Fillings& fillings) {
+Result<void> add_headers(http::Call& call, const HttpHeaders& headers,
+                         const Substitutions& fillings) {
   for (const auto& [name, pattern] : headers) {
     TRY_ASSIGN(std::string value, fill_text(pattern, fillings));
     if (value.find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
@@ -332,8 +333,8 @@ Result<void> add_headers(http::Call& call, const HttpHeaders& headers, const Fil
   return {};
 }
 
-Result<http::Call> query_call(std::string_view path, const Value& body, const Fillings& fillings,
-                              const HttpHeaders& headers) {
+Result<http::Call> query_call(std::string_view path, const Value& body,
+                              const Substitutions& fillings, const HttpHeaders& headers) {
   http::Call call;
   call.repeatable = true;
   TRY_ASSIGN(call.target, fill_path(path, fillings));
@@ -350,11 +351,11 @@ std::string name_of(const http::Call& call) {
   return std::string{to_string(call.method)} + " " + call.target;
 }
 
-Fillings fillings_of(const integration::Effect& effect, const Value* read) {
-  return [&effect, read](std::string_view name) -> Result<std::optional<Filling>> {
-    if (name == "key") return Filling{effect.key};
-    if (name == "type") return Filling{effect.type};
-    if (name == "subject") return Filling{effect.subject};
+Substitutions fillings_of(const integration::Effect& effect, const Value* read) {
+  return [&effect, read](std::string_view name) -> Result<std::optional<Substitution>> {
+    if (name == "key") return Substitution{effect.key};
+    if (name == "type") return Substitution{effect.type};
+    if (name == "subject") return Substitution{effect.subject};
     if (name.starts_with('/')) return field_filling(effect.document, name);
     if (read != nullptr && name.starts_with("read/"))
       if (auto filling = field_filling(*read, name.substr(4))) return filling;
@@ -367,10 +368,10 @@ Result<void> check_path_template(std::string_view text) {
     return fail(Errc::invalid_argument, "expected a path that starts with '/'");
   if (std::count(text.begin(), text.end(), '{') != std::count(text.begin(), text.end(), '}'))
     return fail(Errc::invalid_argument, "every '{' must have a closing '}'");
-  const auto known = [](std::string_view name) -> Result<std::optional<Filling>> {
-    if (name == "key" || name == "type" || name == "subject") return Filling{"x"};
+  const auto known = [](std::string_view name) -> Result<std::optional<Substitution>> {
+    if (name == "key" || name == "type" || name == "subject") return Substitution{"x"};
     if (name.starts_with("read/")) name.remove_prefix(4);
-    if (name.starts_with('/') && json::check_pointer(name)) return Filling{"x"};
+    if (name.starts_with('/') && json::check_pointer(name)) return Substitution{"x"};
     return fail(Errc::invalid_argument,
                 "{" + std::string{name} + "}: expected {key}, {type}, {subject} or {/pointer}");
   };

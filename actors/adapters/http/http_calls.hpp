@@ -141,7 +141,7 @@ class HttpCalls {
   const sys::Clock& clock_;
   HttpTransport transport_;
   std::optional<MonotonicTime> until_;  // The shared deadline while together() is running.
-  MonotonicTime rests_until_{};         // The end of the pause that the server requested.
+  MonotonicTime paused_until_{};        // The end of the pause that the server requested.
   bool met_gateway_ = false;
 
   bool logged_in_ = false;
@@ -164,16 +164,17 @@ class HttpCalls {
 void add_header(http::Call& call, std::string_view name, std::string value);
 // Calls add_header() for each header, after filling the template in its value. Errors:
 // invalid_argument.
-Result<void> add_headers(http::Call& call, const HttpHeaders& headers, const Fillings& fillings);
+Result<void> add_headers(http::Call& call, const HttpHeaders& headers,
+                         const Substitutions& fillings);
 // Builds a read-only request. It is a GET, or a POST if `body` is not null. Errors: those of
 // `fillings`.
 Result<http::Call> query_call(std::string_view path, const json::Value& body,
-                              const Fillings& fillings, const HttpHeaders& headers = {});
+                              const Substitutions& fillings, const HttpHeaders& headers = {});
 std::string name_of(const http::Call& call);  // Returns a text such as "GET /orders".
 
 // Returns the values for the placeholders {key}, {type}, {subject} and {/pointer} from an outbound
 // operation, and for {read/pointer} from `read`. Both arguments must outlive the result.
-Fillings fillings_of(const integration::Effect& effect, const json::Value* read = nullptr);
+Substitutions fillings_of(const integration::Effect& effect, const json::Value* read = nullptr);
 
 // A path template such as "/shipments/{key}" may use {key}, {type}, {subject} and {/pointer}.
 // fill_path() percent-encodes each value.

@@ -74,10 +74,10 @@ std::string hmac_base64(std::string_view key, std::string_view text) {
 
 Result<Value> login_body(const HttpLogin& login, const std::string& secret, WallTime now) {
   std::string signature;
-  const Fillings fillings = [&](std::string_view name) -> Result<std::optional<Filling>> {
-    if (name == "password") return Filling{secret};
-    if (name == "timestamp") return Filling{std::to_string(sys::millis_of(now)), true};
-    if (name == "signature") return Filling{signature};
+  const Substitutions fillings = [&](std::string_view name) -> Result<std::optional<Substitution>> {
+    if (name == "password") return Substitution{secret};
+    if (name == "timestamp") return Substitution{std::to_string(sys::millis_of(now)), true};
+    if (name == "signature") return Substitution{signature};
     return std::nullopt;
   };
   TRY_ASSIGN(const std::string signed_text, fill_text(login.signed_text, fillings));

@@ -121,7 +121,7 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   if (out.read) {
     TRY_ASSIGN(current, read_current(calls, *out.read, effect));
   }
-  const Fillings fillings = fillings_of(effect, &current.object);
+  const Substitutions fillings = fillings_of(effect, &current.object);
   http::Call call;
   call.method = out.method;
   TRY_ASSIGN(call.target, fill_path(out.path, fillings));

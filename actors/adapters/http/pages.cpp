@@ -160,19 +160,19 @@ struct HttpPages::Mark {
 
 HttpPages::HttpPages(HttpCalls& calls) : calls_{calls}, boot_{object_id()} {}
 
-Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Question& question,
+Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Query& question,
                                               const Mark& mark) {
   using Paging = HttpPoll::Paging;
   const std::string page = std::to_string(mark.number("page", poll.first_page));
   const std::string offset = std::to_string(mark.number("offset", 0));
   const std::string cursor = mark.text("cursor");
-  const Fillings fillings = [&](std::string_view name) -> Result<std::optional<Filling>> {
-    if (name == "since") return Filling{question.since};
-    if (name == "until") return Filling{question.until};
-    if (name == "page") return Filling{page, true};
-    if (name == "offset") return Filling{offset, true};
-    if (name == "cursor") return Filling{cursor, cursor.empty()};
-    if (name == "columns") return Filling{joined(poll.columns)};
+  const Substitutions fillings = [&](std::string_view name) -> Result<std::optional<Substitution>> {
+    if (name == "since") return Substitution{question.since};
+    if (name == "until") return Substitution{question.until};
+    if (name == "page") return Substitution{page, true};
+    if (name == "offset") return Substitution{offset, true};
+    if (name == "cursor") return Substitution{cursor, cursor.empty()};
+    if (name == "columns") return Substitution{joined(poll.columns)};
     if (question.item != nullptr) return field_filling(*question.item, name);
     return std::nullopt;
   };
@@ -191,7 +191,7 @@ Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Questi
   }
   if (mark.is_first() && !question.etag.empty()) add_header(call, "If-None-Match", question.etag);
   request.name = name_of(call);
-  request.may_be_behind = poll.paging == Paging::page && !mark.is_first();
+  request.may_be_past_end = poll.paging == Paging::page && !mark.is_first();
   request.is_announced = mark.number("announced", 0) != 0;
   return request;
 }
@@ -201,13 +201,13 @@ Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& re
   TRY_ASSIGN(answer.reply, calls_.call(request.call));
   // A 404 ends the list only if a second request also gets it, and step_back() still finds the
   // previous page.
-  if (answer.reply.status == 404 && request.may_be_behind) {
+  if (answer.reply.status == 404 && request.may_be_past_end) {
     TRY_ASSIGN(answer.reply, calls_.call(request.call));
   }
   if (may_be_no_route(answer.reply) && request.is_announced)
     return fail(Errc::invalid_argument, request.name + ": " + status_text(answer.reply));
   if (answer.reply.status == 304 || answer.reply.status == 204) return answer;
-  if (answer.reply.status == 404 && request.may_be_behind) return Answer{};
+  if (answer.reply.status == 404 && request.may_be_past_end) return Answer{};
   const auto good = check_answer(answer.reply, poll.answers, request.name);
   if (!good && good.error().code == Errc::not_found) return Answer{};
   if (!good) return Failure{good.error()};
@@ -240,7 +240,7 @@ WallTime HttpPages::time_of(const http::Reply& reply) const {
 
 // Some servers accept only offsets that are multiples of the page size. If the second page is
 // rejected, it is requested again without the overlap, and `mark` and `asked` change accordingly.
-Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Question& question,
+Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Query& question,
                                               Mark& mark, Request& asked) {
   auto answer = ask(poll, asked);
   const std::uint64_t size = mark.number("most", 0);
@@ -283,12 +283,12 @@ std::string HttpPages::with_anchor(const HttpPoll& poll, const Mark& mark, const
 // read, the first item of this page moves to the previous page. The previous page is therefore
 // requested again. If it has gained items at its end, they must be read first. The function then
 // returns true, and changes its arguments to describe the previous page.
-Result<bool> HttpPages::step_back(const HttpPoll& poll, const Question& question, Mark& mark,
+Result<bool> HttpPages::step_back(const HttpPoll& poll, const Query& question, Mark& mark,
                                   Request& asked, Open& open) {
   const std::string last = mark.text("last");
   if (last.empty()) return false;
   const Mark before{mark.text("before")};
-  Question unconditional = question;
+  Query unconditional = question;
   unconditional.etag.clear();
   TRY_ASSIGN(Request again, request(poll, unconditional, before));
   TRY_ASSIGN(Answer previous, ask(poll, again));
@@ -311,8 +311,7 @@ Result<bool> HttpPages::step_back(const HttpPoll& poll, const Question& question
   return false;
 }
 
-Result<void> HttpPages::open(const HttpPoll& poll, const Question& question,
-                             const std::string& page) {
+Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const std::string& page) {
   Mark mark{page};
   if (const std::string unread = mark.text("unread"); !unread.empty()) return looped(unread);
   TRY_ASSIGN(Request asked, request(poll, question, mark));
@@ -351,7 +350,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Question& question,
   return {};
 }
 
-Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Question& question,
+Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Query& question,
                                          const Mark& mark, const Request& asked,
                                          const Answer& answer) {
   const http::Reply& reply = answer.reply;
@@ -453,7 +452,7 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   return json::to_text(next);
 }
 
-Result<bool> HttpPages::has_more_rows(const HttpPoll& poll, const Question& question,
+Result<bool> HttpPages::has_more_rows(const HttpPoll& poll, const Query& question,
                                       std::uint64_t offset) {
   const Mark behind{json::to_text(Value::object({{"offset", Value::number(offset)}}))};
   TRY_ASSIGN(const Request asked, request(poll, question, behind));
@@ -463,7 +462,7 @@ Result<bool> HttpPages::has_more_rows(const HttpPoll& poll, const Question& ques
 
 // Checks the last page again. If it was full, a deletion may have moved the list's final row onto
 // it, and that row would be missed.
-Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Question& question,
+Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Query& question,
                                         const Mark& mark, const Answer& page) {
   const std::string last = question.checks_shifts ? last_id_in(poll, page.array()) : "";
   if (last.empty()) return {};
@@ -481,7 +480,7 @@ Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Question& qu
 
 // Selects the rows to read from this page and computes the next offset. Consecutive pages overlap
 // by one row, which reveals rows that have moved in the meantime.
-Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Question& question, const Mark& mark,
+Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark,
                                  Open& open) {
   if (open.answer.size == 0) return {};
   TRY_ASSIGN(const Cut cut, cut_of(poll, open.answer.array(), mark.text("anchor")));
@@ -522,7 +521,7 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Question& question,
   return {};
 }
 
-bool HttpPages::is_through(const json::Items& items) const {
+bool HttpPages::is_page_finished(const json::Items& items) const {
   return items.at() >= open_->end || !json::Items{open_->answer.array(), items.at()}.next();
 }
 
@@ -532,7 +531,7 @@ Result<void> HttpPages::complete(const HttpPoll& poll, Value& item) {
   Request& list = open_->request;
   TRY(complete_item(calls_, poll, list.call.target, item));
   if (item.find(incomplete_field) == nullptr || !calls_.met_gateway()) return {};
-  list.may_be_behind = false;
+  list.may_be_past_end = false;
   if (const auto again = ask(poll, list); !again && calls_.met_gateway())
     return fail(Errc::unavailable, again.error().message);
   item.erase(incomplete_field);
@@ -545,7 +544,8 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
   const CompleteItem completion = [&](Value& item) { return complete(poll, item); };
   const MonotonicTime until = calls_.clock().monotonic() + piece_time_max;
   std::size_t bytes = 0;
-  while (!is_through(items) && piece.messages.size() < messages_max && bytes < piece_bytes_max) {
+  while (!is_page_finished(items) && piece.messages.size() < messages_max &&
+         bytes < piece_bytes_max) {
     const std::size_t before = items.at();
     auto read = next_message(poll, items, array, open_->end, completion);
     // When a rate limit interrupts the detail requests, the items that are complete are kept.
@@ -571,7 +571,7 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
 }
 
 // `at` is a page's mark. In the middle of a page, it is "@<boot>/<number>/<position> <mark>".
-Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Question& question,
+Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Query& question,
                                          const std::string& at, std::size_t messages_max) {
   const bool within = at.starts_with('@');
   const std::size_t space = within ? std::min(at.find(' '), at.size() - 1) : 0;
@@ -592,7 +592,8 @@ Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Question& q
   piece.future = open_->since->future(future_margin);
   piece.now = open_->now;
   piece.etag = open_->etag;
-  piece.next = is_through(items) ? open_->next : here() + std::to_string(items.at()) + " " + page;
+  piece.next =
+      is_page_finished(items) ? open_->next : here() + std::to_string(items.at()) + " " + page;
   return piece;
 }
 

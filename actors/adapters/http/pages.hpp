@@ -81,7 +81,7 @@ class HttpPages {
   explicit HttpPages(HttpCalls& calls);
 
   // The parameters of one pass through the list.
-  struct Question {
+  struct Query {
     std::string since = {};
     std::string until = {};
     std::string etag = {};  // The ETag of the last response, if that response held the entire list.
@@ -98,7 +98,7 @@ class HttpPages {
     std::string etag;        // The response's ETag, if the response held the entire list.
     std::string future;      // A `since_field` value far in the future, which `since` ignores.
     WallTime now = {};       // The server's time.
-    bool unchanged = false;  // The server reported no change since Question::etag.
+    bool unchanged = false;  // The server reported no change since Query::etag.
     std::vector<std::string> ambiguous;  // IDs that occur with different contents in one response.
   };
   // Reads the next piece. `at` is "" at first, and then `next` from the previous piece. If `at`
@@ -107,7 +107,7 @@ class HttpPages {
   // Errors: those of HttpCalls::call and check_answer(). invalid_argument also means that paging
   // cannot continue, because links form a loop, rows have moved, or further pages are unreachable.
   // The caller must then start again at the first page.
-  Result<Piece> read(const HttpPoll& poll, const Question& question, const std::string& at,
+  Result<Piece> read(const HttpPoll& poll, const Query& question, const std::string& at,
                      std::size_t messages_max);
 
  private:
@@ -117,7 +117,7 @@ class HttpPages {
     std::string name;  // The request's name in error messages.
     // The page number may be past the last page. Some servers then return an empty page, and others
     // return 404.
-    bool may_be_behind = false;
+    bool may_be_past_end = false;
     bool is_announced = false;  // The previous page indicated that more items follow.
   };
   struct Answer {
@@ -146,30 +146,28 @@ class HttpPages {
     std::map<std::string, std::string> states = {};
   };
 
-  static Result<Request> request(const HttpPoll& poll, const Question& question, const Mark& mark);
+  static Result<Request> request(const HttpPoll& poll, const Query& question, const Mark& mark);
   Result<Answer> ask(const HttpPoll& poll, const Request& request);
-  Result<Answer> ask_page(const HttpPoll& poll, const Question& question, Mark& mark,
-                          Request& asked);
-  Result<bool> step_back(const HttpPoll& poll, const Question& question, Mark& mark, Request& asked,
+  Result<Answer> ask_page(const HttpPoll& poll, const Query& question, Mark& mark, Request& asked);
+  Result<bool> step_back(const HttpPoll& poll, const Query& question, Mark& mark, Request& asked,
                          Open& open);
   static std::string with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
                                  std::uint64_t shifts);
   Result<void> take_items(const HttpPoll& poll, json::Items& items, std::size_t messages_max,
                           Piece& piece);
   Result<void> complete(const HttpPoll& poll, json::Value& item);
-  bool is_through(const json::Items& items) const;
+  bool is_page_finished(const json::Items& items) const;
   WallTime time_of(const http::Reply& reply) const;
-  Result<void> open(const HttpPoll& poll, const Question& question, const std::string& page);
-  Result<std::string> next_page(const HttpPoll& poll, const Question& question, const Mark& mark,
+  Result<void> open(const HttpPoll& poll, const Query& question, const std::string& page);
+  Result<std::string> next_page(const HttpPoll& poll, const Query& question, const Mark& mark,
                                 const Request& asked, const Answer& answer);
   Result<std::string> next_cursor(const HttpPoll& poll, const Mark& mark, const Request& asked,
                                   const Answer& answer);
   Result<std::string> next_number(const HttpPoll& poll, const Mark& mark, const Request& asked,
                                   const Answer& answer);
-  Result<void> cut_rows(const HttpPoll& poll, const Question& question, const Mark& mark,
-                        Open& open);
-  Result<bool> has_more_rows(const HttpPoll& poll, const Question& question, std::uint64_t offset);
-  Result<void> check_last_page(const HttpPoll& poll, const Question& question, const Mark& mark,
+  Result<void> cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark, Open& open);
+  Result<bool> has_more_rows(const HttpPoll& poll, const Query& question, std::uint64_t offset);
+  Result<void> check_last_page(const HttpPoll& poll, const Query& question, const Mark& mark,
                                const Answer& page);
   Failure looped(std::string message);
 

@@ -41,7 +41,7 @@ std::string word_before(std::string_view text) {
 // is one of them, only the key is returned, because it identifies the operation.
 Result<std::vector<Sought>> sought_in(std::string_view text, const Effect& effect) {
   constexpr std::string_view separators = "=&?'\"\\()[],; +";
-  const Fillings fillings = fillings_of(effect);
+  const Substitutions fillings = fillings_of(effect);
   std::vector<Sought> all;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view name = placeholder_at(text, at);

@@ -158,7 +158,7 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
   json::Items items{array};
   cut.begin = cut.end = items.at();
   bool found = anchor.empty();
-  bool behind = false;        // A row after the anchor has been seen.
+  bool past_anchor = false;   // A row after the anchor has been seen.
   std::string last = anchor;  // The group of the previous row.
   std::set<std::string> groups;
   for (std::size_t at = items.at();; at = items.at()) {
@@ -167,14 +167,14 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
     TRY_ASSIGN(const Value row, document_of(poll, *item));
     const std::string group = group_of(poll, row);
     const std::size_t index = cut.rows++;
-    if (!behind && group == anchor && (grouped || !found)) {
+    if (!past_anchor && group == anchor && (grouped || !found)) {
       found = true;
       cut.begin = cut.end = items.at();
       continue;
     }
     // Rows before the anchor are skipped. If they were just inserted, they have a later time, so
     // the next poll finds them.
-    if (!found || (grouped && behind && group == last)) continue;
+    if (!found || (grouped && past_anchor && group == last)) continue;
     if (grouped && !groups.insert(group).second)
       return fail(Errc::invalid_argument,
                   "rows with the same " + poll.group_by.front() +
@@ -184,7 +184,7 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
     cut.end = grouped ? at : items.at();
     cut.overlap = grouped ? std::max<std::size_t>(index, 1) - 1 : index;
     cut.anchor = grouped ? last : group;
-    behind = true;
+    past_anchor = true;
     last = group;
   }
   if (!found)

@@ -23,7 +23,7 @@ namespace {
 using std::chrono::seconds;
 
 // A parsed time with the details of its format, so that it can be printed in the same way.
-struct Written {
+struct FormattedTime {
   std::chrono::sys_seconds local;
   std::string_view dash;  // The separator in the date, which is "-", "/" or "".
   std::string fraction;   // The digits of the fractional seconds.
@@ -37,7 +37,7 @@ struct Written {
   auto moment() const { return std::tuple{local - offset, fraction}; }
 };
 
-std::optional<Written> parse_time(const std::string& text) {
+std::optional<FormattedTime> parse_time(const std::string& text) {
   static const std::regex in_one_run{
       R"(((?:19|20)\d\d)(\d\d)(\d\d)(T?)(?:(\d\d)(\d\d)(\d\d))?(Z?))"};
   static const std::regex separators{"[-/]{2}([T ]::?)?"};
@@ -49,7 +49,7 @@ std::optional<Written> parse_time(const std::string& text) {
   if (!parts || !std::regex_match(parts->separators, separators) || parts->hour > 24 ||
       parts->minute > 59 || parts->second > 60)
     return std::nullopt;
-  Written time;
+  FormattedTime time;
   time.offset = parts->offset;
   time.local =
       std::chrono::sys_seconds{std::chrono::floor<seconds>(parts->unix_time())} + time.offset;
@@ -62,7 +62,7 @@ std::optional<Written> parse_time(const std::string& text) {
   return time;
 }
 
-std::string to_text(const Written& time) {
+std::string to_text(const FormattedTime& time) {
   const auto midnight = std::chrono::floor<std::chrono::days>(time.local);
   const std::chrono::year_month_day date{midnight};
   const std::chrono::hh_mm_ss clock{time.local - midnight};
@@ -126,7 +126,7 @@ std::optional<std::pair<std::string, std::string>> period_to_repeat(const std::s
       integration::clock_change_around(std::chrono::local_seconds{time->local.time_since_epoch()},
                                        std::chrono::ceil<seconds>(overlap));
   if (!period) return std::nullopt;
-  Written begin = *time, end = *time;
+  FormattedTime begin = *time, end = *time;
   begin.local = std::chrono::sys_seconds{period->begin.time_since_epoch()};
   end.local = std::chrono::sys_seconds{period->end.time_since_epoch()};
   return std::pair{to_text(begin), to_text(end)};

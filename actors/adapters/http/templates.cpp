@@ -23,26 +23,26 @@ std::string json_escaped(std::string_view text) {
 
 // Tracks whether the current position in a template is inside single or double quotes.
 struct Quotes {
-  bool single = false;
-  bool twin = false;
+  bool in_single = false;
+  bool in_double = false;
 
   void pass(std::string_view rest) {
-    if (rest.starts_with('\'') || rest.starts_with("%27")) single = !single;
-    if (rest.starts_with('"') || rest.starts_with("%22")) twin = !twin;
+    if (rest.starts_with('\'') || rest.starts_with("%27")) in_single = !in_single;
+    if (rest.starts_with('"') || rest.starts_with("%22")) in_double = !in_double;
   }
   std::string escaped(const std::string& value) const {
-    const std::string text = single ? doubled_quotes(value) : value;
-    return twin ? json_escaped(text) : text;
+    const std::string text = in_single ? doubled_quotes(value) : value;
+    return in_double ? json_escaped(text) : text;
   }
 };
 
 template <class Write>
-Result<std::string> fill(std::string_view text, const Fillings& fillings, const Write& write) {
+Result<std::string> fill(std::string_view text, const Substitutions& fillings, const Write& write) {
   std::string out;
   Quotes quotes;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view name = placeholder_at(text, at);
-    std::optional<Filling> filling;
+    std::optional<Substitution> filling;
     if (!name.empty()) {
       TRY_ASSIGN(filling, fillings(name));
     }
@@ -60,10 +60,10 @@ Result<std::string> fill(std::string_view text, const Fillings& fillings, const 
   return out;
 }
 
-Result<Value> fill_string(const std::string& text, const Fillings& fillings) {
+Result<Value> fill_string(const std::string& text, const Substitutions& fillings) {
   const std::string_view name = text.empty() ? "" : placeholder_at(text, 0);
   if (!name.empty() && name.size() + 2 == text.size()) {
-    TRY_ASSIGN(std::optional<Filling> filling, fillings(name));
+    TRY_ASSIGN(std::optional<Substitution> filling, fillings(name));
     if (filling && filling->value) return *std::move(filling->value);
     if (filling && filling->is_number)
       return filling->text.empty() ? Value{} : Value::number(std::move(filling->text));
@@ -77,17 +77,18 @@ Result<Value> fill_string(const std::string& text, const Fillings& fillings) {
 
 }  // namespace
 
-Result<std::optional<Filling>> field_filling(const Value& document, std::string_view name) {
+Result<std::optional<Substitution>> field_filling(const Value& document, std::string_view name) {
   if (!name.starts_with('/')) return std::nullopt;
   const Value* found = json::find(document, name);
   if (found == nullptr || found->is(Type::null))
     return fail(
         Errc::invalid_argument,
         "the document must contain a string or a number at the JSON pointer " + std::string{name});
-  return Filling{found->is(Type::string) ? found->text() : json::to_text(*found), false, *found};
+  return Substitution{found->is(Type::string) ? found->text() : json::to_text(*found), false,
+                      *found};
 }
 
-Fillings as_text(Fillings fillings) {
+Substitutions as_text(Substitutions fillings) {
   return [fillings = std::move(fillings)](std::string_view name) {
     auto filling = fillings(name);
     if (filling && *filling && (*filling)->value && (*filling)->value->is(Type::number))
@@ -101,17 +102,17 @@ std::string_view placeholder_at(std::string_view text, std::size_t at) {
   return end != text.npos && text[end] == '}' ? text.substr(at + 1, end - at - 1) : "";
 }
 
-Result<std::string> fill_text(std::string_view text, const Fillings& fillings) {
+Result<std::string> fill_text(std::string_view text, const Substitutions& fillings) {
   return fill(text, fillings, [](const std::string& each, const Quotes&) { return each; });
 }
 
-Result<std::string> fill_path(std::string_view text, const Fillings& fillings) {
+Result<std::string> fill_path(std::string_view text, const Substitutions& fillings) {
   return fill(text, fillings, [](const std::string& each, const Quotes& quotes) {
     return http::percent_encode(quotes.escaped(each));
   });
 }
 
-Result<Value> fill_body(const Value& value, const Fillings& fillings) {
+Result<Value> fill_body(const Value& value, const Substitutions& fillings) {
   if (value.is(Type::string)) return fill_string(value.text(), fillings);
   Value filled = value;
   if (value.is(Type::array))

@@ -16,7 +16,7 @@
 namespace mainstay::adapters {
 
 // The value that replaces one placeholder.
-struct Filling {
+struct Substitution {
   std::string text;
   // If a string in a JSON body consists only of this placeholder, it becomes a number, or null if
   // `text` is empty.
@@ -27,23 +27,30 @@ struct Filling {
 };
 // Returns the value for a placeholder's name, or nullopt to leave the placeholder unchanged. Its
 // errors are passed on to the caller that fills the template.
-using Fillings = std::function<Result<std::optional<Filling>>(std::string_view name)>;
+using Substitutions = std::function<Result<std::optional<Substitution>>(std::string_view name)>;
 
 // Returns the field of `document` at the JSON pointer `name`, or nullopt if `name` is not a
 // pointer. Errors: invalid_argument if the document has no such field.
-Result<std::optional<Filling>> field_filling(const json::Value& document, std::string_view name);
+Result<std::optional<Substitution>> field_filling(const json::Value& document,
+                                                  std::string_view name);
 // Wraps `fillings` so that a document's numbers are inserted into a body as strings.
-Fillings as_text(Fillings fillings);
+Substitutions as_text(Substitutions fillings);
 
 // Returns the name of the placeholder that starts at `at`. Returns "" if none does, for example at
 // the brace of a JSON object.
 std::string_view placeholder_at(std::string_view text, std::size_t at);
 
 // Inserts the values without escaping them.
-Result<std::string> fill_text(std::string_view text, const Fillings& fillings);
+Result<std::string> fill_text(std::string_view text, const Substitutions& fillings);
 // Inserts the values percent-encoded, for a path or query.
-Result<std::string> fill_path(std::string_view text, const Fillings& fillings);
+Result<std::string> fill_path(std::string_view text, const Substitutions& fillings);
 // Fills all strings in a JSON value.
-Result<json::Value> fill_body(const json::Value& value, const Fillings& fillings);
+Result<json::Value> fill_body(const json::Value& value, const Substitutions& fillings);
 
+}  // namespace mainstay::adapters
+
+// Released names that remain for compatibility.
+namespace mainstay::adapters {
+using Filling = Substitution;
+using Fillings = Substitutions;
 }  // namespace mainstay::adapters

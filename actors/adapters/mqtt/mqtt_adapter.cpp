@@ -30,7 +30,7 @@ namespace {
 using namespace integration;
 
 // The longest wait for the broker to confirm the offline message.
-constexpr Millis farewell{500};
+constexpr Millis offline_wait_max{500};
 // The longest wait for the response to a status query. A receiver need not support queries, and
 // then gets the job again after this time.
 constexpr Millis query_wait_max{1000};
@@ -47,7 +47,7 @@ std::uint64_t wall_ms() {
   return sys::millis_of(sys::system_clock().wall());
 }
 
-std::string drawn_name() {
+std::string random_name() {
   Random& random = sys::system_random();
   return hex_of({random.next(), random.next()});
 }
@@ -73,7 +73,7 @@ class MqttAdapter final : public Adapter,
   MqttAdapter(std::string name, MqttSettings settings)
       : name_{std::move(name)},
         settings_{std::move(settings)},
-        arrivals_{drawn_name()},
+        arrivals_{random_name()},
         state_{settings_.host_id} {}
 
   ~MqttAdapter() override { announce_offline(); }
@@ -173,7 +173,7 @@ void MqttAdapter::announce_offline() {
   if (settings_.host_id.empty() || !source_ || !source_->connected()) return;
   const MqttMessage offline = state_.offline(wall_ms());
   if (const auto sent = source_->publish(offline.topic, offline.payload, true))
-    source_->run(sys::monotonic_now() + farewell,
+    source_->run(sys::monotonic_now() + offline_wait_max,
                  [this, &sent] { return source_->delivered(*sent); });
 }
 
@@ -368,7 +368,7 @@ Result<void> MqttAdapter::publish_acknowledgements() {
 Result<void> MqttAdapter::open_calls() {
   if (!calls_) {
     LinkOptions options = settings_.link;
-    options.client_id = settings_.client_id + "-" + drawn_name();
+    options.client_id = settings_.client_id + "-" + random_name();
     for (const DispatchRule& rule : settings_.dispatches)
       options.subscriptions.push_back(rule.answer_topic);
     for (const ListRule& rule : settings_.lists) options.subscriptions.push_back(rule.answer_topic);
@@ -473,7 +473,7 @@ Result<ObservedPage> MqttAdapter::observe(const std::string& kind, const std::st
     return fail(
         Errc::invalid_argument,
         "the adapter definition has no [[settings.lists]] table for the kind '" + kind + "'");
-  const std::string request = drawn_name();
+  const std::string request = random_name();
   json::Value question = json::Value::object();
   question.set("request", json::Value::string(request));
   question.set("after", json::Value::string(after));

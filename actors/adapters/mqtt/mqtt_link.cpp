@@ -20,7 +20,7 @@ namespace {
 constexpr Millis step{20};
 // The interval at which the background thread services an idle connection. It is far below the
 // minimum keepalive of 5 s.
-constexpr Millis beat{200};
+constexpr Millis keepalive_interval{200};
 // The background thread stops reading when this many messages are waiting.
 constexpr std::size_t untaken_max = 10'000;
 
@@ -130,7 +130,7 @@ void MqttLink::Impl::keep(const std::stop_token& ended) {
   std::condition_variable_any woken;
   std::unique_lock lock{alone};
   while (!ended.stop_requested()) {
-    woken.wait_for(lock, ended, beat, [] { return false; });
+    woken.wait_for(lock, ended, keepalive_interval, [] { return false; });
     const std::unique_lock mine{driving, std::try_to_lock};
     if (!mine || !client || !up || arrived.size() >= untaken_max) continue;
     up = mosquitto_loop(client.get(), 0, 1) == MOSQ_ERR_SUCCESS && up;

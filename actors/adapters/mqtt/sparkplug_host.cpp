@@ -171,16 +171,18 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_death(const SparkplugTopic& t
 
 // Returns a metric with its full name. A member of a template instance inherits the instance's
 // timestamp, unless it has its own.
-SparkplugHost::Named SparkplugHost::member_of(const Named& parent, const Metric& metric) {
+SparkplugHost::NamedMetric SparkplugHost::member_of(const NamedMetric& parent,
+                                                    const Metric& metric) {
   const bool is_top = parent.name.empty() || metric.name.empty();
   return {is_top ? metric.name : parent.name + "/" + metric.name, &metric,
           metric.time.value_or(parent.time), metric.historical || parent.historical};
 }
 
 void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
-                               const Named& parent, Device& device, std::vector<Named>& named) {
+                               const NamedMetric& parent, Device& device,
+                               std::vector<NamedMetric>& named) {
   for (const Metric& metric : metrics) {
-    const Named one = member_of(parent, metric);
+    const NamedMetric one = member_of(parent, metric);
     if (metric.alias) {
       device.aliases.insert_or_assign({parent.name, *metric.alias}, one.name);
       // A member may also be sent without its template instance.
@@ -200,10 +202,10 @@ void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Me
 
 // Returns false if the birth did not announce one of the metrics.
 bool SparkplugHost::name_data(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
-                              const Named& parent, const Device& device,
-                              std::vector<Named>& named) {
+                              const NamedMetric& parent, const Device& device,
+                              std::vector<NamedMetric>& named) {
   for (const Metric& metric : metrics) {
-    Named one = member_of(parent, metric);
+    NamedMetric one = member_of(parent, metric);
     if (const auto alias = device.aliases.find({parent.name, metric.alias.value_or(0)});
         one.name.empty() && metric.alias && alias != device.aliases.end()) {
       if (alias->second.empty()) continue;  // name_birth() has reported this metric.
@@ -234,17 +236,17 @@ std::vector<SparkplugEvent> SparkplugHost::on_birth(const SparkplugTopic& topic,
   }
   Readings present;
   Readings past;
-  std::vector<Named> named;
+  std::vector<NamedMetric> named;
   name_birth(topic, payload.metrics, {"", nullptr, payload.time.value_or(0), false}, device, named);
   for (const auto& [name, metric, time, historical] : named) {
-    const Known known{metric->type, value_of(metric->raw, metric->type), time};
+    const MetricValue known{metric->type, value_of(metric->raw, metric->type), time};
     if (historical)
       past.push_back({name, known});
     else if (!device.metrics.try_emplace(name, known).second)
       present.push_back({name, known});
   }
   for (const auto& [name, known] : past)
-    device.metrics.try_emplace(name, Known{known.type, {}, payload.time.value_or(0)});
+    device.metrics.try_emplace(name, MetricValue{known.type, {}, payload.time.value_or(0)});
   SparkplugEvent event = event_of(SparkplugEvent::Kind::birth, topic, payload, device);
   for (const auto& [name, known] : device.metrics) event.changed.insert(name);
   std::vector<SparkplugEvent> events{std::move(event)};
@@ -259,8 +261,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_birth(const SparkplugTopic& topic,
 std::vector<SparkplugEvent> SparkplugHost::on_data(const SparkplugTopic& topic,
                                                    const Payload& payload, Node& node) {
   Device& device = node.devices[topic.device];
-  std::vector<Named> named;
-  const Named top{"", nullptr, payload.time.value_or(0), false};
+  std::vector<NamedMetric> named;
+  const NamedMetric top{"", nullptr, payload.time.value_or(0), false};
   if (!device.online)
     warnings_.push_back(fmt::format(
         "{} sent data without a birth message. The adapter ignores the node's data until the next "
@@ -307,15 +309,16 @@ std::vector<SparkplugHost::Step> SparkplugHost::steps_of(const Readings& reading
   return steps;
 }
 
-void SparkplugHost::remember(Device& device, const std::string& name, const Known& value) {
+void SparkplugHost::remember(Device& device, const std::string& name, const MetricValue& value) {
   const auto [known, is_new] = device.earlier.try_emplace(name, value);
   if (!is_new && known->second.since <= value.since) known->second = value;
 }
 
 // Returns the metric's value at the given time, or nullptr if it is unknown.
-const SparkplugHost::Known* SparkplugHost::value_at(const Device& device, const std::string& name,
-                                                    std::uint64_t time) {
-  const Known* found = nullptr;
+const SparkplugHost::MetricValue* SparkplugHost::value_at(const Device& device,
+                                                          const std::string& name,
+                                                          std::uint64_t time) {
+  const MetricValue* found = nullptr;
   for (const auto* values : {&device.earlier, &device.metrics}) {
     const auto known = values->find(name);
     if (known == values->end() || known->second.since > time) continue;
@@ -333,7 +336,7 @@ std::vector<SparkplugEvent> SparkplugHost::present_events(const SparkplugTopic& 
     std::uint64_t time = 0;
     for (const auto& [name, read] : state) {
       time = std::max(time, read.since);
-      Known& known = device.metrics[name];
+      MetricValue& known = device.metrics[name];
       if (read.value == known.value) continue;
       remember(device, name, known);
       known = read;
@@ -361,7 +364,7 @@ std::vector<SparkplugEvent> SparkplugHost::past_events(const SparkplugTopic& top
     event.historical = true;
     for (const auto& [name, read] : state) event.time = std::max(event.time, read.since);
     for (const auto& [name, read] : state) {
-      const Known* before = value_at(device, name, event.time);
+      const MetricValue* before = value_at(device, name, event.time);
       if (before == nullptr || !(before->value == read.value)) event.changed.insert(name);
       remember(device, name, read);
     }
@@ -370,7 +373,8 @@ std::vector<SparkplugEvent> SparkplugHost::past_events(const SparkplugTopic& top
     if (event.session_known) event.session = std::prev(next)->second;
     for (const auto& [name, known] : device.metrics) {
       const auto read = state.find(name);
-      const Known* then = read != state.end() ? &read->second : value_at(device, name, event.time);
+      const MetricValue* then =
+          read != state.end() ? &read->second : value_at(device, name, event.time);
       if (then != nullptr)
         event.metrics.emplace(name, then->value);
       else

@@ -79,22 +79,23 @@ class SparkplugHost {
 
  private:
   // One value of a metric.
-  struct Known {
+  struct MetricValue {
     DataType type = DataType::unknown;
     json::Value value;
     std::uint64_t since = 0;  // The time from which the value applies, on the node's clock.
   };
   struct Reading {
     std::string name;
-    Known what;
+    MetricValue what;
   };
   using Readings = std::vector<Reading>;
   // Readings that form one state of a device, with at most one value per metric.
-  using Step = std::map<std::string, Known>;
+  using Step = std::map<std::string, MetricValue>;
   struct Device {
     bool online = false;
-    std::map<std::string, Known> metrics;
-    std::map<std::string, Known> earlier;  // The previous value of each metric, if it is known.
+    std::map<std::string, MetricValue> metrics;
+    std::map<std::string, MetricValue>
+        earlier;  // The previous value of each metric, if it is known.
     // Maps the enclosing template instance ("" if none) and an alias to the metric's name. The name
     // is "" if the birth message gave none.
     std::map<std::pair<std::string, std::uint64_t>, std::string> aliases;
@@ -114,7 +115,7 @@ class SparkplugHost {
     std::optional<Session> resumes;
   };
   // A metric with its full name, such as "Press/Count/Good" for the member of a template.
-  struct Named {
+  struct NamedMetric {
     std::string name;
     const Metric* metric = nullptr;
     std::uint64_t time = 0;
@@ -129,13 +130,14 @@ class SparkplugHost {
   std::vector<SparkplugEvent> on_data(const SparkplugTopic& topic, const Payload& payload,
                                       Node& node);
   void name_birth(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
-                  const Named& parent, Device& device, std::vector<Named>& named);
+                  const NamedMetric& parent, Device& device, std::vector<NamedMetric>& named);
   bool name_data(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
-                 const Named& parent, const Device& device, std::vector<Named>& named);
-  static Named member_of(const Named& parent, const Metric& metric);
+                 const NamedMetric& parent, const Device& device, std::vector<NamedMetric>& named);
+  static NamedMetric member_of(const NamedMetric& parent, const Metric& metric);
   static std::vector<Step> steps_of(const Readings& readings);
-  static void remember(Device& device, const std::string& name, const Known& value);
-  static const Known* value_at(const Device& device, const std::string& name, std::uint64_t time);
+  static void remember(Device& device, const std::string& name, const MetricValue& value);
+  static const MetricValue* value_at(const Device& device, const std::string& name,
+                                     std::uint64_t time);
   std::vector<SparkplugEvent> present_events(const SparkplugTopic& topic, const Payload& payload,
                                              Device& device, const Readings& readings) const;
   std::vector<SparkplugEvent> past_events(const SparkplugTopic& topic, const Node& node,

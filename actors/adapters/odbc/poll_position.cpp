@@ -40,7 +40,7 @@ Window window_in(const Value& value) {
                 text_of(value, "newest"),          text_of(value, "since"),
                 count_in(text_of(value, "unset")), texts_in(value.find("witness"))};
   if (const auto behind = texts_in(value.find("behind")); behind.size() == 3)
-    window.behind = Behind{behind[0], behind[1], count_in(behind[2])};
+    window.behind = RowsBeforeWindow{behind[0], behind[1], count_in(behind[2])};
   if (const auto lowest = texts_in(value.find("lowest_set")); lowest.size() == 2) {
     window.lowest_set = lowest[0];
     window.at_lowest_set = count_in(lowest[1]);

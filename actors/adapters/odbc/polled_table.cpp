@@ -370,10 +370,10 @@ Result<Survey> PolledTable::survey() const {
   return survey;
 }
 
-Result<Behind> PolledTable::behind(const std::string& start) const {
-  if (start.empty()) return Behind{};
+Result<RowsBeforeWindow> PolledTable::behind(const std::string& start) const {
+  if (start.empty()) return RowsBeforeWindow{};
   const std::string name = qualified(relation_.dialect(), column_);
-  Behind behind;
+  RowsBeforeWindow behind;
   // Separate queries are used, because some databases can use an index for only one aggregate per
   // query.
   for (const auto& [function, value] :

@@ -63,7 +63,7 @@ class PolledTable {
   // The next six functions examine the polling column. They ignore the setting 'where', because a
   // row may start to match it without getting another version.
   Result<Survey> survey() const;  // The result's `behind` is not filled in.
-  Result<Behind> behind(const std::string& start) const;
+  Result<RowsBeforeWindow> behind(const std::string& start) const;
   Result<std::uint64_t> count(std::string_view sign, const std::string& value) const;
   Result<std::string> lowest_positive() const;  // Returns "" if no value is positive.
   // Returns the version, followed by the key of the row that has it. The result is empty unless

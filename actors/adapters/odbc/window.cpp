@@ -105,8 +105,8 @@ std::string before_clock_change(const Poll& poll, const std::string& start) {
 Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   using Action = Finding::Action;
   if (!window.behind || survey.behind.highest.empty()) return {};
-  const Behind& was = *window.behind;
-  const Behind& is = survey.behind;
+  const RowsBeforeWindow& was = *window.behind;
+  const RowsBeforeWindow& is = survey.behind;
   const bool by_version = poll.mode == PollMode::version;
   const bool below_all = !was.lowest.empty() && is_before(poll, is.lowest, was.lowest);
   const bool has_grown = is_before(poll, was.highest, is.highest) ||

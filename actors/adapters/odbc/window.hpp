@@ -14,7 +14,7 @@ namespace mainstay::adapters::odbc {
 
 // A summary of the rows before the window's start. Updates and deletions can only shrink it. If it
 // grows, a row has appeared that no pass would read. The values are "" if there are no such rows.
-struct Behind {
+struct RowsBeforeWindow {
   std::string lowest;
   std::string highest;
   std::uint64_t at_highest = 0;  // The number of rows with the highest value.
@@ -23,7 +23,7 @@ struct Behind {
 struct Window {
   std::string start;  // The first value to read, or "" to read all rows.
   // This is nullopt if it was not measured, for example after an operator has set the start.
-  std::optional<Behind> behind;
+  std::optional<RowsBeforeWindow> behind;
   std::string newest;        // For timestamps, the latest value that was seen.
   std::string newest_since;  // The database's time when `newest` was first seen.
   // The number of rows with a placeholder, which is a value below lowest_real_value().
@@ -40,8 +40,8 @@ struct Window {
 struct Survey {
   // The highest value, ignoring timestamps in the future. It is "" if there is none.
   std::string newest;
-  std::string now;  // The database's current time.
-  Behind behind;    // The summary of the rows before the current window.
+  std::string now;          // The database's current time.
+  RowsBeforeWindow behind;  // The summary of the rows before the current window.
   // The lowest version that may still be committed, if it is known.
   std::string oldest_active = {};
 };

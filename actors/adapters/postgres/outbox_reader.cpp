@@ -101,7 +101,7 @@ Result<Table> OutboxReader::query(const Statement& statement) {
 }
 
 // Runs a query that returns a single boolean.
-Result<bool> OutboxReader::holds(const Statement& statement) {
+Result<bool> OutboxReader::query_boolean(const Statement& statement) {
   TRY_ASSIGN(const Table table, query(statement));
   return text_in(table.rows.at(0), 0) == "t";
 }
@@ -178,8 +178,8 @@ Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
   if (std::find(hashes.begin(), hashes.end(), position.last_row) != hashes.end()) return true;
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
     TRY_ASSIGN(const bool may_be_unread,
-               holds(any_unconsumed(settings_.outboxes[i], settings_.consumed, {},
-                                    in_table(position.at, i), kept_)));
+               query_boolean(any_unconsumed(settings_.outboxes[i], settings_.consumed, {},
+                                            in_table(position.at, i), kept_)));
     if (may_be_unread) return newest_row_was_read(position);
   }
   return true;
@@ -232,9 +232,9 @@ Result<void> OutboxReader::check_foreign_rows() {
     const std::string foreign =
         quoted_name(outbox.transaction) + " >= pg_snapshot_xmax(pg_current_snapshot())";
     const std::string table = quoted_name(outbox.table);
-    TRY_ASSIGN(
-        const bool found,
-        holds({fmt::format("select exists (select 1 from {} where {})", table, foreign), {}}));
+    TRY_ASSIGN(const bool found,
+               query_boolean(
+                   {fmt::format("select exists (select 1 from {} where {})", table, foreign), {}}));
     if (found)
       return fail(
           Errc::invalid_argument,
@@ -339,7 +339,7 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   report_unread(next);
   returned_ = page.position = to_string(next);
   if (!page.messages.empty()) return page;
-  TRY_ASSIGN(held_back_, holds(rows_wait(settings_.outboxes, std::to_string(now.horizon))));
+  TRY_ASSIGN(held_back_, query_boolean(rows_wait(settings_.outboxes, std::to_string(now.horizon))));
   if (held_back_) report_late(now.horizon);
   return page;
 }
@@ -370,8 +370,8 @@ void OutboxReader::report_unread(const ReadPosition& position) {
   next_unread_report_ = sys::monotonic_now() + unread_report_every;
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
     const OutboxTable& outbox = settings_.outboxes[i];
-    const auto found = holds(any_unreachable(outbox, settings_.consumed,
-                                             in_table(position.unacknowledged_after, i), kept_));
+    const auto found = query_boolean(any_unreachable(
+        outbox, settings_.consumed, in_table(position.unacknowledged_after, i), kept_));
     if (!found) return;
     if (!*found)
       tables_with_unread_rows_.erase(outbox.table);
@@ -406,7 +406,7 @@ Result<void> OutboxReader::acknowledge(const std::string& position) {
       affected = consumed.affected;
     }
     TRY_ASSIGN(const bool left,
-               holds(any_unconsumed(outbox, settings_.consumed, after, last, kept_)));
+               query_boolean(any_unconsumed(outbox, settings_.consumed, after, last, kept_)));
     any_left = any_left || left;
   }
   if (!any_left) acknowledged_ = done.at;

@@ -41,7 +41,7 @@ class OutboxReader {
   };
 
   Result<Table> query(const Statement& statement);
-  Result<bool> holds(const Statement& statement);
+  Result<bool> query_boolean(const Statement& statement);
   Result<Server> server();
   Failure history_changed(const std::string& why) const;
   Result<void> check_history(const ReadPosition& position, const Server& now);

@@ -102,8 +102,8 @@ class PostgresAdapter final : public Adapter,
   Result<std::optional<json::Value>> stored(const InboxTable& inbox, const Effect& effect,
                                             const ColumnTypes& types);
   std::optional<EffectResult> try_insert(const InboxTable& inbox, const Effect& effect);
-  std::optional<EffectResult> taken(const InboxTable& inbox, const Effect& effect,
-                                    const ColumnTypes& types);
+  std::optional<EffectResult> resolve_key_conflict(const InboxTable& inbox, const Effect& effect,
+                                                   const ColumnTypes& types);
   Result<void> open_cursor(const std::string& kind);
 
   std::string name_;
@@ -177,7 +177,7 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
   if (const Answer begun = calls_.run("begin"); !begun) return before_commit(begun.error());
   const Answer inserted = calls_.run(insert(inbox, effect, *types));
   if (!inserted) return before_commit(inserted.error());
-  if (inserted->rows.empty()) return taken(inbox, effect, *types);
+  if (inserted->rows.empty()) return resolve_key_conflict(inbox, effect, *types);
   const Answer committed = calls_.run("commit");
   if (!committed) {
     const SqlFailure& failure = committed.error();
@@ -192,8 +192,9 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
 // Handles an INSERT that found its key in use. If the existing row has the same content, the
 // operation is a duplicate and succeeds. Otherwise it is a conflict. Returns nothing if no
 // committed row has the key.
-std::optional<EffectResult> PostgresAdapter::taken(const InboxTable& inbox, const Effect& effect,
-                                                   const ColumnTypes& types) {
+std::optional<EffectResult> PostgresAdapter::resolve_key_conflict(const InboxTable& inbox,
+                                                                  const Effect& effect,
+                                                                  const ColumnTypes& types) {
   // Roll back first. Otherwise the query could find an uncommitted row that a trigger has put into
   // a child table in this transaction.
   if (!calls_.run("rollback")) calls_.close();

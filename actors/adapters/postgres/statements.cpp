@@ -81,15 +81,15 @@ std::vector<std::optional<std::string>> range_values(const OutboxPosition& after
 
 // A column that an outbound operation (Effect) fills in addition to its key, with the column's
 // value.
-struct Filled {
+struct ColumnValue {
   std::string column;
   bool json = false;
   std::optional<std::string> value;
 };
 
-std::vector<Filled> filled_by(const InboxTable& inbox, const integration::Effect& effect,
-                              const ColumnTypes& types) {
-  std::vector<Filled> filled;
+std::vector<ColumnValue> column_values(const InboxTable& inbox, const integration::Effect& effect,
+                                       const ColumnTypes& types) {
+  std::vector<ColumnValue> filled;
   if (!inbox.subject.empty()) filled.push_back({inbox.subject, false, effect.subject});
   if (!inbox.document.empty())
     filled.push_back({inbox.document, true, json::to_text(effect.document)});
@@ -252,7 +252,7 @@ Statement insert(const InboxTable& inbox, const integration::Effect& effect,
   std::string columns = quoted_name(inbox.message);
   std::string placeholders = "$1";
   std::vector<std::optional<std::string>> values{effect.key};
-  for (const Filled& filled : filled_by(inbox, effect, types)) {
+  for (const ColumnValue& filled : column_values(inbox, effect, types)) {
     values.push_back(filled.value);
     columns += ", " + quoted_name(filled.column);
     placeholders += fmt::format(", ${}", values.size());
@@ -268,7 +268,7 @@ Statement find_same(const InboxTable& inbox, const integration::Effect& effect,
                     const ColumnTypes& types) {
   std::string same = "true";
   std::vector<std::optional<std::string>> values{effect.key};
-  for (const Filled& filled : filled_by(inbox, effect, types)) {
+  for (const ColumnValue& filled : column_values(inbox, effect, types)) {
     values.push_back(filled.value);
     const std::string column = quoted_name(filled.column);
     same += filled.json ? fmt::format(" and {}::jsonb = ${}::jsonb", column, values.size())

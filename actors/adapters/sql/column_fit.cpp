@@ -86,7 +86,7 @@ std::optional<Amount> amount_of(std::string_view text) {
 
 // Returns whether `amount` is unchanged after a round trip through the floating-point type T.
 template <class T>
-bool comes_back(const Amount& amount) {
+bool survives_round_trip(const Amount& amount) {
   const std::string text =
       fmt::format("{}{}e{}", amount.negative ? "-" : "",
                   amount.digits.empty() ? "0" : amount.digits, amount.exponent);
@@ -116,8 +116,8 @@ Result<std::string> exact_number(const ColumnType& type, std::string_view value)
       !amount->digits.empty())
     return rounds();
   if (type.name == "money" && amount->exponent < -money_scale) return rounds();
-  if (type.name == "real" && !comes_back<float>(*amount)) return rounds();
-  if (type.name == "double precision" && !comes_back<double>(*amount)) return rounds();
+  if (type.name == "real" && !survives_round_trip<float>(*amount)) return rounds();
+  if (type.name == "double precision" && !survives_round_trip<double>(*amount)) return rounds();
   return std::string{value};
 }
 
@@ -161,7 +161,7 @@ MomentText moment_text(std::string_view text) {
 }
 
 // Returns whether the text after a time of day denotes a nonzero offset from UTC.
-bool shifts(std::string_view offset) {
+bool is_nonzero_offset(std::string_view offset) {
   constexpr std::array none{"", "Z", "z", "UTC", "GMT", "AM", "PM", "am", "pm"};
   return std::find(none.begin(), none.end(), offset) == none.end() &&
          offset.find_first_not_of("+-0:") != std::string_view::npos;
@@ -201,7 +201,7 @@ Result<std::string> exact_moment(const ColumnType& type, std::string_view value)
     return std::string{value};
   }
   if (type.name.starts_with("time ") && moment.has_date) return lacks("date");
-  if (type.name.ends_with("without time zone") && shifts(moment.offset))
+  if (type.name.ends_with("without time zone") && is_nonzero_offset(moment.offset))
     return lacks("offset from UTC");
   const auto point = moment.clock.find('.');
   if (point == std::string_view::npos) return std::string{value};

@@ -17,36 +17,38 @@ bool begins(std::string_view text, std::string_view start) {
   return text.substr(0, start.size()) == start;
 }
 
-struct ClassRow {
+struct SqlstateClass {
   std::string_view start;  // A prefix of the SQLSTATE. The first matching row applies.
   Kind kind;
 };
 
 constexpr std::array rows{
-    ClassRow{"08", Kind::ended},      // Connection exception.
-    ClassRow{"57P", Kind::ended},     // The server is shutting down, is starting or has crashed.
-    ClassRow{"58", Kind::busy},       // System error, such as an I/O error on the server.
-    ClassRow{"57014", Kind::busy},    // The statement_timeout expired.
-    ClassRow{"25006", Kind::busy},    // The server is read-only, as a standby is until promotion.
-    ClassRow{"25P03", Kind::ended},   // The session was idle in a transaction for too long.
-    ClassRow{"40", Kind::busy},       // Serialization failure or deadlock.
-    ClassRow{"53", Kind::busy},       // Out of memory, disk space or connections.
-    ClassRow{"55P03", Kind::busy},    // The lock_timeout expired.
-    ClassRow{"55006", Kind::busy},    // The object is in use.
-    ClassRow{"XX", Kind::busy},       // Internal error.
-    ClassRow{"28", Kind::denied},     // Wrong user or password.
-    ClassRow{"42501", Kind::denied},  // Insufficient privilege.
-    ClassRow{"3D", Kind::missing},    // The database does not exist.
-    ClassRow{"3F", Kind::missing},    // The schema does not exist.
-    ClassRow{"42", Kind::missing},    // Unknown table or column, or a syntax error.
-    ClassRow{"22", Kind::refused},    // A value is invalid for its column.
-    ClassRow{"23", Kind::refused},    // Constraint violation.
-    ClassRow{"P0", Kind::refused},  // A trigger of the external system rejected the row with RAISE.
+    SqlstateClass{"08", Kind::ended},    // Connection exception.
+    SqlstateClass{"57P", Kind::ended},   // The server is shutting down, is starting or has crashed.
+    SqlstateClass{"58", Kind::busy},     // System error, such as an I/O error on the server.
+    SqlstateClass{"57014", Kind::busy},  // The statement_timeout expired.
+    SqlstateClass{"25006",
+                  Kind::busy},  // The server is read-only, as a standby is until promotion.
+    SqlstateClass{"25P03", Kind::ended},   // The session was idle in a transaction for too long.
+    SqlstateClass{"40", Kind::busy},       // Serialization failure or deadlock.
+    SqlstateClass{"53", Kind::busy},       // Out of memory, disk space or connections.
+    SqlstateClass{"55P03", Kind::busy},    // The lock_timeout expired.
+    SqlstateClass{"55006", Kind::busy},    // The object is in use.
+    SqlstateClass{"XX", Kind::busy},       // Internal error.
+    SqlstateClass{"28", Kind::denied},     // Wrong user or password.
+    SqlstateClass{"42501", Kind::denied},  // Insufficient privilege.
+    SqlstateClass{"3D", Kind::missing},    // The database does not exist.
+    SqlstateClass{"3F", Kind::missing},    // The schema does not exist.
+    SqlstateClass{"42", Kind::missing},    // Unknown table or column, or a syntax error.
+    SqlstateClass{"22", Kind::refused},    // A value is invalid for its column.
+    SqlstateClass{"23", Kind::refused},    // Constraint violation.
+    SqlstateClass{"P0",
+                  Kind::refused},  // A trigger of the external system rejected the row with RAISE.
 };
 
 Kind kind_of(const SqlFailure& failure) {
   if (failure.sqlstate.empty()) return Kind::silent;
-  for (const ClassRow& row : rows)
+  for (const SqlstateClass& row : rows)
     if (begins(failure.sqlstate, row.start)) return row.kind;
   return Kind::refused;
 }

@@ -17,20 +17,21 @@ using json::Value;
 namespace {
 
 // Pairs an operation type with the Tryton model that it creates.
-struct Made {
+struct CreatedModel {
   std::string_view type;
   std::string_view model;
 };
 constexpr std::array made{
-    Made{"shipment", outgoing}, Made{"stock_move", internal}, Made{"count", inventory},
-    Made{"receipt", incoming},  Made{"order", sale},
+    CreatedModel{"shipment", outgoing}, CreatedModel{"stock_move", internal},
+    CreatedModel{"count", inventory},   CreatedModel{"receipt", incoming},
+    CreatedModel{"order", sale},
 };
 
 }  // namespace
 
 std::string_view made_by(std::string_view type) {
-  const auto at =
-      std::find_if(made.begin(), made.end(), [type](const Made& row) { return row.type == type; });
+  const auto at = std::find_if(made.begin(), made.end(),
+                               [type](const CreatedModel& row) { return row.type == type; });
   return at == made.end() ? std::string_view{} : at->model;
 }
 

@@ -318,7 +318,8 @@ Result<void> Effects::set_date(Value& values, const std::string& field, const Va
                           quoted, days.empty() ? "not valid" : "ambiguous"));
 }
 
-Result<Id> Effects::one(std::string_view model, Value domain, const std::string& what) {
+Result<Id> Effects::find_exactly_one(std::string_view model, Value domain,
+                                     const std::string& what) {
   TRY_ASSIGN(const Ids found, rpc_.search(model, std::move(domain), 2));
   if (found.size() == 1) return found[0];
   return fail(Errc::invalid_argument,
@@ -328,8 +329,8 @@ Result<Id> Effects::one(std::string_view model, Value domain, const std::string&
 Result<Id> Effects::location(const std::string& code) {
   if (code.empty())
     return fail(Errc::invalid_argument, "the outbound operation does not name a location");
-  return one("stock.location", list({clause("code", "=", text(code))}),
-             "location with the code " + code);
+  return find_exactly_one("stock.location", list({clause("code", "=", text(code))}),
+                          "location with the code " + code);
 }
 
 // Returns the ID of the lot with this number, and creates the lot if the ERP does not have it.

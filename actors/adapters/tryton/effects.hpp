@@ -106,7 +106,7 @@ class Effects {
 
   // --- notes ---
   Result<std::optional<json::Value>> find_note(const integration::Effect& effect);
-  Result<json::Value> noted(const json::Value& document);
+  Result<json::Value> note_target(const json::Value& document);
 
   // --- shared helpers ---
   std::string reference(const integration::Effect& effect) const;
@@ -126,7 +126,7 @@ class Effects {
                                      const std::vector<Line>& lines,
                                      const std::vector<InventoryMove>& planned);
   Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
-  Result<Id> one(std::string_view model, json::Value domain, const std::string& what);
+  Result<Id> find_exactly_one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);
   Result<Id> lot(const std::string& number, Id product);
 

@@ -15,7 +15,7 @@ using json::Value;
 Effects::Receipt Effects::write_note(const Effect& effect) {
   TRY_ASSIGN(auto written, find_note(effect));
   if (written) return *std::move(written);
-  TRY_ASSIGN(Value resource, noted(effect.document));
+  TRY_ASSIGN(Value resource, note_target(effect.document));
   TRY_ASSIGN(const std::string words, required(effect.document, "/text"));
   Value values = object(
       {{"resource", std::move(resource)}, {"message", text(words + "\n" + reference(effect))}});
@@ -44,16 +44,17 @@ Result<std::optional<Value>> Effects::find_note(const Effect& effect) {
 
 // Returns a reference to the record that the note is attached to. This is the document's order if
 // it names one, and otherwise its lot. A missing lot is created.
-Result<Value> Effects::noted(const Value& document) {
+Result<Value> Effects::note_target(const Value& document) {
   if (const std::string number = text_at(document, "/order"); !number.empty()) {
-    TRY_ASSIGN(const Id order,
-               one(sale, list({clause("number", "=", text(number))}), "order " + number));
+    TRY_ASSIGN(const Id order, find_exactly_one(sale, list({clause("number", "=", text(number))}),
+                                                "order " + number));
     return reference_to(sale, order);
   }
   TRY_ASSIGN(const std::string number, required(document, "/lot"));
   TRY_ASSIGN(const std::string item, required(document, "/item"));
-  TRY_ASSIGN(const Id product,
-             one("product.product", list({clause("code", "=", text(item))}), "item " + item));
+  TRY_ASSIGN(
+      const Id product,
+      find_exactly_one("product.product", list({clause("code", "=", text(item))}), "item " + item));
   TRY_ASSIGN(const Id id, lot(number, product));
   return reference_to("stock.lot", id);
 }

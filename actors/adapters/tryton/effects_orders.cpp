@@ -35,14 +35,16 @@ Effects::Receipt Effects::enter_order(const Effect& effect) {
 Result<Value> Effects::order_values(const Effect& effect) {
   const Value& document = effect.document;
   TRY_ASSIGN(const std::string customer, required(document, "/customer"));
-  TRY_ASSIGN(const Id party, one("party.party", list({clause("code", "=", text(customer))}),
-                                 "customer " + customer));
+  TRY_ASSIGN(const Id party,
+             find_exactly_one("party.party", list({clause("code", "=", text(customer))}),
+                              "customer " + customer));
   TRY_ASSIGN(const Id company, rpc_.company());
   TRY_ASSIGN(const json::Array companies, rpc_.read("company.company", {company}, {"currency"}));
   Id currency = companies.empty() ? 0 : id_at(companies[0], "currency");
   if (const std::string code = text_at(document, "/currency"); !code.empty()) {
-    TRY_ASSIGN(currency, one("currency.currency", list({clause("code", "=", text(code))}),
-                             "currency " + code));
+    TRY_ASSIGN(currency,
+               find_exactly_one("currency.currency", list({clause("code", "=", text(code))}),
+                                "currency " + code));
   }
   Value head = object(
       {{"party", integer(party)}, {"company", integer(company)}, {"currency", integer(currency)}});

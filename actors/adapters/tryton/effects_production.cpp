@@ -26,7 +26,8 @@ bool Effects::Production::has_report() const {
 Result<Effects::Production> Effects::production(const Value& document) {
   TRY_ASSIGN(const Decimal good, amount(document, "/good"));
   TRY_ASSIGN(const std::string number, required(document, "/order"));
-  TRY_ASSIGN(const Id id, one("production", list({clause("number", "=", text(number))}),
+  TRY_ASSIGN(const Id id,
+             find_exactly_one("production", list({clause("number", "=", text(number))}),
                               "production order " + number));
   TRY_ASSIGN(const json::Array rows, rpc_.read("production", {id},
                                                {"number", "state", "product", "uom.digits",

@@ -47,8 +47,8 @@ Result<Id> Effects::claim_shipment(const Effect& effect) {
   if (!number.empty()) {
     domain = list({clause("number", "=", text(number))});
   } else if (!order.empty()) {
-    TRY_ASSIGN(const Id id,
-               one(sale, list({clause("number", "=", text(order))}), "order " + order));
+    TRY_ASSIGN(const Id id, find_exactly_one(sale, list({clause("number", "=", text(order))}),
+                                             "order " + order));
     TRY_ASSIGN(const json::Array rows, rpc_.read(sale, {id}, {"shipments"}));
     domain = list({clause("id", "in", ids(rows.empty() ? Ids{} : ids_at(rows[0], "shipments"))),
                    clause("state", "in", list({text("draft"), text("waiting"), text("assigned")})),

@@ -140,8 +140,9 @@ Effects::Receipt Effects::receive(const Effect& effect) {
 // arrived.
 Result<Id> Effects::make_receipt(const Effect& effect) {
   TRY_ASSIGN(const std::string number, required(effect.document, "/order"));
-  TRY_ASSIGN(const Id order, one("purchase.purchase", list({clause("number", "=", text(number))}),
-                                 "purchase order " + number));
+  TRY_ASSIGN(const Id order,
+             find_exactly_one("purchase.purchase", list({clause("number", "=", text(number))}),
+                              "purchase order " + number));
   TRY_ASSIGN(const json::Array orders,
              rpc_.read("purchase.purchase", {order}, {"party", "invoice_address", "warehouse"}));
   TRY_ASSIGN(const Ids open, rpc_.search(move_model,

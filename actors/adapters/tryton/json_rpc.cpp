@@ -230,8 +230,8 @@ Result<void> JsonRpc::login() {
 
 // Confirms the pending Tryton warning and repeats the call, once for each warning that the call
 // raises.
-Result<Value> JsonRpc::warned(std::string_view method, const json::Array& params, bool reading,
-                              Error error) {
+Result<Value> JsonRpc::retry_after_warnings(std::string_view method, const json::Array& params,
+                                            bool reading, Error error) {
   for (std::size_t i = 0; i < warnings_max && !warning_.empty(); ++i) {
     const Value yes = object(
         {{"user", integer(user_id_)}, {"name", text(warning_)}, {"always", Value::boolean(false)}});
@@ -258,7 +258,7 @@ Result<Value> JsonRpc::call(std::string_view model, std::string_view method, jso
     result = attempt(full, params, reading);
   }
   if (!result && !warning_.empty() && options_.acknowledge_warnings)
-    result = warned(full, params, reading, std::move(result).error());
+    result = retry_after_warnings(full, params, reading, std::move(result).error());
   warning_.clear();
   if (result) return result;
   Error error = std::move(result).error();

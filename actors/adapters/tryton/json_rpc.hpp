@@ -111,8 +111,8 @@ class JsonRpc {
   Result<void> login();
   Result<json::Value> attempt(std::string_view method, const json::Array& params, bool reading);
   Result<http::Reply> post(std::string_view method, const json::Array& params, bool reading);
-  Result<json::Value> warned(std::string_view method, const json::Array& params, bool reading,
-                             Error error);
+  Result<json::Value> retry_after_warnings(std::string_view method, const json::Array& params,
+                                           bool reading, Error error);
 
   const RpcOptions options_;
   const sys::Clock& clock_;

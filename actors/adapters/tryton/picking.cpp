@@ -16,7 +16,7 @@ Decimal difference(const Decimal& a, const Decimal& b) {
 
 // Returns a move to copy locations from, preferably a move of the same product. Returns null if
 // there are no moves.
-const InventoryMove* like(const std::vector<InventoryMove>& present, Id product) {
+const InventoryMove* template_move(const std::vector<InventoryMove>& present, Id product) {
   const auto at =
       std::find_if(present.begin(), present.end(),
                    [product](const InventoryMove& move) { return move.product == product; });
@@ -131,7 +131,7 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
       if (pick.move != 0 && want.move != pick.move) continue;
       if (want.quantity <= Decimal{} || left <= Decimal{}) continue;
       const Decimal part = std::min(left, want.quantity);
-      const InventoryMove* model = like(present, pick.product);
+      const InventoryMove* model = template_move(present, pick.product);
       moves.push_back({.product = pick.product,
                        .unit = want.unit,
                        .bin = pick.bin != 0 || model == nullptr ? pick.bin : model->bin,

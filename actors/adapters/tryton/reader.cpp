@@ -250,8 +250,8 @@ Result<std::string> Reader::newest(const ReadModel& model) {
 
 // Returns the entries of `fields` that the model has in this installation. The available fields
 // depend on the installed Tryton modules.
-Result<std::vector<std::string>> Reader::existing(const std::string& model,
-                                                  const std::vector<std::string>& fields) {
+Result<std::vector<std::string>> Reader::supported_fields(const std::string& model,
+                                                          const std::vector<std::string>& fields) {
   auto at = fields_.find(model);
   if (at == fields_.end()) {
     TRY_ASSIGN(const Value all, rpc_.call(model, "fields_get", {Value::array()}));
@@ -268,7 +268,7 @@ Result<std::vector<std::string>> Reader::existing(const std::string& model,
 
 Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids& which) {
   std::vector<std::string> fields{"_timestamp", "create_date", "write_date"};
-  TRY_ASSIGN(const std::vector<std::string> more, existing(child.model, child.fields));
+  TRY_ASSIGN(const std::vector<std::string> more, supported_fields(child.model, child.fields));
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(child.model, which, fields, everything()));
   if (child.member != "inventory_moves") TRY(add_related(child.model, rows));
@@ -348,7 +348,7 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
 Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, const Ids& which) {
   if (which.empty()) return std::vector<Document>{};
   std::vector<std::string> fields = stamp_fields(model);
-  TRY_ASSIGN(const std::vector<std::string> more, existing(model.model, model.fields));
+  TRY_ASSIGN(const std::vector<std::string> more, supported_fields(model.model, model.fields));
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(model.model, which, fields, everything()));
   TRY(add_related(model.model, rows));

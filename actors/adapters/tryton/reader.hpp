@@ -72,8 +72,8 @@ class Reader {
   Result<std::vector<Stamp>> stamps(const ReadModel& model, json::Value domain, std::size_t limit);
   Result<std::vector<Document>> documents(const ReadModel& model, const Ids& which);
   Result<std::map<Id, json::Value>> children(const ChildModel& child, const Ids& which);
-  Result<std::vector<std::string>> existing(const std::string& model,
-                                            const std::vector<std::string>& fields);
+  Result<std::vector<std::string>> supported_fields(const std::string& model,
+                                                    const std::vector<std::string>& fields);
 
   Result<void> add_related(const std::string& model, json::Array& rows);
   Result<void> report_ignored(const ReadModel& model, const std::vector<Document>& orders);

@@ -92,7 +92,7 @@ Value related_of(std::string_view model, Value row) {
 // change the JSON type of the field "shipment".
 Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   if (!options_.related) return {};
-  TRY_ASSIGN(const auto fields, existing(model, related_fields(model)));
+  TRY_ASSIGN(const auto fields, supported_fields(model, related_fields(model)));
   if (fields.empty()) return {};
   Ids which;
   for (const Value& row : rows) which.push_back(id_of(row));
@@ -110,7 +110,7 @@ Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Do
       !is_order_line(model.children[0].model))
     return {};
   const std::string& line_model = model.children[0].model;
-  TRY_ASSIGN(const auto fields, existing(line_model, {"moves_ignored"}));
+  TRY_ASSIGN(const auto fields, supported_fields(line_model, {"moves_ignored"}));
   std::vector<integration::Notice> notices;
   std::map<Id, std::size_t> notice_of;
   Ids open;

@@ -23,7 +23,7 @@ bool is_older(const SetName& a, const SetName& b) {
 // Returns true if the archived log certainly continues from the backup. A backup of a stopped node
 // may end with uncommitted entries. These have an earlier term than the entries that later replaced
 // them in the log.
-bool is_on_the_line(const SetName& set, const std::vector<SegmentName>& segments) {
+bool is_continued_by_log(const SetName& set, const std::vector<SegmentName>& segments) {
   bool is_doubtful = false;
   for (const SegmentName& one : segments) {
     if (one.end.entry <= set.entry && one.end.term > set.term) return false;
@@ -51,7 +51,7 @@ const SetName* base_of(const Archive& archive, WallTime now, std::chrono::days w
   for (const SetName& set : archive.sets)
     if (set.taken_at <= begin && (base == nullptr || set.entry > base->entry) &&
         std::find(doubtful.begin(), doubtful.end(), set) == doubtful.end() &&
-        is_on_the_line(set, archive.segments) && !is_backdated(set, archive, begin, now))
+        is_continued_by_log(set, archive.segments) && !is_backdated(set, archive, begin, now))
       base = &set;
   return base;
 }

@@ -15,17 +15,17 @@ namespace {
 // Returns true if the restore paused a service and the cluster has not been resumed. Resuming a
 // single backup service by name also counts as resuming the cluster.
 bool awaits_resume(const record::StateReader& view) {
-  bool rests = false, is_saved = false;
+  bool is_paused_by_restore = false, has_running_backup = false;
   record::scan_rows(view, placement::services.placed, "",
                     [&](std::string_view name, const json::Value& row) {
                       const bool is_paused = json::flag_at(row, "paused");
                       if (is_paused && text_of(row, "paused_by") == placement::by_restore)
-                        rests = true;
+                        is_paused_by_restore = true;
                       if (!is_paused && record::find_value(view, cluster::backups::states, name))
-                        is_saved = true;
+                        has_running_backup = true;
                       return true;
                     });
-  return rests && !is_saved;
+  return is_paused_by_restore && !has_running_backup;
 }
 
 }  // namespace

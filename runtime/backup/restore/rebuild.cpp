@@ -50,7 +50,7 @@ bool merges_operation(const record::Command& command, const std::string& operati
 
 // Returns true if a command in the entry belongs to the operation, or has the operation as one of
 // its steps.
-Result<bool> asks_for(const Entry& entry, const std::string& operation) {
+Result<bool> contains_operation(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
   // A quick text search rules out most entries without decoding them. Entries with writes from the
   // other region are always decoded, because their page of writes is split over several actions,
@@ -249,7 +249,7 @@ Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName>
     }
     for (auto entry = segment->entries.rbegin(); entry != segment->entries.rend(); ++entry) {
       if (entry->index >= before) continue;
-      TRY_ASSIGN(const bool found, asks_for(*entry, moment_.before));
+      TRY_ASSIGN(const bool found, contains_operation(*entry, moment_.before));
       if (found) return std::optional{entry->index};
     }
     before = std::min(before, name.first);
@@ -380,7 +380,7 @@ Result<std::size_t> Rebuild::count_wanted(const Segment& segment, std::size_t fr
     const Entry& entry = segment.entries[i];
     if (moment_.entry && entry.index > *moment_.entry) return i;
     if (!moment_.before.empty()) {
-      TRY_ASSIGN(const bool is_it, asks_for(entry, moment_.before));
+      TRY_ASSIGN(const bool is_it, contains_operation(entry, moment_.before));
       if (is_it) return i;
     }
   }

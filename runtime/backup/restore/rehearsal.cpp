@@ -21,7 +21,7 @@ using consensus::Index;
 namespace {
 
 // The estimated disk space per byte of row data. It allows for partly filled pages and for the log.
-constexpr std::uint64_t bytes_for_one = 2;
+constexpr std::uint64_t disk_bytes_per_row_byte = 2;
 
 // Handles a fatal error of the scratch store by throwing, because a failure of the copy must not
 // stop the node.
@@ -123,7 +123,8 @@ Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
 Result<void> Rehearsal::check_room(const Manifest& manifest) const {
   TRY(sys::make_directory(parts_.scratch));
   TRY_ASSIGN(const std::uint64_t free, sys::free_bytes(parts_.scratch));
-  const std::uint64_t wanted = bytes_for_one * manifest.row_bytes + parts_.left_free_bytes;
+  const std::uint64_t wanted =
+      disk_bytes_per_row_byte * manifest.row_bytes + parts_.left_free_bytes;
   if (free >= wanted) return {};
   return fail(
       Errc::storage_full,

@@ -95,7 +95,8 @@ struct Assembly {
     if (!text.empty()) value.set(name, Value::string(text));
   }
   // Sets the field to a placeholder, and records why its true value is unknown.
-  void lack(const char* name, std::string stand_in, std::string reason, Need need = Need::always) {
+  void set_unknown(const char* name, std::string stand_in, std::string reason,
+                   Need need = Need::always) {
     value.set(name, Value::string(std::move(stand_in)));
     unknown.push_back({"", name, std::move(reason), need});
   }
@@ -167,7 +168,7 @@ class InstructionBuilder {
     else if (amounts.size() == 1 && amounts.front().amount.is_zero())
       into.set(name, "0");
     else
-      into.lack(name, amounts.front().amount.to_string(), total.error().message, need);
+      into.set_unknown(name, amounts.front().amount.to_string(), total.error().message, need);
   }
 
   void add_base(Assembly& line, const std::string& item, const DatedAmounts& amounts) {
@@ -175,8 +176,8 @@ class InstructionBuilder {
     line.set("base_unit", base);
     if (!base.empty()) return convert(line, "base_quantity", item, amounts, base, Need::by_name);
     const std::string reason = fmt::format("the item '{}' is unknown", item);
-    line.lack("base_unit", amounts.front().unit, reason, Need::by_name);
-    line.lack("base_quantity", amounts.front().amount.to_string(), reason, Need::by_name);
+    line.set_unknown("base_unit", amounts.front().unit, reason, Need::by_name);
+    line.set_unknown("base_quantity", amounts.front().amount.to_string(), reason, Need::by_name);
   }
 
   // Converts the line's quantities to the item's base unit if the receiver has no symbol for the
@@ -265,18 +266,18 @@ class InstructionBuilder {
     if (related.order() != nullptr)
       share.numbers.set("receiver_order", text_of(related.order()->value, "order"));
     else
-      share.numbers.lack("receiver_order", number, related.absence(), need_of_order(number));
+      share.numbers.set_unknown("receiver_order", number, related.absence(), need_of_order(number));
     share.numbers.set("customer_order", related.customer_number());
     share.header = share.numbers;
     share.header.set("order", number);
     if (const auto party = related.party())
       share.header.set("party", *party);
     else
-      share.header.lack("party", "", party.error().message);
+      share.header.set_unknown("party", "", party.error().message);
     if (const auto is_own = related.is_own())
       share.header.value.set("own_order", Value::boolean(*is_own));
     else
-      share.header.lack("own_order", "", is_own.error().message);
+      share.header.set_unknown("own_order", "", is_own.error().message);
     Assembly offered{record_.value};
     address(offered, share);
     share.is_wanted = receiver_.wants(offered.value, offered.unknown);
@@ -295,7 +296,7 @@ class InstructionBuilder {
     const bool is_refused = text_of(record_.value, "answer") == "refused";
     whole_.set("outcome", is_refused ? "refused" : "accepted");
     if (is_refused && json::number_at(record_.value, "revision") > 1)
-      whole_.lack(
+      whole_.set_unknown(
           "outcome", "refused",
           "it refuses a change or a cancellation, so the order may still ship. Tell the customer, "
           "and discard the dead letter. To reject the whole order, remove the field 'revision'",
@@ -352,11 +353,11 @@ class InstructionBuilder {
     if (!is_above_zero(line.value, "quantity")) return;
     const Need need =
         is_addition ? Need::by_name : need_of_order(text_of(share.header.value, "order"));
-    line.lack("order_unit", text_of(line.value, "unit"), reason, need);
-    line.lack("order_quantity", text_of(line.value, "quantity"), reason, need);
+    line.set_unknown("order_unit", text_of(line.value, "unit"), reason, need);
+    line.set_unknown("order_quantity", text_of(line.value, "quantity"), reason, need);
     // Without an order line number, the receiver would have to guess the line, so the number is
     // marked as unknown.
-    if (may_be_ordered && collection_ == "shipments") line.lack("order_line", "0", reason);
+    if (may_be_ordered && collection_ == "shipments") line.set_unknown("order_line", "0", reason);
   }
 
   static void add_to_total(Share& share, const Value& stated, const Result<const Value*>& ordered,
@@ -508,7 +509,7 @@ class InstructionBuilder {
     if (const auto checked = check_requested_lines(view_, whole_.value, receiver_.name))
       whole_.set("delivery", number);
     else
-      whole_.lack("delivery", number, checked.error().message, Need::by_name);
+      whole_.set_unknown("delivery", number, checked.error().message, Need::by_name);
   }
 
   const record::StateReader& view_;

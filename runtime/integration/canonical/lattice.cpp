@@ -42,7 +42,7 @@ std::string_view sortable(std::string_view sequence) {
   return is_time ? sequence.substr(0, sequence.size() - 1) : sequence;
 }
 
-struct SessionMost {
+struct SessionMaximum {
   Decimal good, scrap, rework;
 };
 
@@ -84,9 +84,9 @@ std::strong_ordering compare_sequences(const std::string& sequence, const std::s
 }
 
 Result<ProductionTotals> production_totals(const std::vector<ProductionFact>& facts) {
-  std::map<std::pair<std::string_view, std::string_view>, SessionMost> sessions;
+  std::map<std::pair<std::string_view, std::string_view>, SessionMaximum> sessions;
   for (const ProductionFact& fact : facts) {
-    SessionMost& most = sessions[{fact.machine, fact.session}];
+    SessionMaximum& most = sessions[{fact.machine, fact.session}];
     most.good = std::max(most.good, fact.good);
     most.scrap = std::max(most.scrap, fact.scrap);
     most.rework = std::max(most.rework, fact.rework);

@@ -32,11 +32,11 @@ std::string part(const Segment& segment, std::size_t element, std::size_t compon
 }
 
 // The tags of the envelope segments in one standard.
-struct Words {
+struct EnvelopeTags {
   std::string_view interchange, interchange_end, group, group_end, transaction, transaction_end;
 };
-constexpr Words x12_words{"ISA", "IEA", "GS", "GE", "ST", "SE"};
-constexpr Words edifact_words{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
+constexpr EnvelopeTags x12_words{"ISA", "IEA", "GS", "GE", "ST", "SE"};
+constexpr EnvelopeTags edifact_words{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
 
 class InterchangeReader {
  public:
@@ -176,12 +176,12 @@ class InterchangeReader {
                    std::string{words_.transaction_end} + " is missing after this segment");
     const Segment& end = all_[at_++];
     made.end = end.end;
-    judge(made, s, end);
+    check_transaction(made, s, end);
     return {};
   }
 
   // Validates a transaction's header `s` and trailer `end`, and sets its fault with the AK502 code.
-  static void judge(Transaction& made, const Segment& s, const Segment& end) {
+  static void check_transaction(Transaction& made, const Segment& s, const Segment& end) {
     const std::size_t count = made.segments.size() + 2;
     if (made.set.empty())
       made.fault = {"6", location_of(s) + ": the transaction set identifier is missing"};
@@ -196,7 +196,7 @@ class InterchangeReader {
                              std::to_string(count)};
   }
 
-  const Words words_;
+  const EnvelopeTags words_;
   const bool x12_;
   const std::vector<Segment>& all_;
   std::size_t at_ = 0;

@@ -76,8 +76,9 @@ Facts facts_about(const record::StateReader& view, const Derivation& derivation,
 
 // If other orders have the same number, keeps only the facts that certainly belong to this order.
 // An order that the ERP has copied gets no facts, because the warehouse ships the copy.
-void settle_number(const record::StateReader& view, std::string_view collection,
-                   std::string_view key, const Value& order, Facts& facts, Uncounted& uncounted) {
+void keep_unambiguous_facts(const record::StateReader& view, std::string_view collection,
+                            std::string_view key, const Value& order, Facts& facts,
+                            Uncounted& uncounted) {
   const auto gives_way = [&](std::string_view at, const Value& value) {
     return collection == "orders" && copy_of_order(view, at, value).has_value();
   };
@@ -323,7 +324,7 @@ std::optional<Action> correction(const record::StateReader& view, const AdapterE
   return std::nullopt;
 }
 
-record::RecordCheck as_it_is(const record::StateReader& view, const Action& action) {
+record::RecordCheck unchanged_check(const record::StateReader& view, const Action& action) {
   record::RecordCheck check{action.collection, action.key, {}};
   const auto record = view.find_record(action.collection, action.key);
   if (record && !record->tombstone)
@@ -359,7 +360,7 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
     for (const Action& action : writes) bytes += bytes_of(action);
     if (!command.actions.empty() && bytes > commit_bytes_max) break;
     for (Action& action : writes) {
-      command.checks.push_back(as_it_is(*view, action));
+      command.checks.push_back(unchanged_check(*view, action));
       command.actions.push_back(std::move(action));
     }
   }
@@ -441,7 +442,7 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
     Facts facts = facts_about(view, derivation, subject);
     if (collection == "lot_status") return settle_lot_status(view, key, facts, record);
     if (derivation.has_number && !facts.empty())
-      settle_number(view, collection, key, record, facts, uncounted);
+      keep_unambiguous_facts(view, collection, key, record, facts, uncounted);
     ItemUnits units{view, key};
     if (derivation.fill(record, facts, units, uncounted))
       record.set(marker, Value::boolean(true));

@@ -116,11 +116,11 @@ Value calculated_lot(const record::StateReader& view, std::string_view key, cons
     lot.erase("derived");
   }
   for (const std::string& other : keys_of_lot(view, text_of(lot, "lot"))) {
-    const auto twin = other == key ? std::nullopt : find_value(view, "lot_status", other);
-    if (!twin || !blocks_lot(*twin) ||
-        owner_of_status(view, other, results, *twin) == StatusOwner::hub)
+    const auto other_record = other == key ? std::nullopt : find_value(view, "lot_status", other);
+    if (!other_record || !blocks_lot(*other_record) ||
+        owner_of_status(view, other, results, *other_record) == StatusOwner::hub)
       continue;
-    impose_status(*twin, lot);
+    impose_status(*other_record, lot);
     lot.set("derived", Value::boolean(true));
   }
   return lot;

@@ -38,7 +38,7 @@ bool RowFeed::follow(const record::StateReader& view, const Visit& visit) {
 }
 
 void RowFeed::keep_up(const record::StateReader& view, const std::function<void()>& clear,
-                      const See& see) {
+                      const OnRow& see) {
   const bool followed = follow(view, [&see](const std::string&, const std::string& key,
                                             const json::Value& value) { see(key, value); });
   if (followed) return;

@@ -32,10 +32,11 @@ class RowFeed {
   bool follow(const record::StateReader& view, const Visit& visit);
 
   // Receives the current value of a changed or open row.
-  using See = std::function<void(std::string_view key, const json::Value& value)>;
+  using OnRow = std::function<void(std::string_view key, const json::Value& value)>;
   // Calls `see` for each changed row. If follow() fails, it calls `clear` instead, and then `see`
   // for every open row.
-  void keep_up(const record::StateReader& view, const std::function<void()>& clear, const See& see);
+  void keep_up(const record::StateReader& view, const std::function<void()>& clear,
+               const OnRow& see);
 
  private:
   const std::string adapter_;

@@ -71,9 +71,9 @@ std::optional<seconds> take_offset(std::string_view& text) {
 
 // Parses a text one pattern piece at a time. It holds the unread rest of the text and the fields
 // parsed so far.
-class Reading {
+class PatternParser {
  public:
-  explicit Reading(std::string_view text) : rest_{text} {}
+  explicit PatternParser(std::string_view text) : rest_{text} {}
 
   bool literal(char c) {
     if (rest_.empty() || rest_.front() != c) return false;
@@ -298,7 +298,7 @@ bool DatePattern::touches(std::size_t at) const {
 }
 
 Result<DateParts> DatePattern::read(std::string_view text) const {
-  Reading reading{text};
+  PatternParser reading{text};
   bool good = true;
   for (std::size_t i = 0; good && i < pieces_.size(); ++i)
     good = pieces_[i].literal ? reading.literal(pieces_[i].sign)

@@ -102,11 +102,12 @@ std::optional<unsigned> whole_scale(const Fraction& fraction) {
   return std::nullopt;
 }
 
-// Formats the fraction as a decimal. If `form` has no scale, `as_it_came` selects the input's
+// Formats the fraction as a decimal. If `form` has no scale, `keep_input_scale` selects the input's
 // number of decimal places instead of the shortest exact form.
-Result<std::string> written(const Fraction& fraction, const DecimalForm& form, bool as_it_came) {
+Result<std::string> written(const Fraction& fraction, const DecimalForm& form,
+                            bool keep_input_scale) {
   unsigned scale = form.scale.value_or(fraction.scale);
-  if (!form.scale && (!as_it_came || scale > Decimal::scale_max)) {
+  if (!form.scale && (!keep_input_scale || scale > Decimal::scale_max)) {
     const auto whole = whole_scale(fraction);
     if (!whole)
       return bad_number("the result has more than " + std::to_string(Decimal::scale_max) +

@@ -80,7 +80,7 @@ Result<Operation> operation_of(const std::string& word, const std::string& locat
 
 // Returns whether a rule reads a value that changes with every write of the record, regardless of
 // its content. For a key rule (`is_key`), the outbound operation's own revision number also counts.
-bool reads_write(const Value& rule, bool is_key) {
+bool reads_write_metadata(const Value& rule, bool is_key) {
   constexpr std::string_view about[] = {"_record/version", "_record/revision", "_record/time"};
   if (rule.is(Type::string))
     return std::any_of(std::begin(about), std::end(about), [&rule](std::string_view one) {
@@ -88,14 +88,14 @@ bool reads_write(const Value& rule, bool is_key) {
     });
   if (rule.is(Type::array))
     return std::any_of(rule.items().begin(), rule.items().end(),
-                       [is_key](const Value& item) { return reads_write(item, is_key); });
+                       [is_key](const Value& item) { return reads_write_metadata(item, is_key); });
   if (!rule.is(Type::object)) return false;
   return std::any_of(rule.members().begin(), rule.members().end(), [is_key](const auto& member) {
     const auto& [name, value] = member;
     if (name == "$context" && value.is(Type::string))
       return value.text() == "version" || value.text() == "time" ||
              (is_key && value.text() == "revision");
-    return name != "$const" && reads_write(value, is_key);
+    return name != "$const" && reads_write_metadata(value, is_key);
   });
 }
 
@@ -209,12 +209,12 @@ class Reader {
     const std::string why =
         "must not use the record's version or time. These values change with every write, so the "
         "hub would send unchanged content again. ";
-    if (reads_write(*text.find("key"), true))
+    if (reads_write_metadata(*text.find("key"), true))
       return wrong(location + ".key",
                    why +
                        "Build the key only from fields that identify the record, "
                        "and set \"revisions\": true");
-    if (output.revisions && reads_write(*text.find("document"), false))
+    if (output.revisions && reads_write_metadata(*text.find("document"), false))
       return wrong(location + ".document", why + "Use {\"$context\": \"revision\"} instead");
     return output;
   }

@@ -81,7 +81,7 @@ class CommitMerger {
  private:
   using Before = std::optional<Record>;
   // A change that lost against a local version with an identical value.
-  struct Equal {
+  struct IdenticalLoser {
     const PageChange* change;
     ConflictRule rule;
     ConflictVersion winner;
@@ -260,7 +260,7 @@ class CommitMerger {
     const auto author = decode_author(commit_.author.view());
     if (!author) return;
     const bool is_turn = author->kind == AuthorKind::actor;
-    for (const Equal& equal : equals_) {
+    for (const IdenticalLoser& equal : equals_) {
       const bool is_other_update = author->is_caller() && equal.is_update &&
                                    equal.rule == ConflictRule::home_region &&
                                    !context_.state.find_operation(commit_.operation);
@@ -354,7 +354,7 @@ class CommitMerger {
   std::vector<ActionResult> results_;
   std::deque<Action> actions_;  // The draft holds pointers to these actions.
   std::vector<const PageChange*> winners_;
-  std::vector<Equal> equals_;
+  std::vector<IdenticalLoser> equals_;
   std::vector<std::pair<Conflict, Bytes>> conflicts_;
 };
 

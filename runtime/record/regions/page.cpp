@@ -145,8 +145,8 @@ PageRefusal page_refusal(PageFault fault, Errc code, std::string message) {
 
 // Returns the reason why the page is not from the paired region or not meant for this cluster, if
 // there is one.
-std::optional<std::string> stranger_in(const Pairing& pairing, const Counters& counters,
-                                       const std::string& cluster, const Page& page) {
+std::optional<std::string> peer_mismatch(const Pairing& pairing, const Counters& counters,
+                                         const std::string& cluster, const Page& page) {
   if (page.pairing != pairing.id) return "it belongs to another pairing";
   if (page.sender != pairing.peer) return "it is region '" + pairing.name_of(page.sender) + "'";
   if (!pairing.peer_cluster.empty() && page.cluster != pairing.peer_cluster)
@@ -213,7 +213,7 @@ std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& co
     return page_refusal(PageFault::not_paired, Errc::not_found,
                         "this cluster is not paired with a region");
   const std::string peer = "region '" + pairing.peer_name + "'";
-  if (const auto stranger = stranger_in(pairing, counters, receiver.cluster, page))
+  if (const auto stranger = peer_mismatch(pairing, counters, receiver.cluster, page))
     return page_refusal(PageFault::wrong_peer, Errc::wrong_cluster,
                         "the cluster that answers is not " + peer + ": " + *stranger +
                             ". Check `endpoints` in region.toml");

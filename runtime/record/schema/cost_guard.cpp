@@ -10,9 +10,9 @@ namespace mainstay::record {
 
 namespace {
 
-constexpr std::size_t dear_steps = 100'000;  // About one millisecond.
+constexpr std::size_t expensive_steps = 100'000;  // About one millisecond.
 
-bool stands(const std::optional<Record>& record) {
+bool is_live_record(const std::optional<Record>& record) {
   return record && !record->tombstone;
 }
 
@@ -27,7 +27,7 @@ std::optional<json::Value> checked_value(const Action& action,
     const json::Value* data = given->is(json::Type::object) ? given->find("data") : nullptr;
     return data == nullptr ? json::Value{} : *data;
   }
-  if (!stands(before)) return std::nullopt;
+  if (!is_live_record(before)) return std::nullopt;
   auto value = json::parse(before->value.view());
   if (!value) return std::nullopt;
   json::merge(*value, *given);
@@ -60,7 +60,7 @@ Result<CostGuard::InForcePtr> CostGuard::in_force(const std::string& collection,
                                                   const Applied& applied) {
   if (system_declaration(collection) != nullptr) return InForcePtr{};
   TRY_ASSIGN(const Lookup found, applied.look_up(system_collection::collections, collection));
-  if (!stands(found.record)) return InForcePtr{};
+  if (!is_live_record(found.record)) return InForcePtr{};
   const Revision revision = found.record->revision;
   if (InForcePtr known = remembered(collection, revision)) return known;
   TRY_ASSIGN(Declaration declaration, parse_declaration(found.record->value.view()));
@@ -80,7 +80,7 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
   if (rules == nullptr || rules->declaration.schema == nullptr) return 0;
   // Skip commands that were already applied, so that a retried batch gets further than its first
   // attempt.
-  if (rules->is_dear && applied.is_known(operation)) return 0;
+  if (rules->is_expensive && applied.is_known(operation)) return 0;
   Lookup before;
   if (action.kind == ActionKind::patch) {
     TRY_ASSIGN(before, applied.look_up(action.collection, action.key));
@@ -88,7 +88,7 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
   const auto value = checked_value(action, before.record);
   if (!value) return 0;
   auto steps = steps_of(*rules->declaration.schema, *value, most);
-  if (!steps || *steps > dear_steps) rules->is_dear = true;
+  if (!steps || *steps > expensive_steps) rules->is_expensive = true;
   // The apply step would also give up after this much work, so use its wording.
   if (!steps && steps.error().code == Errc::invalid_argument)
     return fail(
@@ -104,7 +104,7 @@ Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const 
   Lookup stored;
   if (is_declaration_patch(action.value.view())) {
     TRY_ASSIGN(stored, applied.look_up(action.collection, action.key));
-    if (!stands(stored.record)) return 0;
+    if (!is_live_record(stored.record)) return 0;
   }
   TRY_ASSIGN(const Declaration declaration,
              changed_declaration(stored.record, action.value.view()));

@@ -46,7 +46,7 @@ class CostGuard {
   struct InForce {
     Revision revision = 0;  // The revision of the declaration.
     Declaration declaration;
-    std::atomic<bool> is_dear = false;  // Whether some value was expensive to check.
+    std::atomic<bool> is_expensive = false;  // Whether some value was expensive to check.
   };
   using InForcePtr = std::shared_ptr<InForce>;
 

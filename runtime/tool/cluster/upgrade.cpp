@@ -77,7 +77,7 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(std::vector<upgrade::Host> hosts, hosts_in(answer));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   const upgrade::Facts facts = upgrade::facts_of(view, std::move(hosts));
-  const upgrade::Wish wish{
+  const upgrade::UpgradeRequest wish{
       options.to, {}, options.accept_gap, options.accept_loss, options.skip_rehearsal};
   TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, view.leader.value));
   std::string steps = preview_downgrade(run, plan.from, plan.to);
@@ -319,7 +319,7 @@ void add_release(CLI::App* command, const UpgradeOptionsPtr& options) {
 }
 
 // Adds the options that `upgrade run` and `downgrade` share.
-void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
+void add_rollout_options(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
   add_release(command, options);
   command
       ->add_option(
@@ -398,7 +398,7 @@ void add_upgrade_commands(CLI::App& app, Run& run) {
       group->add_subcommand("run",
                             "Upgrade the nodes one at a time. If the new release fails its checks, "
                             "the cluster rolls back automatically.");
-  add_way(run, begin, up);
+  add_rollout_options(run, begin, up);
   begin->add_flag("--skip-rehearsal", up->skip_rehearsal,
                   "Skip the rehearsal to save time and disk space. The rehearsal is a trial run of "
                   "the new release on a copy of one node's log.");
@@ -440,7 +440,7 @@ void add_upgrade_commands(CLI::App& app, Run& run) {
   const auto down = std::make_shared<UpgradeOptions>();
   CLI::App* back =
       app.add_subcommand("downgrade", "Return to an older release after an upgrade was finalized.");
-  add_way(run, back, down);
+  add_rollout_options(run, back, down);
   on(run, back, [&run, down] { return run_downgrade(run, *down); });
 }
 

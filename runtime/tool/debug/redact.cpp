@@ -14,7 +14,7 @@ bool is_secret_letter(char c) {
 }
 
 // Masks the secret that follows each occurrence of `mark`, except for its first `keep` characters.
-void mask_behind(std::string& text, std::string_view mark, std::size_t keep) {
+void mask_after(std::string& text, std::string_view mark, std::size_t keep) {
   for (std::size_t at = 0; (at = text.find(mark, at)) != std::string::npos;) {
     const std::size_t begin = at + mark.size();
     std::size_t end = begin;
@@ -44,9 +44,9 @@ void mask_keys(std::string& text) {
 std::string redacted(const std::string& text) {
   constexpr std::size_t id_size = 8;
   std::string result = text;
-  mask_behind(result, "mst_", id_size);
-  mask_behind(result, "sha256:", 0);
-  mask_behind(result, "Bearer ", 4 + id_size);
+  mask_after(result, "mst_", id_size);
+  mask_after(result, "sha256:", 0);
+  mask_after(result, "Bearer ", 4 + id_size);
   mask_keys(result);
   return result;
 }

@@ -17,7 +17,7 @@ constexpr std::uint64_t left_memory_bytes = 512 * limits::mib;
 constexpr std::uint64_t node_memory_bytes = 256 * limits::mib;
 constexpr std::uint64_t node_log_bytes = 64 * limits::mib;
 // Rows take up to this multiple of their size on disk, because database pages are not full.
-constexpr std::uint64_t bytes_for_one = 2;
+constexpr std::uint64_t disk_bytes_per_row_byte = 2;
 
 bool is_in_memory(const std::filesystem::path& directory) {
   struct ::statfs status {};
@@ -27,7 +27,8 @@ bool is_in_memory(const std::filesystem::path& directory) {
 }  // namespace
 
 Room room_for(std::uint32_t nodes, std::uint64_t row_bytes) {
-  return {nodes * (bytes_for_one * row_bytes + node_log_bytes), nodes * node_memory_bytes};
+  return {nodes * (disk_bytes_per_row_byte * row_bytes + node_log_bytes),
+          nodes * node_memory_bytes};
 }
 
 Result<void> check_room(const std::filesystem::path& directory, const Room& wanted) {

@@ -100,7 +100,7 @@ Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
 // --- Commands that only read ---
 
 // Returns the filters that select dead letters, as pairs of API parameter name and value.
-std::vector<std::pair<const char*, std::string>> chosen_by(const FlowOptions& options) {
+std::vector<std::pair<const char*, std::string>> letter_filters(const FlowOptions& options) {
   return {{"direction", options.direction}, {"class", options.kind},  {"type", options.type},
           {"subject", options.subject},     {"trace", options.trace}, {"since", options.since},
           {"until", options.until}};
@@ -110,7 +110,7 @@ std::string letters_target(const FlowOptions& options, const std::string& state)
   std::string target = adapter_target(options, "/letters");
   add(target, "state", state);
   add(target, "group", options.group);
-  for (const auto& [name, value] : chosen_by(options)) add(target, name, value);
+  for (const auto& [name, value] : letter_filters(options)) add(target, name, value);
   return target;
 }
 
@@ -294,7 +294,7 @@ Result<int> replay(Run& run, const FlowOptions& options) {
                          options.adapter, names.empty() ? "" : ":", names));
   }
   json::Value body = json::Value::object();
-  for (const auto& [name, value] : chosen_by(options)) add(body, name, value);
+  for (const auto& [name, value] : letter_filters(options)) add(body, name, value);
   return ask(
       run, options, "/replay", body, "",
       "run `mainstay flow dead-letters " + options.adapter + "` to see the remaining dead letters");
@@ -427,7 +427,7 @@ void add_inspection_commands(Commands& commands) {
       "Select discrepancies by state: `open`, `explained`, `resolved` or `all`. Default: `open`.");
 }
 
-void add_steering(Commands& commands) {
+void add_control_commands(Commands& commands) {
   commands.changing(
       commands.of_adapter("forget",
                           "Confirm that an adapter was removed on purpose. The cluster then stops "
@@ -516,7 +516,7 @@ void add_flow_commands(CLI::App& app, Run& run) {
       add_group(app, "flow", "Monitor and control adapters, dead letters and reconciliation.");
   Commands commands{*flow, run};
   add_inspection_commands(commands);
-  add_steering(commands);
+  add_control_commands(commands);
   add_position_command(*flow, run);
 }
 

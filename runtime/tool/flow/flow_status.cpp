@@ -59,7 +59,7 @@ bool any_open_breaker(const json::Value& adapter) {
 
 // Returns the adapter's status as a table row. A column can only show a top-level JSON field, so
 // nested and computed values are added as such fields.
-json::Value flat(const json::Value& adapter) {
+json::Value status_row(const json::Value& adapter) {
   json::Value row = adapter;
   const bool is_mistaken = !items_at(adapter, "mistakes").empty();
   row.set("state", text(adapter.find("quarantine") != nullptr    ? "quarantined"
@@ -166,7 +166,7 @@ Result<int> show_all_adapters(Run& run) {
   if (!run.json)
     for (json::Value& adapter : adapters) {
       print_adapter_problem(run, adapter);
-      adapter = flat(adapter);
+      adapter = status_row(adapter);
     }
   return print_rows(run, adapters,
                     {{"ADAPTER", "adapter"},

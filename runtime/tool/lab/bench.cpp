@@ -102,7 +102,7 @@ class Load {
  private:
   void start(MonotonicTime begin) {
     const std::uint64_t n = count_++;
-    const auto meant = begin + std::chrono::nanoseconds{n * 1'000'000'000 / options_.rate};
+    const auto scheduled = begin + std::chrono::nanoseconds{n * 1'000'000'000 / options_.rate};
     // A request above the in-flight limit is not sent. It counts as failed instead of being
     // omitted.
     if (tally_->open() >= options_.in_flight_max) {
@@ -124,8 +124,9 @@ class Load {
     tally_->started();
     session_.send(
         endpoints[n % endpoints.size()], std::move(call), wait_,
-        [tally = tally_, meant, read, &clock = run_.world.clock](const Result<http::Reply>& reply) {
-          const auto took = clock.monotonic() - meant;
+        [tally = tally_, scheduled, read,
+         &clock = run_.world.clock](const Result<http::Reply>& reply) {
+          const auto took = clock.monotonic() - scheduled;
           const bool good = reply && (reply->status < 300 || (read && reply->status == 404));
           tally->done(good,
                       static_cast<std::uint64_t>(std::chrono::duration_cast<Micros>(took).count()));
@@ -146,7 +147,7 @@ std::string millis_text(double micros) {
   return fmt::format("{:.2f} ms", micros / 1000);
 }
 
-std::string picture(const Histogram& histogram) {
+std::string histogram_text(const Histogram& histogram) {
   std::uint64_t most = 1;
   const auto bands = histogram.bands();
   for (const Histogram::Band& band : bands) most = std::max(most, band.count);
@@ -193,7 +194,7 @@ int report(const Run& run, const BenchOptions& options, const Load& load, Millis
                              {"histogram", json::Value::array(std::move(bands))}}),
         fmt::format("{} answered in {:.1f} s ({:.0f}/s of {}/s), {} failed\n{}\n{}",
                     histogram.total(), static_cast<double>(took.count()) / 1000, rate, options.rate,
-                    failed, line, picture(histogram)));
+                    failed, line, histogram_text(histogram)));
   return failed == 0 ? 0 : 1;
 }
 

@@ -29,7 +29,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // The UTF-8 byte-order mark.
-constexpr std::string_view mark = "\xEF\xBB\xBF";
+constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
 struct ExportOptions {
   std::string collection, file, format, prefix;
@@ -87,7 +87,7 @@ Failure no_export(const std::string& path) {
 // `options`.
 Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   TRY_ASSIGN(std::ifstream file, open_held(options.file));
-  std::string beginning(mark.size(), '\0');
+  std::string beginning(byte_order_mark.size(), '\0');
   file.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
   const auto table_of = [&file](const text::TableForm& form) {
     file.clear();
@@ -104,7 +104,7 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   if (with_header->header_text() != text::table_line(titles, ',', "") &&
       with_header->header_text() != answers::sheet_line(titles))
     return no_export(options.file);  // Another program has saved the file.
-  options.spreadsheet = beginning == mark && titles.front().starts_with('\'');
+  options.spreadsheet = beginning == byte_order_mark && titles.front().starts_with('\'');
   const auto text_of = [&options](const std::string& cell) {
     return options.spreadsheet ? text::of_text_cell(cell) : cell;
   };
@@ -118,7 +118,8 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   TRY_ASSIGN(auto rows, table_of(form));
   TRY(rows.next());
   Held held;
-  held.bytes = (beginning == mark ? mark.size() : 0) + with_header->header_text().size() + 1;
+  held.bytes = (beginning == byte_order_mark ? byte_order_mark.size() : 0) +
+               with_header->header_text().size() + 1;
   while (true) {
     TRY_ASSIGN(const auto row, rows.next());
     if (!row || !row->fault.empty() || held.bytes + row->text.size() >= file_bytes) return held;
@@ -268,7 +269,7 @@ class Export {
       return fail(Errc::conflict, "the records have a field named '" + options_.key +
                                       "', which is also the name of the key column. Use --key to "
                                       "give the key column a different name");
-    out_ << (options_.spreadsheet ? mark : "") << options_.line_of(options_.header());
+    out_ << (options_.spreadsheet ? byte_order_mark : "") << options_.line_of(options_.header());
     return {};
   }
 

@@ -44,7 +44,7 @@ int print_tally(const Run& run, const ImportCommand& options, const ImportWriter
 }
 
 // For a record write, looks up the stored record and adapts the item to it.
-Result<void> meet_stored(ImportItem& item, ImportSource& source, ImportReview& review) {
+Result<void> adapt_to_stored(ImportItem& item, ImportSource& source, ImportReview& review) {
   if (item.write.find("put") == nullptr) return {};
   TRY(review.look_up(item));
   source.fit_to_stored(item);
@@ -84,7 +84,7 @@ class Import {
     while (true) {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
-      TRY(meet_stored(*item, source_, review_));
+      TRY(adapt_to_stored(*item, source_, review_));
       if (!item->fault.empty()) {
         TRY(options_.keep_going ? send() : send_all());
         TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
@@ -215,8 +215,9 @@ Result<void> reject_changed(Run& run, const ImportCommand& options, const Import
 // Handles an unchanged file that was already imported completely. It writes no records, and checks
 // that the stored records still match the file. Repeating the command must neither undo later
 // changes by others nor report success when the records have changed.
-Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFile& position_file,
-                             ImportReview& review, ImportPosition before, std::uint64_t skipped) {
+Result<int> check_repeated_import(Run& run, const ImportCommand& options,
+                                  PositionFile& position_file, ImportReview& review,
+                                  ImportPosition before, std::uint64_t skipped) {
   ImportWriter::Tally tally;
   tally.refused = before.refused;
   tally.unchanged =
@@ -238,7 +239,7 @@ Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource sou
     TRY_ASSIGN(auto item, source.next());
     if (!item) break;
     if (item->is_skipped) continue;
-    TRY(meet_stored(*item, source, review));
+    TRY(adapt_to_stored(*item, source, review));
     if (item->fault.empty())
       if (const auto fits = check_import_item(*item, options.source.declaration); !fits)
         item->fault = "line " + std::to_string(item->line) + " (" + on_one_line(item->key) +
@@ -320,7 +321,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
   if (run.plan) return plan_import(run, options, std::move(source), review);
   if (from.ended != 0) {
     TRY_ASSIGN(const bool more, source.has_more());
-    if (!more) return judge_repetition(run, options, position_file, review, from, source.skipped());
+    if (!more)
+      return check_repeated_import(run, options, position_file, review, from, source.skipped());
   }
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
   if (from.began == 0 || from.ended != 0) from.began = newest;

@@ -73,13 +73,13 @@ PositionFile::PositionFile(const std::string& file, const config::Settings& envi
   const std::string state = state_directory(environment);
   const std::string whole = std::filesystem::absolute(file, error).lexically_normal().string();
   if (!state.empty() && !error)
-    away_ = state + "/mainstay/imports/" + hex_of(xxh3_128(whole)) + ending;
+    fallback_ = state + "/mainstay/imports/" + hex_of(xxh3_128(whole)) + ending;
 }
 
 Result<std::optional<ImportPosition>> PositionFile::read(const std::string& collection) const {
   // The fallback file is read first. If it exists, it is the newer one, because a successful write
   // next to the imported file removes it.
-  for (const std::string& path : {away_, beside_}) {
+  for (const std::string& path : {fallback_, beside_}) {
     if (path.empty()) continue;
     auto kept = sys::read_file(path, position_bytes_max);
     if (!kept && kept.error().code == Errc::not_found) continue;
@@ -96,12 +96,12 @@ Result<void> PositionFile::write(const ImportPosition& position, const std::stri
   auto written = sys::write_file_durably(beside_, text);
   std::error_code error;
   if (written) {
-    if (!away_.empty()) std::filesystem::remove(away_, error);
+    if (!fallback_.empty()) std::filesystem::remove(fallback_, error);
     return {};
   }
-  if (away_.empty()) return written;
-  TRY(sys::make_directory(std::filesystem::path{away_}.parent_path()));
-  return sys::write_file_durably(away_, text);
+  if (fallback_.empty()) return written;
+  TRY(sys::make_directory(std::filesystem::path{fallback_}.parent_path()));
+  return sys::write_file_durably(fallback_, text);
 }
 
 }  // namespace mainstay::tool

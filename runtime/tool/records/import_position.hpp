@@ -42,7 +42,7 @@ class PositionFile {
   // The path next to the imported file. It is empty if no position is saved.
   std::string beside_;
   // The fallback path in the user's state directory. It is empty if there is no such directory.
-  std::string away_;
+  std::string fallback_;
 };
 
 }  // namespace mainstay::tool

@@ -121,8 +121,8 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
                                           " is not UTF-8, and " + doubt);
 }
 
-std::string notice_about(const text::Table& table, const text::TableRow& row,
-                         const ImportOptions& options) {
+std::string text_date_notice(const text::Table& table, const text::TableRow& row,
+                             const ImportOptions& options) {
   const auto date = std::ranges::find_if(row.fields, [&](const std::string& field) {
     const std::string& column =
         table.columns()[static_cast<std::size_t>(&field - row.fields.data())];
@@ -454,7 +454,7 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
     TRY_ASSIGN(auto row, table.next());
     if (!row) return std::optional<Line>{};
     if (row->fields.size() == table.columns().size() && !notes_.contains("date"))
-      if (std::string notice = notice_about(table, *row, options_); !notice.empty())
+      if (std::string notice = text_date_notice(table, *row, options_); !notice.empty())
         note("date", std::move(notice));
     if (options_.ledger && table.column(options_.time_column))
       note("time", "the column '" + options_.time_column +

@@ -40,7 +40,7 @@ bool is_decided(const json::Value& outcome) {
 }
 
 // Returns the offset just after `part` in `text`, or 0 if it does not occur.
-std::size_t behind(std::string_view text, std::string_view part) {
+std::size_t offset_after(std::string_view text, std::string_view part) {
   const std::size_t at = text.find(part);
   return at == std::string_view::npos ? 0 : at + part.size();
 }
@@ -137,7 +137,7 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
     if (items.size() == 1) {
       Error why = std::move(outcomes).error();
       // Removes the position within the request.
-      why.message.erase(0, behind(why.message, "/operations/0: "));
+      why.message.erase(0, offset_after(why.message, "/operations/0: "));
       refused_.emplace_back(items[0], std::move(why));
       return {};
     }

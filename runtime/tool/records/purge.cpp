@@ -154,7 +154,7 @@ struct PurgeTotals {
 // counts as up for some seconds after it is cut. Only the acknowledgement of a revision that is
 // newer than this call proves contact. If the link is not up, this returns true and leaves the
 // decision to the node.
-Result<bool> hears_from_peer(Run& run) {
+Result<bool> is_peer_responding(Run& run) {
   if (run.plan) return true;
   const auto first = run.get("/v1/region");
   if (!first && first.error().code == Errc::not_found) return true;
@@ -192,7 +192,7 @@ Result<void> print_kept_history(Run& run, const std::string& name) {
 Result<int> run_purge(Run& run, const PurgeOptions& options) {
   TRY_ASSIGN(json::Value request, purge_request(run, options));
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
-  TRY_ASSIGN(const bool is_linked, hears_from_peer(run));
+  TRY_ASSIGN(const bool is_linked, is_peer_responding(run));
   if (!is_linked)
     return fail(Errc::conflict,
                 "cannot purge, because the link to the other region does not respond, and a write "
@@ -216,7 +216,7 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
   progress.finish(totals.records);
   totals.show(run);
   for (const auto& part : totals.collections) TRY(print_kept_history(run, part.first));
-  if (totals.records != 0 && !hears_from_peer(run).value_or(false))
+  if (totals.records != 0 && !is_peer_responding(run).value_or(false))
     return fail(Errc::unavailable,
                 "the other region has not confirmed the purge, so a write there can bring a record "
                 "back. Repeat the command when the link is up");

@@ -53,9 +53,9 @@ Result<std::uint64_t> revision_by(Run& run, WallTime at) {
     auto next = next_commit(run, middle);
     // After a restore, revisions jump to the next multiple of `restored_revisions`. If `middle`
     // lies in that gap, the next commit is the first one after the gap.
-    const std::uint64_t behind = record::last_restore(middle) + record::restored_revisions;
-    if (!next && next.error().code == Errc::compacted && behind <= newest)
-      next = next_commit(run, behind);
+    const std::uint64_t after_gap = record::last_restore(middle) + record::restored_revisions;
+    if (!next && next.error().code == Errc::compacted && after_gap <= newest)
+      next = next_commit(run, after_gap);
     if (!next) return Failure{next.error()};
     if (!*next || **next > at) {
       to = middle;

@@ -37,7 +37,7 @@ struct RecordsOptions {
 };
 
 // A record to restore, because its value at the restore point differs from its current value.
-struct Returning {
+struct RecordToRestore {
   std::string key;
   std::uint64_t version = 0;  // The current version, or 0 if the record does not exist.
   std::string now, then;      // The current value and the value at the restore point, as JSON text.
@@ -66,14 +66,15 @@ std::string shown_beside(const std::string& value, const std::string& other) {
 }
 
 // Compares the record with its earlier value `then`. Returns nullopt if they are equal.
-Result<std::optional<Returning>> compare(Run& run, const std::string& collection,
-                                         const std::string& key, const json::Value& then) {
-  Returning record{key, 0, {}, json::to_text(then)};
+Result<std::optional<RecordToRestore>> compare(Run& run, const std::string& collection,
+                                               const std::string& key, const json::Value& then) {
+  RecordToRestore record{key, 0, {}, json::to_text(then)};
   const auto reply = run.ask(http::Call{http::Method::get, record_target(collection, key)});
   if (!reply && reply.error().code != Errc::not_found) return Failure{reply.error()};
   if (!reply) return std::optional{std::move(record)};
   TRY_ASSIGN(const json::Value now, json::parse(reply->body));
-  if (json::canonical_text(now) == json::canonical_text(then)) return std::optional<Returning>{};
+  if (json::canonical_text(now) == json::canonical_text(then))
+    return std::optional<RecordToRestore>{};
   std::string version = header_of(*reply, "ETag");
   std::erase(version, '"');
   TRY_ASSIGN(record.version, config::parse_integer(version));
@@ -180,8 +181,8 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
 
 // Returns the record's current value, or its last value if it is deleted. If the actor kind was
 // deleted too, only the author of that last version shows that the record is an actor's state.
-Result<json::Value> undone_value(Run& run, const RecordsOptions& options, const Returning& record,
-                                 const json::Value& check) {
+Result<json::Value> undone_value(Run& run, const RecordsOptions& options,
+                                 const RecordToRestore& record, const json::Value& check) {
   if (record.version != 0) return json::parse(record.now);
   json::Value last;
   bool is_state = false;
@@ -236,7 +237,7 @@ Result<std::optional<json::Value>> value_at(Run& run, const RecordsOptions& opti
 // Writes the earlier value, and returns the record's resulting version. Fails with
 // `precondition_failed` if the record has changed since it was compared.
 Result<std::uint64_t> write_back(Run& run, const RecordsOptions& options,
-                                 const Returning& returning) {
+                                 const RecordToRestore& returning) {
   Write write{http::Method::put, record_target(options.collection, options.key), returning.then,
               "application/json", options.operation};
   if (returning.version == 0)
@@ -370,9 +371,10 @@ Failure missing_collection(Run& run, RecordsOptions options, const backup::Momen
                             options.key + " " + shell_word(json::to_text(**then)));
 }
 
-std::string transaction_of(const std::string& collection, std::span<const Returning> records) {
+std::string transaction_of(const std::string& collection,
+                           std::span<const RecordToRestore> records) {
   json::Array conditions, operations;
-  for (const Returning& one : records) {
+  for (const RecordToRestore& one : records) {
     conditions.push_back(
         json::Value::object({{"collection", text(collection)}, {"key", text(one.key)}}));
     if (one.version == 0)
@@ -395,7 +397,7 @@ class WriteBack {
  public:
   WriteBack(Run& run, const std::string& collection) : run_{run}, collection_{collection} {}
 
-  Result<void> add(Returning record) {
+  Result<void> add(RecordToRestore record) {
     const std::size_t bytes = record.now.size() + record.then.size() + record.key.size();
     if (!records_.empty() &&
         (records_.size() == returning_max || bytes_ + bytes > returning_bytes_max))
@@ -417,11 +419,11 @@ class WriteBack {
  private:
   Result<void> send() {
     bytes_ = 0;
-    const std::vector<Returning> records = std::exchange(records_, {});
+    const std::vector<RecordToRestore> records = std::exchange(records_, {});
     return records.empty() ? Result<void>{} : write(records);
   }
   // If the transaction is rejected as invalid, this bisects it to find the invalid records.
-  Result<void> write(std::span<const Returning> records) {
+  Result<void> write(std::span<const RecordToRestore> records) {
     const auto reply = send_write(run_, {http::Method::post, "/v1/transactions",
                                          transaction_of(collection_, records), "application/json"});
     if (reply) {
@@ -445,7 +447,7 @@ class WriteBack {
 
   Run& run_;
   const std::string& collection_;
-  std::vector<Returning> records_;
+  std::vector<RecordToRestore> records_;
   std::size_t bytes_ = 0;
   std::uint64_t written_ = 0, rejected_ = 0;
 };
@@ -468,7 +470,7 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
     TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
   RestoreEffects effects{run, options.collection};
-  std::vector<Returning> returning;
+  std::vector<RecordToRestore> returning;
   json::Array rows;
   std::uint64_t count = 0;
   for (const auto& [key, then] : past.others) {
@@ -495,7 +497,7 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   effects.print_notices();
   if (count != 0) effects.warn_of_followers();
   if (count != 0) effects.warn_of_erasure(past.revision);
-  for (Returning& record : returning) TRY(back.add(std::move(record)));
+  for (RecordToRestore& record : returning) TRY(back.add(std::move(record)));
   const std::string tally = std::to_string(count) + " records of " + options.collection +
                             " as of " + moment_text(moment) + "; " +
                             std::to_string(past.created.size()) +

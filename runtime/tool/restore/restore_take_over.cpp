@@ -33,7 +33,7 @@ std::set<std::string> definitions_in(const std::string& directory) {
 
 // Returns the names of the adapters or services that a restore paused. Any others that are paused
 // stay paused, and are named in a notice.
-Result<Names> resting(Run& run, const placement::Tables& tables) {
+Result<Names> paused_by_restore(Run& run, const placement::Tables& tables) {
   Names names;
   TRY(each_item(
       run, "/v1/" + std::string{tables.many}, tables.many, "", [&](const json::Value& item) {
@@ -66,8 +66,8 @@ std::string listed(const Names& names) {
 }
 
 Result<int> take_over(Run& run, const Names& wanted) {
-  TRY_ASSIGN(Names adapters, resting(run, placement::adapters));
-  TRY_ASSIGN(const Names services, resting(run, placement::services));
+  TRY_ASSIGN(Names adapters, paused_by_restore(run, placement::adapters));
+  TRY_ASSIGN(const Names services, paused_by_restore(run, placement::services));
   for (const std::string& name : wanted)
     if (std::find(adapters.begin(), adapters.end(), name) == adapters.end())
       return fail(

@@ -21,7 +21,7 @@ Outcome outcome() {
     for (int i = 0; i < 100; ++i) second.latency.add(Micros{1500});
   Check check{"no acknowledged write missing", "rows", 77, 0, {}, {}};
   made.checks.push_back(check);
-  Struck struck;
+  InjectedFault struck;
   struck.fault = {FaultKind::freeze, 0, Millis{2000}, Millis{1500}, 0};
   struck.node = 2;
   struck.from = Millis{2000};
@@ -81,7 +81,7 @@ TEST(ReportTest, AnExerciseShowsItsStepsAndBothReleases) {
   Outcome exercise = outcome();
   exercise.exercise = true;
   exercise.releases = {"0.5.1", "0.5.1", "0.5.1"};
-  Struck step;
+  InjectedFault step;
   step.fault = {FaultKind::other_release, 1, Millis{2000}, Millis{500}};
   step.node = 1;
   step.from = Millis{2000};

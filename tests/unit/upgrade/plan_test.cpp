@@ -234,7 +234,7 @@ TEST_F(PlanTest, ARehearsalEndsWhenItsNodeIsRemoved) {
 }
 
 TEST_F(PlanTest, OnlyALaterReleaseIsRehearsedAndShadowedUnlessPeopleSkipThat) {
-  const auto steps = [this](const Wish& wish) {
+  const auto steps = [this](const UpgradeRequest& wish) {
     const Plan made = make_plan(wish, facts, 1).value();
     return std::pair{made.rehearse, made.shadow_reads};
   };

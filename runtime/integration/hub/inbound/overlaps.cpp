@@ -32,11 +32,11 @@ struct SessionReading {
   Value row;
 };
 // The last reading before the take-over and the first one after it, for one machine and order.
-struct SessionSeam {
+struct TakeOverReadings {
   std::optional<SessionReading> last_lost;
   std::optional<SessionReading> first_new;
 };
-using SessionSeams = std::map<std::tuple<std::string, std::string, std::string>, SessionSeam>;
+using SessionSeams = std::map<std::tuple<std::string, std::string, std::string>, TakeOverReadings>;
 
 SessionSeams session_seams(const record::StateReader& view, const AdapterDefinition& definition,
                            const placement::TakeOver& take_over, std::uint64_t lost_since_millis) {
@@ -51,7 +51,7 @@ SessionSeams session_seams(const record::StateReader& view, const AdapterDefinit
         const Value row = json::parse(stored.value.view()).value_or(Value{});
         if (!types.contains(text_of(row, "type")) || json::items_at(row, "records").empty())
           return true;
-        SessionSeam& seam =
+        TakeOverReadings& seam =
             seams[{text_of(row, "type"), text_of(row, "subject"), text_of(row, "trace")}];
         auto& nearest = is_new ? seam.first_new : seam.last_lost;
         if (!nearest || (stored.stamp < nearest->stamp) == is_new) nearest = {stored.stamp, row};
@@ -96,9 +96,9 @@ std::vector<record::Action> name_overlap(const Value& earlier, const Value& late
 // `hub-states`, because the machine may stand still for longer than the inbox keeps that reading.
 ActionGroups compare_seams(const std::string& adapter, const SessionSeams& seams, WallTime now) {
   ActionGroups groups;
-  std::map<std::string, SessionSeam> machines;
+  std::map<std::string, TakeOverReadings> machines;
   for (const auto& [name, seam] : seams) {
-    SessionSeam& machine = machines[inbox_key(adapter, std::get<0>(name), std::get<1>(name))];
+    TakeOverReadings& machine = machines[inbox_key(adapter, std::get<0>(name), std::get<1>(name))];
     if (seam.first_new) machine.first_new = seam.first_new;
     if (!seam.last_lost) continue;
     if (!machine.last_lost || machine.last_lost->stamp < seam.last_lost->stamp)

@@ -12,7 +12,7 @@ constexpr unsigned review_retries_max = 6;  // The pauses add up to a minute.
 
 }  // namespace
 
-bool is_passing(const Error& error) {
+bool is_transient_read_error(const Error& error) {
   return error.code == Errc::unavailable || error.code == Errc::deadline_exceeded ||
          error.code == Errc::busy;
 }
@@ -50,7 +50,7 @@ Result<Step> Review::read_page() {
   auto page =
       parts_.adapter.backfill(ranges_.front(), position_, parts_.definition.source->messages_max);
   const MonotonicTime now = parts_.port.monotonic();
-  if (!page && is_passing(page.error()) && retries_ < review_retries_max) {
+  if (!page && is_transient_read_error(page.error()) && retries_ < review_retries_max) {
     next_page_ = now + Millis{1'000 << retries_++};
     return Step::idle;
   }

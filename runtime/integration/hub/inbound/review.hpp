@@ -66,6 +66,6 @@ class Review {
 };
 
 // Returns whether the error is transient, so that a retry may succeed.
-bool is_passing(const Error& error);
+bool is_transient_read_error(const Error& error);
 
 }  // namespace mainstay::integration

@@ -187,7 +187,7 @@ Result<Step> Source::backfill() {
   auto page = read_past(command, range);
   // An outage can cause any error, for example through a lost mount or an expired password. A
   // recovery is never repeated, so it gives up on old messages only if a regular fetch succeeds.
-  if (!page && is_recovery(command) && !is_passing(page.error()) &&
+  if (!page && is_recovery(command) && !is_transient_read_error(page.error()) &&
       page.error().code != Errc::unsupported) {
     rested_ = {};
     TRY_ASSIGN(const Step fetched, fetch());
@@ -201,7 +201,7 @@ Result<Step> Source::backfill() {
     page = read_past(command, range);
   }
   if (!page) {
-    const bool later = is_passing(page.error());
+    const bool later = is_transient_read_error(page.error());
     if (!later && sweeps) return go_on_sweeping(range.type, &page.error());
     if (!later) return finish_backfill("failed", to_string(page.error()));
     counterpart_failed(page.error());

@@ -169,7 +169,7 @@ bool ExportChange::was_sent(const MappedEffect& effect) const {
                  (effect.revisions && row->key != effect.key + "/1"));
 }
 
-bool ExportChange::is_held(const Mapped& mapped) const {
+bool ExportChange::receiver_holds(const Mapped& mapped) const {
   return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
     // Another export of the adapter may use the same keys.
     const auto sent = operation_of(one);
@@ -244,7 +244,7 @@ std::optional<ExportReport> ExportChange::check_output(
     return text_of(one.value(), "status") != "planned";
   };
   if (definition.kind != "tryton" || now.effects.front().type != "production_report" ||
-      text_of(job, "status") != "planned" || is_replayed() || is_held(now) ||
+      text_of(job, "status") != "planned" || is_replayed() || receiver_holds(now) ||
       !(has_open_letter() || last_version(was_released, true)))
     return std::nullopt;
   return ExportReport{

@@ -71,7 +71,7 @@ class ExportChange {
   bool was_sent(const MappedEffect& effect) const;
   // Returns whether the receiver holds this content, which means that no change or withdrawal was
   // sent after it.
-  bool is_held(const Mapped& mapped) const;
+  bool receiver_holds(const Mapped& mapped) const;
   // Returns why a revision would replace another document that has the same number, or "".
   std::string number_clash(const Mapped& mapped) const;
   // Returns the operations in `earlier` that sent a production order to a different MQTT topic than

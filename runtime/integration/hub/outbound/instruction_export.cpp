@@ -318,22 +318,22 @@ class InstructionExport {
     const Draft now = draft_of(plan_.version, unfiltered);
     const bool is_off = plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal;
     const bool is_unclear = has_older_mapping(held.mapped);
-    const auto is_held = [&](const RecordVersion& version) {
+    const auto receiver_holds = [&](const RecordVersion& version) {
       held = draft_of(version, unfiltered);
-      return change_.is_held(held.mapped);
+      return change_.receiver_holds(held.mapped);
     };
-    if (!change_.last_version(is_held, true)) {
+    if (!change_.last_version(receiver_holds, true)) {
       if (is_off && is_unclear) return change_.unsent_withdrawal(false);
       return std::nullopt;
     }
     if (is_off) return withdraw(held);
     // An order that once matched the current filter was already handled when it stopped matching.
     const auto was_selected = [this](const RecordVersion& version) {
-      return change_.is_held(draft_of(version).mapped);
+      return change_.receiver_holds(draft_of(version).mapped);
     };
     if (change_.last_version(was_selected, true)) return std::nullopt;
     if (now.mapping.due() == Due::start && !has_begun()) return withdraw(held);
-    if (!now.is_active() || change_.is_held(now.mapped)) return std::nullopt;
+    if (!now.is_active() || change_.receiver_holds(now.mapped)) return std::nullopt;
     return change_.unsent_withdrawal(true);
   }
 

@@ -134,7 +134,8 @@ class Lane {
   bool is_overtaken(const Waiting& waiting);
   bool is_repetition(const Waiting& waiting) const;
   void acknowledge(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
-  void number_on(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
+  void skip_revision_number(Waiting& waiting, json::Value receipt,
+                            std::vector<record::Action>& after);
   void park(Waiting& waiting, LetterClass kind, const std::string& reason,
             std::vector<record::Action>& after);
   std::string key_of(const Waiting& waiting) const;

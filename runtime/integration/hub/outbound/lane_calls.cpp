@@ -173,7 +173,7 @@ Result<void> Lane::call_or_look_up(Waiting& waiting, ActionGroups& after) {
   const bool looks_up = waiting.must_look_up && !adapter_.traits().idempotent;
   if (waiting.must_look_up && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
                                                     revision_number(waiting.row)))
-    number_on(waiting, Value::object(), own);
+    skip_revision_number(waiting, Value::object(), own);
   else if (looks_up)
     look_up_first(waiting, own);
   else
@@ -269,7 +269,7 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
     call_succeeded();
     const auto view = port_.view();
     if (!was_called && view && is_news(**view, waiting.row))
-      return number_on(waiting, **found, after);
+      return skip_revision_number(waiting, **found, after);
     if (!was_called && view && may_hide_other_content(**view, waiting.row))
       note_operation(
           **view, waiting.row, "reused_key",
@@ -279,7 +279,7 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
     return acknowledge(waiting, **found, after);
   }
   if (const auto view = port_.view(); view && !was_called && precedes_undone(**view, waiting.row))
-    return number_on(waiting, Value::object(), after);
+    return skip_revision_number(waiting, Value::object(), after);
   if (waiting.timed_out)
     if (const auto view = port_.view())
       note_operation(
@@ -364,7 +364,7 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
 // Skips a revision number that the external system received during the lost period with different
 // content. The operation is acknowledged, and a dead letter in the state `replay` makes the
 // exporter send the current record as the next revision.
-void Lane::number_on(Waiting& waiting, Value receipt, std::vector<Action>& after) {
+void Lane::skip_revision_number(Waiting& waiting, Value receipt, std::vector<Action>& after) {
   EffectRow& row = waiting.row;
   LetterRow letter =
       letter_about_key(row,
@@ -504,7 +504,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
   const bool has_lost_time = restored_ != 0 || role_.take_over;
   if (has_lost_time && !waiting.row.content.empty() &&
       (is_known_otherwise(result) || (is_done && is_overtaken(waiting))))
-    return number_on(waiting, result.receipt, after);
+    return skip_revision_number(waiting, result.receipt, after);
   if (is_done && is_known_otherwise(result) && !is_repetition(waiting))
     return park(waiting, LetterClass::conflict,
                 "the external system already has different content under this operation's key. "

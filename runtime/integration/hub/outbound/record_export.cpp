@@ -429,7 +429,7 @@ class RecordExport {
     if (has_filter && !last && is_called_off(value_) && change_.follows_before() &&
         !is_called_off(earlier_value()) &&
         std::ranges::none_of(change_.definition.exports, has_sent_it) &&
-        change_.is_held(map_variant(plan_, earlier_value())))
+        change_.receiver_holds(map_variant(plan_, earlier_value())))
       return change_.unsent_withdrawal(true);
     if (has_filter && !last && (!is_deleted || version_before(plan_.view, plan_.version)))
       return ExportReport{Kind::unchanged};

@@ -234,7 +234,7 @@ class PurgePlanner {
     scan_by(view_, collection, by, number, "",
             [&](std::string_view key, const Value&, const record::Record& stored) {
               if (!except.contains(std::string{key}) &&
-                  !going_.contains({collection, std::string{key}}))
+                  !purged_.contains({collection, std::string{key}}))
                 found.push_back({collection, std::string{key}, stored});
               return true;
             });
@@ -264,7 +264,7 @@ class PurgePlanner {
     bool goes_on = true;
     if (number.empty()) return true;
     const auto examine = [&](const RecordVersion& fact) {
-      return goes_on = goes_on && (going_.contains({fact.collection, fact.key}) || visit(fact));
+      return goes_on = goes_on && (purged_.contains({fact.collection, fact.key}) || visit(fact));
     };
     for (const std::string& facts : fact_collections(selection_.collection)) {
       scan_by(view_, facts, by_, number, "",
@@ -337,14 +337,17 @@ class PurgePlanner {
     Group group;
     if (add_to(group, version) && fits(group, 0) && std::ranges::all_of(group.facts, can_go))
       return group;
-    for (const RecordVersion& twin : staying(version.collection, by_, number, {version.key})) {
-      if (std::ranges::count(group.records, twin.key, &RecordVersion::key) != 0) continue;
-      if (!is_selected(twin) || !is_done(twin) || copy_of(twin) || !fits(group, 0, false))
-        group.obstacle =
-            "the record " + twin.key + " has the same number, so their facts cannot be told apart";
+    for (const RecordVersion& same_number :
+         staying(version.collection, by_, number, {version.key})) {
+      if (std::ranges::count(group.records, same_number.key, &RecordVersion::key) != 0) continue;
+      if (!is_selected(same_number) || !is_done(same_number) || copy_of(same_number) ||
+          !fits(group, 0, false))
+        group.obstacle = "the record " + same_number.key +
+                         " has the same number, so their facts cannot be told apart";
       else
-        add_to(group, twin);
-      if (selection_.only_counts && group.obstacle.empty() && twin.key < version.key) return {};
+        add_to(group, same_number);
+      if (selection_.only_counts && group.obstacle.empty() && same_number.key < version.key)
+        return {};
     }
     group.facts.clear();
     group.numbers.insert(number);
@@ -408,7 +411,7 @@ class PurgePlanner {
   // Adds the record to the page if it can be purged. Returns false if it must wait for the next
   // page.
   bool consider(const RecordVersion& version, ActorMail::Removal mail) {
-    if (!is_selected(version) || going_.contains({version.collection, version.key})) return true;
+    if (!is_selected(version) || purged_.contains({version.collection, version.key})) return true;
     // An original order is finished when the ERP's copy is, and is purged with that copy.
     const auto copy = copy_of(version);
     const bool is_superseded = copy && is_old(*copy) && is_done(*copy);
@@ -498,7 +501,7 @@ class PurgePlanner {
   }
 
   void take(const RecordVersion& version) {
-    if (!going_.emplace(version.collection, version.key).second) return;
+    if (!purged_.emplace(version.collection, version.key).second) return;
     PurgePage::Part& part = page_.parts[version.collection];
     ++part.records;
     if (selection_.only_counts) return;
@@ -530,7 +533,7 @@ class PurgePlanner {
   LedgerLots ledger_{view_};
   bool is_closed_ = false;
   PurgePage page_;
-  std::set<std::pair<std::string, std::string>> going_;
+  std::set<std::pair<std::string, std::string>> purged_;
   // Blocked leftover facts, which every page finds again.
   std::vector<std::pair<std::string, std::string>> waiting_facts_;
   std::size_t read_ = 0, bytes_ = 0;

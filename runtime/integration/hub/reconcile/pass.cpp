@@ -408,7 +408,7 @@ Result<void> ReconcilePass::compare_balances(const record::StateReader& view,
 
 // Marks a record whose change has not reached the external system yet. The differences that it
 // causes count as pending.
-void ReconcilePass::waits(const record::StateReader& view, const std::string& key) {
+void ReconcilePass::mark_in_transit(const record::StateReader& view, const std::string& key) {
   if (!what_.balances) {
     waiting_.insert(key);
     return;
@@ -426,7 +426,8 @@ void ReconcilePass::letter_waits(const record::StateReader& view, const LetterRo
   if (letter.direction == "out") {
     const auto value = find_value(view, hub::effects, effect_key(definition_.name, letter.id));
     const auto effect = value ? effect_row(*value) : Result<EffectRow>{fail(Errc::not_found, "")};
-    if (effect && effect->source_collection == what_.collection) waits(view, effect->source_key);
+    if (effect && effect->source_collection == what_.collection)
+      mark_in_transit(view, effect->source_key);
     return;
   }
   // The affected records are found by mapping the message. If that fails, its ID and ordering key
@@ -464,7 +465,7 @@ void ReconcilePass::find_waiting(const record::StateReader& view) {
             [&](std::string_view, const Value& value, const record::Record&) {
               const auto effect = effect_row(value);
               if (effect && effect->source_collection == what_.collection)
-                waits(view, effect->source_key);
+                mark_in_transit(view, effect->source_key);
               return true;
             });
   scan_open(view, hub::letters, definition_.name,

@@ -97,7 +97,7 @@ class ReconcilePass {
   void position_waits(const record::Dimensions& dimensions);
 
   void find_waiting(const record::StateReader& view);
-  void waits(const record::StateReader& view, const std::string& key);
+  void mark_in_transit(const record::StateReader& view, const std::string& key);
   void letter_waits(const record::StateReader& view, const LetterRow& letter);
   std::string group_of(const record::Dimensions& dimensions) const;
   void settle(const record::StateReader& view);

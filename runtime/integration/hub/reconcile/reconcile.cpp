@@ -151,7 +151,7 @@ Result<Step> Reconciler::step() {
         due = &what;
     }
   }
-  if (asked) return obey(*std::move(asked));
+  if (asked) return run_command(*std::move(asked));
   if (due != nullptr) return run_due(*due);
   return Step::idle;
 }
@@ -193,7 +193,7 @@ Result<Value> Reconciler::carry_out(const CommandRow& command) {
   return progress;
 }
 
-Result<Step> Reconciler::obey(CommandRow command) {
+Result<Step> Reconciler::run_command(CommandRow command) {
   auto progress = carry_out(command);
   if (ended_) return Step::ended;
   if (!progress && progress.error().code == Errc::not_ready) return Failure{progress.error()};

@@ -60,7 +60,7 @@ class Reconciler {
   // The open and explained discrepancies, by key.
   using Known = std::map<std::string, DiscrepancyRow>;
 
-  Result<Step> obey(CommandRow command);
+  Result<Step> run_command(CommandRow command);
   Result<Step> run_due(const ReconcileDefinition& what);
   Result<json::Value> carry_out(const CommandRow& command);
   Result<Step> finish(Result<void> result);

@@ -16,7 +16,7 @@ Poll poll_by(PollMode mode, std::int64_t overlap) {
   return poll;
 }
 
-Window window_at(std::string start, std::optional<Behind> behind = std::nullopt) {
+Window window_at(std::string start, std::optional<RowsBeforeWindow> behind = std::nullopt) {
   return {std::move(start), std::move(behind), "", ""};
 }
 
@@ -64,8 +64,8 @@ TEST(OdbcWindow, PassesTheNewestTimestampOnceItHasStoodForTheOverlap) {
 
 TEST(OdbcWindow, TellsLateRowsAndDeletionsFromAnotherHistory) {
   const Poll poll = poll_by(PollMode::version, 10);
-  const Window window = window_at("990", Behind{"5", "900", 1});
-  const auto found = [&](const char* newest, Behind behind) {
+  const Window window = window_at("990", RowsBeforeWindow{"5", "900", 1});
+  const auto found = [&](const char* newest, RowsBeforeWindow behind) {
     return examine(poll, window, {newest, "", std::move(behind)});
   };
   EXPECT_EQ(found("1000", {"5", "900", 1}).action, Action::none);
@@ -86,7 +86,8 @@ TEST(OdbcPosition, IsSetAsAStartForEachType) {
   for (const char* wrong : {"17", R"({"other":1})", R"({"order":"soon"})", R"({"order":[]})",
                             R"({}#extension:{"tables":1})", R"({}#extension:{"read":[[]]})"})
     EXPECT_EQ(parse_poll_position(wrong, polls).error().code, Errc::invalid_argument) << wrong;
-  position.tables["order"].pass = Pass{window_at("b", Behind{"1", "2", 3}), true, {"x", "y"}};
+  position.tables["order"].pass =
+      Pass{window_at("b", RowsBeforeWindow{"1", "2", 3}), true, {"x", "y"}};
   position.read_type = "order";
   position.read = {{"=hash", {"A", "1"}}};
   const std::string text = to_string(position);
