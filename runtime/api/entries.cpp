@@ -41,7 +41,7 @@ Result<void> add_entry(Write& write, const std::string& collection, const json::
   return {};
 }
 
-Result<Write> write_of(const Call& call, std::string& wrong_at) {
+Result<Write> parse_entry_write(const Call& call, std::string& wrong_at) {
   const Request& request = call.request;
   TRY(check_query(request, {}));
   Write write;
@@ -69,7 +69,7 @@ Result<Write> write_of(const Call& call, std::string& wrong_at) {
 void post_entries(const CallPtr& call) {
   if (reject_if_overloaded(*call)) return;
   std::string wrong_at;
-  auto write = write_of(*call, wrong_at);
+  auto write = parse_entry_write(*call, wrong_at);
   if (!write) return call->refuse(write.error(), {}, wrong_at);
   std::vector<std::string> ids;
   for (const record::Action& action : write->command.actions) ids.push_back(action.key);

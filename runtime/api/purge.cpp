@@ -73,7 +73,7 @@ Result<void> check_peer_follows(const Call& call, const record::StateReader& vie
 // Calls `Serve` with the fields of the request body, once this node has applied all committed
 // writes.
 template <Result<void> (*Serve)(const CallPtr&, Members&)>
-void serve_page(const CallPtr& call) {
+void serve_purge_page(const CallPtr& call) {
   when_shown(call, {ReadLevel::linearizable, 0}, [call] {
     std::string wrong_at;
     const auto served = [&]() -> Result<void> {
@@ -338,7 +338,7 @@ Result<void> set_shrink_age(const CallPtr& call, Members& members) {
 void change_shrink_age(const CallPtr& call) {
   if (const auto allowed = need_flows(call->principal, {hub::commands}); !allowed)
     return call->refuse(allowed.error());
-  serve_page<set_shrink_age>(call);
+  serve_purge_page<set_shrink_age>(call);
 }
 
 void show_shrink_age(const CallPtr& call) {
@@ -365,8 +365,9 @@ void commit_page(const CallPtr& call, record::Command command, const Value& page
 
 void add_purge_routes(Routes& routes) {
   add_actor_deletion_routes(routes);
-  routes.add(http::Method::post, "/v1/collections/{collection}/purge", serve_page<serve_purge>);
-  routes.add(http::Method::post, "/v1/erase", serve_page<serve_erase>);
+  routes.add(http::Method::post, "/v1/collections/{collection}/purge",
+             serve_purge_page<serve_purge>);
+  routes.add(http::Method::post, "/v1/erase", serve_purge_page<serve_erase>);
   routes.add(http::Method::get, "/v1/adapters/{adapter}/shrink", show_shrink_age);
   routes.add(http::Method::post, "/v1/adapters/{adapter}/shrink", change_shrink_age);
 }

@@ -38,7 +38,7 @@ ActionKind action_kind_of(Method method) {
 
 // Parses and validates a write request, so that an invalid request is rejected before it is
 // proposed to the log.
-Result<Write> write_of(const Call& call) {
+Result<Write> parse_record_write(const Call& call) {
   const Request& request = call.request;
   TRY(check_query(request, {}));
   record::Action action;
@@ -64,7 +64,7 @@ Result<Write> write_of(const Call& call) {
 
 void write_record(const CallPtr& call) {
   if (reject_if_overloaded(*call)) return;
-  auto write = write_of(*call);
+  auto write = parse_record_write(*call);
   if (!write) return call->refuse(write.error());
   submit(call, std::move(*write), written_response);
 }

@@ -96,7 +96,7 @@ Result<std::shared_ptr<PagePoll>> page_poll_of(const CallPtr& call) {
                                     Millis{wait.value_or(0)});
 }
 
-void serve_page(const CallPtr& call) {
+void serve_region_page(const CallPtr& call) {
   const auto poll = page_poll_of(call);
   if (!poll) return call->refuse(poll.error());
   (*poll)->begin();
@@ -120,7 +120,7 @@ void serve_duties(const CallPtr& call) {
 }  // namespace
 
 void add_region_page_routes(Routes& routes) {
-  routes.add(http::Method::get, "/v1/region/changes", serve_page);
+  routes.add(http::Method::get, "/v1/region/changes", serve_region_page);
   routes.add(http::Method::get, "/v1/region/duties", serve_duties);
 }
 

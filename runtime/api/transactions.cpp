@@ -11,7 +11,7 @@ namespace {
 
 using http::Response;
 
-Result<Write> write_of(const Call& call, std::string& wrong_at) {
+Result<Write> parse_transaction(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(const json::Value body, body_of(call.request));
   const BodyLocation location{wrong_at};
@@ -46,7 +46,7 @@ Response transaction_response(const record::Outcome& outcome, const std::string&
 
 void run_transaction(const CallPtr& call) {
   std::string wrong_at;
-  auto write = write_of(*call, wrong_at);
+  auto write = parse_transaction(*call, wrong_at);
   if (!write) return call->refuse(write.error(), {}, wrong_at);
   submit(call, std::move(*write), transaction_response);
 }

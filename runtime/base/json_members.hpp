@@ -40,6 +40,10 @@ inline const Array& items_at(const Value& object, std::string_view name) {
   return member == nullptr ? none : member->items();
 }
 
+inline Value string_value(std::string_view text) {
+  return Value::string(std::string{text});
+}
+
 // Fails with `invalid_argument` if `value` is not an object, or has a field that is not in `known`.
 // The message begins with `path`.
 inline Result<void> check_members(const Value& value, std::string_view path,

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t connections_max = 32;  // The limit on concurrent agent checks.
 constexpr Millis connection_time{1'000};
-constexpr Millis accept_pause{100};
+constexpr Millis agent_accept_pause{100};
 
 // Above these values, the weight is reduced. The lag corresponds to about two heartbeat intervals
 // of work. Suitable disks never need this long for a write.
@@ -127,7 +127,7 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
 
   // Retries after a pause. The most likely cause of a failed accept is a lack of file descriptors.
   void accept_later() {
-    pause_.expires_after(accept_pause);
+    pause_.expires_after(agent_accept_pause);
     pause_.async_wait([self = shared_from_this()](error_code error) {
       if (!error && self->acceptor_.is_open()) self->accept();
     });

@@ -52,13 +52,13 @@ void forget_operation(ApplyContext& context, const std::string& operation, const
 }
 
 // The number of rows that this log entry may still remove.
-class Budget {
+class ExpiryBudget {
  public:
-  explicit Budget(const ApplyContext& context)
+  explicit ExpiryBudget(const ApplyContext& context)
       : left_{MUTANT(expiry_without_bound) ? SIZE_MAX
                                            : std::max(step_rows(context), 2 * context.rows_added)} {
   }
-  explicit Budget(std::size_t rows) : left_{rows} {}
+  explicit ExpiryBudget(std::size_t rows) : left_{rows} {}
   bool is_spent() const { return left_ == 0; }
   void take(std::size_t rows) { left_ -= std::min(left_, rows); }
 
@@ -83,7 +83,7 @@ OldVersion next_version(const ApplyContext& context, std::string_view collection
 // Removes the superseded version `until` and all older versions, which can remain from a longer
 // history period. The oldest is removed first, because a read at a revision in a gap would wrongly
 // return the version before the gap. Returns false if the budget ran out first.
-bool forget_history(ApplyContext& context, Budget& budget, std::string_view collection,
+bool forget_history(ApplyContext& context, ExpiryBudget& budget, std::string_view collection,
                     std::string_view key, OldVersion until) {
   while (true) {
     const OldVersion next = next_version(context, collection, key, until);
@@ -133,7 +133,8 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
 // tombstone. Both go to the expiry queue instead if the collection keeps history for longer than
 // the retention window, or if the budget runs out. The queue orders the version before the
 // tombstone, because a tombstone must outlive the versions that it hides.
-void age_change(ApplyContext& context, Budget& budget, const Commit& commit, const Change& change) {
+void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commit,
+                const Change& change) {
   const OpenCollection& collection = context.collections.find(change.collection);
   std::uint64_t history_ms =
       collection.declaration() == nullptr ? 0 : collection.declaration()->history_ms;
@@ -164,11 +165,11 @@ void forget_erased_history(ApplyContext& context, const Commit& commit, const Ch
   const std::string collection = text_of(row, "collection"), key = text_of(row, "key");
   if (!check_collection_name(collection) || !check_record_key(key)) return;
   const auto kept = record_at(context.state, collection, key, commit.revision);
-  Budget budget{10'000};  // Only a new cluster version may change this number.
+  ExpiryBudget budget{10'000};  // Only a new cluster version may change this number.
   if (kept && *kept) forget_history(context, budget, collection, key, {(*kept)->revision - 1});
 }
 
-void age_commit(ApplyContext& context, Budget& budget, const Commit& commit) {
+void age_commit(ApplyContext& context, ExpiryBudget& budget, const Commit& commit) {
   context.subtract_hash(hash_of(commit));
   const auto row = context.state.find_operation(commit.operation);
   if (row && row->outcome.revision == commit.revision)
@@ -226,7 +227,7 @@ bool age_timeline(ApplyContext& context, ExpiredChanges& expired) {
   const std::uint64_t now = aging_time(context, context.window_ms);
   const std::uint64_t window = MUTANT(timeline_trimmed_early) ? 0 : context.window_ms;
   if (now < window) return true;
-  for (Budget budget{context}; !budget.is_spent();) {
+  for (ExpiryBudget budget{context}; !budget.is_spent();) {
     const auto commit = take_due_commit(context, held_until(context, now - window));
     if (!commit) return true;
     budget.take(1 + commit->changes.size());
@@ -264,7 +265,7 @@ void expire_operation(ApplyContext& context, const std::string& operation) {
 // Expires a queued version or tombstone by the current history period, which may have changed since
 // it was queued. The queue entries of one record can then be out of order, so removing a tombstone
 // also removes the older versions.
-void expire_by_current_period(ApplyContext& context, Budget& budget, Expiry expiry) {
+void expire_by_current_period(ApplyContext& context, ExpiryBudget& budget, Expiry expiry) {
   if (expiry.kind == history_review) return budget.take(continue_history_review(context, expiry));
   const KeptUntil kept = kept_until(context, expiry);
   const bool is_tombstone = expiry.kind == Expiry::Kind::tombstone;
@@ -280,7 +281,7 @@ void expire_by_current_period(ApplyContext& context, Budget& budget, Expiry expi
   budget.take(kept.rows);
 }
 
-void expire_one(ApplyContext& context, Budget& budget, const Expiry& expiry) {
+void expire_one(ApplyContext& context, ExpiryBudget& budget, const Expiry& expiry) {
   if (context.options.version >= history_period_version && expiry.kind != Expiry::Kind::operation)
     return expire_by_current_period(context, budget, expiry);
   switch (expiry.kind) {
@@ -299,7 +300,7 @@ void expire_one(ApplyContext& context, Budget& budget, const Expiry& expiry) {
 // may be due.
 bool age_queue(ApplyContext& context) {
   const std::uint64_t now = aging_time(context, context.long_window_ms());
-  for (Budget budget{context}; !budget.is_spent();) {
+  for (ExpiryBudget budget{context}; !budget.is_spent();) {
     const auto expiry = context.state.take_expiry(now);
     if (!expiry) return true;
     expire_one(context, budget, *expiry);

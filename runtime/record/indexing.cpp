@@ -26,7 +26,7 @@ std::optional<std::string> value_at(const json::Value* root, std::string_view po
 
 // The index work that one log entry may still do. Bytes are limited as well as records, because 256
 // records can be 256 MiB to parse.
-struct Budget {
+struct IndexBudget {
   std::size_t records = limits::index_build_records;
   std::size_t bytes = limits::index_build_bytes;
 
@@ -56,7 +56,8 @@ struct Row {
 };
 
 // Adds the next records to an index that is being built.
-void build(ApplyContext& context, OpenCollection& collection, IndexState& index, Budget& budget) {
+void build(ApplyContext& context, OpenCollection& collection, IndexState& index,
+           IndexBudget& budget) {
   const std::string& pointer = pointer_of(*collection.declaration(), index);
   std::vector<Row> rows;  // Written after the scan, because a scan must not see its own writes.
   bool is_end = true;
@@ -79,7 +80,7 @@ void build(ApplyContext& context, OpenCollection& collection, IndexState& index,
 }
 
 // Builds and removes the indexes of one collection, as far as the budget allows.
-void work_on(ApplyContext& context, OpenCollection& collection, Budget& budget) {
+void work_on(ApplyContext& context, OpenCollection& collection, IndexBudget& budget) {
   for (IndexState& index : collection.row.indexes) {
     if (index.ready || budget.is_spent()) continue;
     if (is_dropped(index)) {
@@ -121,7 +122,7 @@ void update_index_rows(StateWriter& state, const OpenCollection& collection,
 
 void work_on_indexes(ApplyContext& context) {
   auto& work = context.declarations.index_work();
-  Budget budget;
+  IndexBudget budget;
   for (auto at = work.begin(); at != work.end() && !budget.is_spent();) {
     OpenCollection& collection = context.collections.find(*at);
     if (collection.has_row) work_on(context, collection, budget);

@@ -17,7 +17,7 @@ namespace {
 constexpr const char* file_names[] = {"identity.json", "identity-copy.json"};
 constexpr std::string_view phase_names[] = {"initialising", "ready", "starting over"};
 
-Failure damaged(std::string_view why) {
+Failure corrupted_identity(std::string_view why) {
   return fail(Errc::corrupt, fmt::format("identity.json is corrupted: {}", why));
 }
 
@@ -56,9 +56,9 @@ Result<IdentityFile> parse_fields(const boost::json::object& object) {
   const auto* reason = text_at(object, "reason");
   if (!node || cluster == nullptr || incarnation == nullptr || phase_name == nullptr ||
       reason == nullptr)
-    return damaged("a required field is missing");
+    return corrupted_identity("a required field is missing");
   const auto phase = phase_of({phase_name->data(), phase_name->size()});
-  if (!phase) return damaged("the field 'phase' has an unknown value");
+  if (!phase) return corrupted_identity("the field 'phase' has an unknown value");
   IdentityFile file;
   TRY_ASSIGN(file.identity.cluster.words, words_of_hex({cluster->data(), cluster->size()}));
   TRY_ASSIGN(const auto life, words_of_hex("0000000000000000" +
@@ -91,9 +91,10 @@ std::string format_identity(const IdentityFile& file) {
 Result<IdentityFile> parse_identity(const std::string& text) {
   boost::json::error_code error;
   const boost::json::value value = boost::json::parse(text, error);
-  if (error || !value.is_object()) return damaged("the file does not contain a JSON object");
+  if (error || !value.is_object())
+    return corrupted_identity("the file does not contain a JSON object");
   const auto format = number_at(value.get_object(), "format");
-  if (!format) return damaged("the field 'format' is missing or invalid");
+  if (!format) return corrupted_identity("the field 'format' is missing or invalid");
   if (*format != directory_format)
     return fail(
         Errc::wrong_version,
@@ -101,11 +102,11 @@ Result<IdentityFile> parse_identity(const std::string& text) {
                     "{}. Run the release that wrote the directory, or a newer release",
                     *format, directory_format));
   auto file = parse_fields(value.get_object());
-  if (!file) return damaged(file.error().message);
+  if (!file) return corrupted_identity(file.error().message);
   const auto* check = text_at(value.get_object(), "check");
   if (check == nullptr ||
       check_of(directory_format, *file) != std::string_view{check->data(), check->size()})
-    return damaged("the checksum does not match");
+    return corrupted_identity("the checksum does not match");
   return file;
 }
 

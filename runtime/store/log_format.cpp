@@ -11,7 +11,7 @@
 namespace mainstay::store {
 namespace {
 
-Failure damaged(consensus::Index index, std::string_view why) {
+Failure corrupted_log_record(consensus::Index index, std::string_view why) {
   return fail(Errc::corrupt, fmt::format("log record {} is corrupted: {}", index, why));
 }
 
@@ -47,10 +47,10 @@ Hash128 write_log_record(char* out, const consensus::Entry& entry, std::string_v
 
 Result<LogHeader> read_log_header(std::string_view record, consensus::Index expected) {
   if (record.size() < log_header_bytes)
-    return damaged(expected, "the record is too short to contain a header");
+    return corrupted_log_record(expected, "the record is too short to contain a header");
   if (!MUTANT(crc_not_checked) &&
       get_little<std::uint32_t>(record.data()) != crc32c(record.substr(4)))
-    return damaged(expected, "the checksum does not match");
+    return corrupted_log_record(expected, "the checksum does not match");
   if (const auto version = static_cast<std::uint8_t>(record[4]); version != log_record_version)
     return fail(
         Errc::wrong_version,
@@ -62,7 +62,7 @@ Result<LogHeader> read_log_header(std::string_view record, consensus::Index expe
   header.index = get_little<std::uint64_t>(record.data() + 24);
   header.term = get_little<std::uint64_t>(record.data() + 32);
   if (header.index != expected && !MUTANT(crc_not_checked))
-    return damaged(
+    return corrupted_log_record(
         expected,
         fmt::format(
             "the header contains index {}, which does not match the record's position in the log",
@@ -76,9 +76,10 @@ Result<LogHeader> check_log_record(std::string_view record, consensus::Index exp
   const std::string_view encoded = record.substr(log_header_bytes);
   if (!MUTANT(crc_not_checked) &&
       header.chain != next_chain(previous, header.index, header.term, encoded))
-    return damaged(expected,
-                   "the stored hash does not match the hash computed from the record's content and "
-                   "the previous record");
+    return corrupted_log_record(
+        expected,
+        "the stored hash does not match the hash computed from the record's content and "
+        "the previous record");
   return header;
 }
 
@@ -88,7 +89,7 @@ Result<consensus::Entry> decode_log_record(std::string_view record, const LogHea
   const Bytes encoded = whole.slice(log_header_bytes, record.size() - log_header_bytes);
   TRY_ASSIGN(consensus::Entry entry, wire::decode_entry(encoded));
   if (entry.index != header.index || entry.term != header.term || entry.kind != header.kind)
-    return damaged(
+    return corrupted_log_record(
         header.index,
         "the index, term or type in the header differs from that of the stored log entry");
   return entry;

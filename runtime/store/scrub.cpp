@@ -22,36 +22,36 @@ constexpr Table scrubbed[] = {Table::records, Table::history,  Table::operations
                               Table::commits, Table::balances, Table::collections,
                               Table::index,   Table::expiry};
 
-Failure damaged(std::string_view table) {
+Failure corrupted_key(std::string_view table) {
   return fail(Errc::corrupt,
               fmt::format("a row of the internal table '{}' has a corrupted key", table));
 }
 
 Result<Hash128> hash_of_balance(std::string_view key, std::string_view value) {
   const std::size_t split = key.find(separator);
-  if (split == std::string_view::npos) return damaged("balances");
+  if (split == std::string_view::npos) return corrupted_key("balances");
   TRY_ASSIGN(const record::Balance row, wire::decode_balance(value, key));
   return record::hash_of(key.substr(0, split), key.substr(split + 1), row);
 }
 
 Result<Hash128> hash_of_record(std::string_view key, std::string_view value) {
   const std::size_t split = key.find(separator);
-  if (split == std::string_view::npos) return damaged("records");
+  if (split == std::string_view::npos) return corrupted_key("records");
   TRY_ASSIGN(const record::Record row, wire::decode_record(value, key));
   return record::hash_of(key.substr(0, split), key.substr(split + 1), row);
 }
 
 Result<Hash128> hash_of_superseded(std::string_view key, std::string_view value) {
   const auto name = HistoryKey::of(key);
-  if (!name) return damaged("history");
+  if (!name) return corrupted_key("history");
   TRY_ASSIGN(const record::Record row, wire::decode_record(value, key));
-  if (!name->fits(row)) return damaged("history");
+  if (!name->fits(row)) return corrupted_key("history");
   return record::hash_of_history(name->collection, name->key, row);
 }
 
 Result<Hash128> hash_of_commit(std::string_view key, std::string_view value) {
   TRY_ASSIGN(const record::Commit row, wire::decode_commit(value, key));
-  if (key != commit_key(row.revision).view()) return damaged("commits");
+  if (key != commit_key(row.revision).view()) return corrupted_key("commits");
   return record::hash_of(row);
 }
 

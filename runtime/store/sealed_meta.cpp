@@ -12,7 +12,7 @@ constexpr std::size_t seal_bytes = 8;
 constexpr std::uint16_t seal_version = 1;
 constexpr std::size_t ownership_bytes = 40;
 
-Failure damaged(std::string_view key, std::string_view why) {
+Failure corrupted_metadata(std::string_view key, std::string_view why) {
   return fail(Errc::corrupt,
               fmt::format("the database's metadata entry '{}' is corrupted: {}", key, why));
 }
@@ -36,9 +36,9 @@ std::string seal(std::string_view key, std::string_view body) {
 }
 
 Result<std::string_view> unseal(std::string_view key, std::string_view value) {
-  if (value.size() < seal_bytes) return damaged(key, "the entry is too short");
+  if (value.size() < seal_bytes) return corrupted_metadata(key, "the entry is too short");
   if (get_little<std::uint32_t>(value.data()) != crc32c(value.substr(4), crc32c(key)))
-    return damaged(key, "the checksum does not match");
+    return corrupted_metadata(key, "the checksum does not match");
   if (const auto version = get_little<std::uint16_t>(value.data() + 4); version != seal_version)
     return fail(Errc::wrong_version, fmt::format("the database's metadata entry '{}' has format "
                                                  "version {}, which this release does not support",
@@ -52,7 +52,7 @@ Result<void> put_meta(lmdb::Txn& txn, MDB_dbi meta, std::string_view key, std::s
 
 Result<std::string_view> get_meta(const lmdb::Txn& txn, MDB_dbi meta, std::string_view key) {
   TRY_ASSIGN(const auto value, txn.get(meta, key));
-  if (!value) return damaged(key, "it is missing");
+  if (!value) return corrupted_metadata(key, "it is missing");
   return unseal(key, *value);
 }
 
@@ -64,7 +64,7 @@ Result<void> put_format(lmdb::Txn& txn, MDB_dbi meta, std::uint32_t format) {
 
 Result<std::uint32_t> get_format(const lmdb::Txn& txn, MDB_dbi meta, std::uint32_t newest) {
   TRY_ASSIGN(const auto body, get_meta(txn, meta, "format"));
-  if (body.size() != 4) return damaged("format", "the entry has the wrong size");
+  if (body.size() != 4) return corrupted_metadata("format", "the entry has the wrong size");
   const auto format = get_little<std::uint32_t>(body.data());
   if (format < environment_format || format > newest)
     return fail(
@@ -87,7 +87,8 @@ Result<void> put_ownership(lmdb::Txn& txn, MDB_dbi meta, const Ownership& owners
 
 Result<Ownership> get_ownership(const lmdb::Txn& txn, MDB_dbi meta) {
   TRY_ASSIGN(const auto body, get_meta(txn, meta, "identity"));
-  if (body.size() != ownership_bytes) return damaged("identity", "the entry has the wrong size");
+  if (body.size() != ownership_bytes)
+    return corrupted_metadata("identity", "the entry has the wrong size");
   Ownership found;
   found.cluster.words = get_hash(body.data());
   found.group.value = get_little<std::uint64_t>(body.data() + 16);

@@ -46,7 +46,7 @@ std::string machine_text() {
                      std::thread::hardware_concurrency());
 }
 
-std::string time_text(WallTime time) {
+std::string report_time_text(WallTime time) {
   const std::time_t seconds = std::chrono::system_clock::to_time_t(
       std::chrono::time_point_cast<std::chrono::system_clock::duration>(time));
   return fmt::format("{:%Y-%m-%d %H:%M:%S} UTC", fmt::gmtime(seconds));
@@ -230,7 +230,7 @@ class Torture {
     if (replaces_node()) evidence_.expect(check::transfers, "nodes");
     outcome_.version = options.version;
     outcome_.machine = machine_text();
-    outcome_.began = time_text(sys::system_clock().wall());
+    outcome_.began = report_time_text(sys::system_clock().wall());
     outcome_.seed = options.seed;
     outcome_.nodes = options.nodes;
     outcome_.layout = options.layout;

@@ -8,7 +8,7 @@
 namespace mainstay::fuzz {
 namespace {
 
-constexpr const char* dictionary[] = {
+constexpr const char* body_dictionary[] = {
     "{",       "}",       "[",     "]",
     "\"",      ",",       ":",     "null",
     "true",    "-0",      "1e400", "1e-9",
@@ -29,7 +29,7 @@ int feed_mutations(const std::vector<std::string>& samples, int (*feed)(std::str
         if (random.between(0, 3) == 0)
           text.resize(std::max<std::size_t>(1, at));
         else
-          text.replace(at, cut, dictionary[random.between(0, std::size(dictionary) - 1)]);
+          text.replace(at, cut, body_dictionary[random.between(0, std::size(body_dictionary) - 1)]);
       }
       accepted += feed(text) < 300 ? 1 : 0;
     }

@@ -8,7 +8,7 @@
 namespace mainstay::fuzz {
 namespace {
 
-constexpr const char* dictionary[] = {
+constexpr const char* mapping_dictionary[] = {
     "{",
     "}",
     "[",
@@ -41,7 +41,7 @@ constexpr const char* dictionary[] = {
     "\xc3",
 };
 
-std::string mutated(std::string text, const std::string& other, Random& random) {
+std::string mutated_mapping(std::string text, const std::string& other, Random& random) {
   for (auto times = random.between(1, 2); times > 0; --times) {
     const std::size_t at = random.between(0, text.size());
     switch (random.between(0, 4)) {
@@ -49,7 +49,7 @@ std::string mutated(std::string text, const std::string& other, Random& random) 
         if (at < text.size()) text[at] = static_cast<char>(random.between(' ', '~'));
         break;
       case 1:
-        text.insert(at, dictionary[random.between(0, std::size(dictionary) - 1)]);
+        text.insert(at, mapping_dictionary[random.between(0, std::size(mapping_dictionary) - 1)]);
         break;
       case 2:
         text.erase(at, random.between(1, 6));
@@ -76,7 +76,7 @@ TEST(MappingFuzzSmoke, MutatedMappingsAndDocuments) {
   for (int round = 0; round < 40'000; ++round) {
     const std::string& sample = samples[random.between(0, samples.size() - 1)];
     const std::string& other = samples[random.between(0, samples.size() - 1)];
-    made += feed_mapping(mutated(sample, other, random)) ? 1 : 0;
+    made += feed_mapping(mutated_mapping(sample, other, random)) ? 1 : 0;
   }
   EXPECT_GT(made, 500);
 }

@@ -8,7 +8,7 @@
 namespace mainstay::fuzz {
 namespace {
 
-std::string mutated(std::string bytes, const std::string& other, Random& random) {
+std::string mutated_payload(std::string bytes, const std::string& other, Random& random) {
   for (auto times = random.between(1, 3); times > 0; --times) {
     const std::size_t at = random.between(0, bytes.size());
     switch (random.between(0, 3)) {
@@ -39,7 +39,7 @@ TEST(SparkplugFuzzSmoke, MutatedMessages) {
   int heard = 0;
   for (int round = 0; round < 5'000; ++round)
     for (const std::string& sample : samples)
-      heard += feed_sparkplug(mutated(sample, samples[random.between(0, 2)], random));
+      heard += feed_sparkplug(mutated_payload(sample, samples[random.between(0, 2)], random));
   EXPECT_GT(heard, 10'000);
 }
 

@@ -6,12 +6,12 @@
 namespace mainstay::consensus::testing {
 namespace {
 
-Membership with(Membership membership, const Member& added) {
+Membership membership_with(Membership membership, const Member& added) {
   membership.members.push_back(added);
   return membership;
 }
 
-Membership without(Membership membership, std::uint64_t id) {
+Membership membership_without(Membership membership, std::uint64_t id) {
   std::vector<Member> rest;
   for (const Member& one : membership.members)
     if (one.id != node(id)) rest.push_back(one);
@@ -29,7 +29,7 @@ TEST(Section6, TheLatestConfigurationInTheLogCounts) {
   cluster.elect(1);
   cluster.cut(1, 2);
   cluster.cut(1, 3);
-  ASSERT_TRUE(cluster[1].core->propose_membership(with(voters(3), member(4))));
+  ASSERT_TRUE(cluster[1].core->propose_membership(membership_with(voters(3), member(4))));
   EXPECT_EQ(cluster[1].core->membership().members.size(), 4U);
   EXPECT_FALSE(cluster[1].status().membership_committed);
   cluster.settle();
@@ -43,7 +43,8 @@ TEST(Section6, ARemovedConfigurationFallsBack) {
   Solo solo;
   Message append = solo.append(2, 1, 0, 0, {1});
   append.entries[0].kind = EntryKind::membership;
-  append.entries[0].membership = std::make_shared<const Membership>(with(voters(3), member(4)));
+  append.entries[0].membership =
+      std::make_shared<const Membership>(membership_with(voters(3), member(4)));
   solo.step(append);
   EXPECT_EQ(solo.core().membership().members.size(), 4U);
   solo.step(solo.append(3, 2, 0, 0, {2}));
@@ -59,7 +60,8 @@ TEST(Section6, NewServersAreFedButDoNotCount) {
   for (int i = 0; i < 5; ++i) cluster.put(1, std::to_string(i));
   cluster.add(3, 103);
   cluster.start(3);
-  ASSERT_TRUE(cluster[1].core->propose_membership(with(voters(2), member(3, MemberRole::learner))));
+  ASSERT_TRUE(cluster[1].core->propose_membership(
+      membership_with(voters(2), member(3, MemberRole::learner))));
   cluster.run(10);
   EXPECT_EQ(cluster[3].values(), cluster[1].values());
   cluster.isolate(2);
@@ -78,7 +80,7 @@ TEST(Section6, ALeaderThatRemovesItselfStepsDownAfterTheCommit) {
   cluster.elect(1);
   cluster.cut(1, 3);
   cluster.cut(3, 1);
-  const auto index = cluster[1].core->propose_membership(without(voters(3), 1));
+  const auto index = cluster[1].core->propose_membership(membership_without(voters(3), 1));
   ASSERT_TRUE(index);
   cluster.settle();
   EXPECT_EQ(cluster[1].core->role(), CoreRole::leader);
@@ -114,11 +116,11 @@ TEST(Section6, NoChangeBeforeACommitInTheLeadersTerm) {
   Solo solo;
   solo.become_leader();
   solo.take();
-  const auto early = solo.core().propose_membership(with(voters(3), member(4)));
+  const auto early = solo.core().propose_membership(membership_with(voters(3), member(4)));
   ASSERT_FALSE(early);
   EXPECT_EQ(early.error().code, Errc::conflict);
   solo.step(solo.ack(2, 1));
-  EXPECT_TRUE(solo.core().propose_membership(with(voters(3), member(4))));
+  EXPECT_TRUE(solo.core().propose_membership(membership_with(voters(3), member(4))));
 }
 
 // The thesis, section 4.1: "the leader must not begin a new change before the previous one is
@@ -128,8 +130,9 @@ TEST(Section6, OneChangeAtATime) {
   solo.become_leader();
   solo.take();
   solo.step(solo.ack(2, 1));
-  ASSERT_TRUE(solo.core().propose_membership(with(voters(3), member(4))));
-  const auto second = solo.core().propose_membership(with(with(voters(3), member(4)), member(5)));
+  ASSERT_TRUE(solo.core().propose_membership(membership_with(voters(3), member(4))));
+  const auto second = solo.core().propose_membership(
+      membership_with(membership_with(voters(3), member(4)), member(5)));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Errc::conflict);
 }

@@ -8,30 +8,30 @@ namespace {
 
 using Fields = std::vector<std::string>;
 
-const Fields move_fields{"product.code",
-                         "product.default_uom.symbol",
-                         "product.default_uom.digits",
-                         "lot.number",
-                         "quantity",
-                         "internal_quantity",
-                         "uom.symbol",
-                         "uom.digits",
-                         "from_location.code",
-                         "from_location.name",
-                         "from_location.type",
-                         "to_location.code",
-                         "to_location.name",
-                         "to_location.type",
-                         "state",
-                         "planned_date",
-                         "effective_date",
-                         "origin",
-                         "shipment",
-                         "production_input",
-                         "production_output"};
+const Fields stock_move_fields{"product.code",
+                               "product.default_uom.symbol",
+                               "product.default_uom.digits",
+                               "lot.number",
+                               "quantity",
+                               "internal_quantity",
+                               "uom.symbol",
+                               "uom.digits",
+                               "from_location.code",
+                               "from_location.name",
+                               "from_location.type",
+                               "to_location.code",
+                               "to_location.name",
+                               "to_location.type",
+                               "state",
+                               "planned_date",
+                               "effective_date",
+                               "origin",
+                               "shipment",
+                               "production_input",
+                               "production_output"};
 
 ChildModel moves(std::string member, Fields links, std::string changed) {
-  return {std::move(member), std::move(links), std::move(changed), "stock.move", move_fields};
+  return {std::move(member), std::move(links), std::move(changed), "stock.move", stock_move_fields};
 }
 
 const Fields sale_line_fields{"sequence",    "type",     "product.code", "product.name",
@@ -56,7 +56,7 @@ std::vector<ReadModel> make_models() {
        {{"lines", {"lines"}, "lines", "purchase.line", sale_line_fields}},
        {}},
       // Only moves in the state "done" are read. Such a move never changes again.
-      {"stock.move", "stock_move", "stock_moves", move_fields, {}, {"done"}},
+      {"stock.move", "stock_move", "stock_moves", stock_move_fields, {}, {"done"}},
       {"stock.shipment.out",
        "shipment",
        "shipments",

@@ -6,7 +6,7 @@ namespace mainstay::edi {
 
 namespace {
 
-std::string trimmed(std::string text) {
+std::string without_padding(std::string text) {
   while (!text.empty() && text.back() == ' ') text.pop_back();
   return text.substr(std::min(text.find_first_not_of(' '), text.size()));
 }
@@ -82,8 +82,8 @@ class InterchangeReader {
     out_.begin = s.begin;
     out_.end = s.end;
     if (x12_) {
-      out_.sender = {trimmed(s.text(5)), trimmed(s.text(6))};
-      out_.receiver = {trimmed(s.text(7)), trimmed(s.text(8))};
+      out_.sender = {without_padding(s.text(5)), without_padding(s.text(6))};
+      out_.receiver = {without_padding(s.text(7)), without_padding(s.text(8))};
       out_.date = s.text(9);
       out_.time = s.text(10);
       out_.control = s.text(13);

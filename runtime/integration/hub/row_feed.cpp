@@ -11,7 +11,7 @@ namespace mainstay::integration {
 namespace {
 
 // With more revisions than this to catch up on, reading all rows again is faster.
-constexpr record::Revision changes_max = 100'000;
+constexpr record::Revision feed_changes_max = 100'000;
 
 }  // namespace
 
@@ -21,7 +21,8 @@ RowFeed::RowFeed(const std::string& adapter, std::vector<std::string_view> colle
 bool RowFeed::follow(const record::StateReader& view, const Visit& visit) {
   const record::Counters counters = view.counters();
   if (counters.revision == seen_) return true;
-  if (seen_ == 0 || seen_ < counters.floor || counters.revision - seen_ > changes_max) return false;
+  if (seen_ == 0 || seen_ < counters.floor || counters.revision - seen_ > feed_changes_max)
+    return false;
   const std::string prefix = adapter_ + "/";
   std::set<std::pair<std::string, std::string>> changed;
   view.scan_commits(seen_, [&](const record::Commit& commit) {

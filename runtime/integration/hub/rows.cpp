@@ -13,7 +13,7 @@ namespace mainstay::integration {
 namespace {
 
 using json::Value;
-using Reader = record::RowReader;
+using RowReader = record::RowReader;
 
 Value text(std::string value) {
   return Value::string(std::move(value));
@@ -94,7 +94,7 @@ Value to_value(const EffectRow& row) {
 }
 
 Result<EffectRow> effect_row(const Value& value) {
-  Reader in{value, "an outbound operation"};
+  RowReader in{value, "an outbound operation"};
   EffectRow row;
   row.adapter = in.text("adapter", true);
   row.key = in.text("key", true);
@@ -108,7 +108,7 @@ Result<EffectRow> effect_row(const Value& value) {
   row.document = in.any("document");
   row.mapping = in.text("mapping");
   const Value source_value = in.any("source");
-  Reader source{source_value, "a source"};
+  RowReader source{source_value, "a source"};
   row.source_collection = source.text("collection");
   if (row.source_collection.empty()) row.source_collection = source.text("in");  // See shrink.hpp.
   row.source_key = source.text("key");
@@ -144,7 +144,7 @@ Value to_value(const CommandRow& row) {
 }
 
 Result<CommandRow> command_row(const Value& value) {
-  Reader in{value, "a command"};
+  RowReader in{value, "a command"};
   CommandRow row;
   row.adapter = in.text("adapter", true);
   row.id = in.text("id", true);

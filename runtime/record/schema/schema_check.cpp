@@ -51,7 +51,7 @@ bool is_multiple(const Number& value, const Number& step) {
   return rest == 0;
 }
 
-std::string text_of(const Number& number) {
+std::string number_text(const Number& number) {
   std::string text = number.is_zero() ? "0" : "0." + number.digits;
   if (!number.is_zero()) text += "e" + std::to_string(number.point);
   return json::canonical_text(Value::number((number.negative ? "-" : "") + text));
@@ -207,15 +207,15 @@ class Check {
     if (!read(value.text())) return false;
     const Number number = json::number_of(value.text());
     if (schema.minimum && number < *schema.minimum)
-      return wrong("is less than the minimum " + text_of(*schema.minimum));
+      return wrong("is less than the minimum " + number_text(*schema.minimum));
     if (schema.maximum && number > *schema.maximum)
-      return wrong("is greater than the maximum " + text_of(*schema.maximum));
+      return wrong("is greater than the maximum " + number_text(*schema.maximum));
     if (schema.exclusive_minimum && number <= *schema.exclusive_minimum)
-      return wrong("is not greater than " + text_of(*schema.exclusive_minimum));
+      return wrong("is not greater than " + number_text(*schema.exclusive_minimum));
     if (schema.exclusive_maximum && number >= *schema.exclusive_maximum)
-      return wrong("is not less than " + text_of(*schema.exclusive_maximum));
+      return wrong("is not less than " + number_text(*schema.exclusive_maximum));
     if (schema.multiple_of && !is_multiple(number, *schema.multiple_of))
-      return wrong("is not a multiple of " + text_of(*schema.multiple_of));
+      return wrong("is not a multiple of " + number_text(*schema.multiple_of));
     return true;
   }
 

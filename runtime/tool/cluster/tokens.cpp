@@ -60,7 +60,7 @@ Result<json::Array> all_tokens(Run& run) {
   return tokens;
 }
 
-Result<int> list(Run& run) {
+Result<int> list_tokens(Run& run) {
   TRY_ASSIGN(const json::Array tokens, all_tokens(run));
   std::vector<Column> columns{{"ID", "id"},           {"NAME", "name"},
                               {"ROLE", "role"},       {"COLLECTIONS", "collections"},
@@ -314,7 +314,7 @@ void add_token_commands(CLI::App& app, Run& run) {
   on(run, create_command, [&run, options] { return create(run, *options); });
 
   on(run, token->add_subcommand("list", "List the tokens, without their secrets."),
-     [&run] { return list(run); });
+     [&run] { return list_tokens(run); });
 
   CLI::App* delete_command = token->add_subcommand("revoke", "Revoke a token.")->alias("delete");
   delete_command->add_option("id", options->id, "ID of the token, as shown by `token list`.");

@@ -7,7 +7,7 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t file_bytes_max = 256U << 20;
+constexpr std::size_t archived_file_bytes_max = 256U << 20;
 
 struct Freer {
   void operator()(::archive* writer) const { ::archive_write_free(writer); }
@@ -49,7 +49,7 @@ Result<Archive> Archive::create(const std::filesystem::path& path, WallTime now)
 }
 
 Result<void> Archive::add(const std::string& name, std::string_view content) {
-  if (content.size() > file_bytes_max)
+  if (content.size() > archived_file_bytes_max)
     return fail(Errc::too_large, "'" + name + "' is too large for a debug bundle");
   const std::unique_ptr<::archive_entry, Freer> entry{::archive_entry_new()};
   ::archive_entry_set_pathname(entry.get(), name.c_str());

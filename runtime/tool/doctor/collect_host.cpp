@@ -19,7 +19,7 @@ namespace mainstay::tool::doctor {
 
 namespace {
 
-constexpr std::size_t configuration_bytes_max = 1 << 20;
+constexpr std::size_t host_file_bytes_max = 1 << 20;
 
 std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines;
@@ -34,7 +34,7 @@ std::vector<std::string> lines_of(const std::string& text) {
 void read_named(HostSeen& host, const std::string& option, const std::string& path,
                 bool certificate) {
   if (path.empty()) return;
-  auto content = sys::read_file(path, configuration_bytes_max);
+  auto content = sys::read_file(path, host_file_bytes_max);
   if (!content) {
     host.missing.push_back({option, path, content.error().message, !denial_of(path).empty()});
     return;
@@ -102,7 +102,7 @@ void find_local_repositories(HostSeen& host, const config::Config& config, std::
   for (const auto& [option, file] : files_of_node(config)) {
     if (option != "services.directory") continue;
     const auto service =
-        config::read_table(file, sys::read_file(file, configuration_bytes_max).value_or(""));
+        config::read_table(file, sys::read_file(file, host_file_bytes_max).value_or(""));
     if (!service || text_of(*service, "kind") != cluster::backups::kind) continue;
     const json::Value* settings = service->find("settings");
     const std::string path = settings == nullptr ? "" : text_of(*settings, "repository");

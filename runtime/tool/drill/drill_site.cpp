@@ -42,7 +42,7 @@ constexpr Millis stops_within{30'000};
 constexpr Millis patience_min{120'000};
 constexpr std::uint64_t slowest_bytes_a_second = 2 * limits::mib;
 
-struct SiteOptions {
+struct SiteDrillOptions {
   DrillOptions common;
   std::uint32_t nodes = 3;
   std::string keep, daemon;
@@ -95,7 +95,7 @@ Result<void> check_hashes(const ClusterStatus& seen) {
 // The temporary cluster of one drill, with the measurements that the drill reports.
 class Site {
  public:
-  Site(const Run& run, const SiteOptions& options, fs::path directory, MonotonicTime began)
+  Site(const Run& run, const SiteDrillOptions& options, fs::path directory, MonotonicTime began)
       : run_{run},
         options_{options},
         directory_{std::move(directory)},
@@ -235,7 +235,7 @@ class Site {
   void note(const char* what) { figures_.set(what, seconds_value(elapsed())); }
 
   const Run& run_;
-  const SiteOptions& options_;
+  const SiteDrillOptions& options_;
   const fs::path directory_;
   const MonotonicTime began_;
   const std::string token_;
@@ -257,7 +257,7 @@ std::string text_of_passed(const OpenedSource& source, const json::Value& figure
 
 // Returns the directory in which the drill creates its own directory. It must have enough free
 // space.
-fs::path parent_directory_of(const SiteOptions& options) {
+fs::path parent_directory_of(const SiteDrillOptions& options) {
   if (!options.keep.empty()) return fs::absolute(options.keep).parent_path();
   if (!options.common.scratch.empty()) return options.common.scratch;
   return fs::temp_directory_path();
@@ -273,7 +273,7 @@ Result<void> make_kept(const std::string& directory) {
 }
 
 // Runs the drill in `directory`, which must exist, and reports the result.
-Result<int> practise_in(const fs::path& directory, const Run& run, const SiteOptions& options,
+Result<int> practise_in(const fs::path& directory, const Run& run, const SiteDrillOptions& options,
                         OpenedSource& source, WallTime at, MonotonicTime began) {
   sys::let_others_go_first();
   Site nodes{run, options, directory, began};
@@ -284,7 +284,7 @@ Result<int> practise_in(const fs::path& directory, const Run& run, const SiteOpt
                    text_of_passed(source, nodes.figures()));
 }
 
-Result<int> drill_site(const Run& run, SiteOptions options) {
+Result<int> drill_site(const Run& run, SiteDrillOptions options) {
   TRY_ASSIGN(options.daemon, find_daemon(run.world.environment, options.daemon));
   const WallTime at = run.world.clock.wall();
   const MonotonicTime began = run.world.clock.monotonic();
@@ -318,7 +318,7 @@ Result<int> drill_site(const Run& run, SiteOptions options) {
 }  // namespace
 
 void add_site_drill(CLI::App& drill, Run& run) {
-  const auto options = std::make_shared<SiteOptions>();
+  const auto options = std::make_shared<SiteDrillOptions>();
   CLI::App* command = drill.add_subcommand(
       "site",
       "Test recovery from the loss of the whole site. The command uses only the repository and a "

@@ -168,7 +168,7 @@ Result<int> show(Run& run, const CollectionOptions& options) {
   return print(run, found, text);
 }
 
-Result<int> list(Run& run) {
+Result<int> list_collections(Run& run) {
   json::Array rows;
   TRY(each_item(run, "/v1/collections?limit=1000", "collections", "",
                 [&](const json::Value& collection) {
@@ -256,7 +256,7 @@ void add_collection_commands(CLI::App& app, Run& run) {
   on(run, show_command, [&run, options] { return show(run, *options); });
 
   on(run, collection->add_subcommand("list", "List all collections."),
-     [&run] { return list(run); });
+     [&run] { return list_collections(run); });
 
   CLI::App* delete_command = named(*collection, "delete", "Delete an empty collection.", options);
   add_operation(run, delete_command, options->operation);

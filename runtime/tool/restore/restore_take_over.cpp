@@ -55,7 +55,7 @@ Result<void> resume(Run& run, const placement::Tables& tables, const Names& name
   return {};
 }
 
-json::Value list_of(const Names& names) {
+json::Value json_list_of(const Names& names) {
   json::Array list;
   for (const std::string& name : names) list.push_back(text(name));
   return json::Value::array(std::move(list));
@@ -78,8 +78,8 @@ Result<int> take_over(Run& run, const Names& wanted) {
   if (!wanted.empty()) adapters = wanted;
   const std::string what =
       fmt::format("adapters: {}; services: {}", listed(adapters), listed(services));
-  const json::Value resumed =
-      json::Value::object({{"adapters", list_of(adapters)}, {"services", list_of(services)}});
+  const json::Value resumed = json::Value::object(
+      {{"adapters", json_list_of(adapters)}, {"services", json_list_of(services)}});
   if (adapters.empty() && services.empty()) {
     const std::string why = "no adapter or service is paused because of a restore";
     return run.plan ? print_plan(run, "resume nothing: " + why)

@@ -11,7 +11,7 @@ namespace {
 
 using http::Method;
 
-constexpr const char* path = "/v1/collections/stock/balances";
+constexpr const char* balances_path = "/v1/collections/stock/balances";
 
 class BalancesTest : public testing::Test, protected ApiFixture {
  protected:
@@ -33,7 +33,7 @@ class BalancesTest : public testing::Test, protected ApiFixture {
   // Fetches all pages and returns a string such as "A/L1/R1 5.0" for each balance.
   std::vector<std::string> balances(const std::string& parameters) {
     std::vector<std::string> found;
-    const std::string first = std::string{path} + "?" + parameters;
+    const std::string first = std::string{balances_path} + "?" + parameters;
     std::string target = first;
     for (int pages = 0; pages < 200; ++pages) {
       const auto page = ask(Method::get, target);
@@ -60,7 +60,7 @@ class BalancesTest : public testing::Test, protected ApiFixture {
                                  {Decimal{10, 1}, 1});
   }
   http::Response page_of(const std::string& parameters) {
-    return ask(Method::get, std::string{path} + "?" + parameters);
+    return ask(Method::get, std::string{balances_path} + "?" + parameters);
   }
 
   int entries = 0;
@@ -89,7 +89,8 @@ TEST_F(BalancesTest, AreShownSelectedAndSummed) {
 TEST_F(BalancesTest, ASumHasTheNewestRevisionOfItsParts) {
   move("A", "L1", "OUT", "R1", "5");
   move("A", "L2", "OUT", "R1", "2");
-  const auto sums = body_of(ask(Method::get, std::string{path} + "?by=item,location&location=R1"));
+  const auto sums =
+      body_of(ask(Method::get, std::string{balances_path} + "?by=item,location&location=R1"));
   EXPECT_EQ(sums.at("balances").at(0).at("revision"), 3);
 }
 
@@ -97,10 +98,10 @@ TEST_F(BalancesTest, BadRequestsAreRefused) {
   for (const char* parameters :
        {"colour=red", "by=colour", "by=", "by=item,,lot", "item=A&item=B", "after=xyz", "limit=0",
         "level=often", "item=A&dimensions[item]=B", "dimensions[]=A", "dimensions[item=A"})
-    EXPECT_EQ(problem_of(ask(Method::get, std::string{path} + "?" + parameters)),
+    EXPECT_EQ(problem_of(ask(Method::get, std::string{balances_path} + "?" + parameters)),
               "invalid_argument")
         << parameters;
-  EXPECT_THAT(text_of(ask(Method::get, std::string{path} + "?colour=red"), "detail"),
+  EXPECT_THAT(text_of(ask(Method::get, std::string{balances_path} + "?colour=red"), "detail"),
               testing::HasSubstr("item, lot, location"));
   backend.declare("orders");
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/collections/orders/balances")), "conflict");

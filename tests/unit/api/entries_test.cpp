@@ -9,7 +9,7 @@ namespace {
 using http::Method;
 using testing::HasSubstr;
 
-constexpr const char* path = "/v1/collections/stock/entries";
+constexpr const char* entries_path = "/v1/collections/stock/entries";
 
 class EntriesTest : public testing::Test, protected ApiFixture {
  protected:
@@ -24,7 +24,7 @@ class EntriesTest : public testing::Test, protected ApiFixture {
            R"(","item":"A","from":{"location":")" + from + R"("},"to":{"location":")" + to + "\"}}";
   }
   http::Response post(const std::string& body, const Fields& fields = {}) {
-    return ask(Method::post, path, body, fields);
+    return ask(Method::post, entries_path, body, fields);
   }
 };
 
@@ -84,12 +84,13 @@ TEST_F(EntriesTest, AReversalUndoesAnEntryOnce) {
 
 TEST_F(EntriesTest, AreListedById) {
   for (const char* id : {"b1", "a1", "a2"}) post(entry(id, "1", "OUT", "R1"));
-  const auto page = ask(Method::get, std::string{path} + "?prefix=a&limit=1");
+  const auto page = ask(Method::get, std::string{entries_path} + "?prefix=a&limit=1");
   EXPECT_EQ(page.body.view(),
             R"({"entries":[{"id":"a1","revision":4,"time":"2023-11-14T22:13:20.000Z","entry":)"
             R"({"from":{"location":"OUT"},"item":"A","quantity":"1.00","to":{"location":"R1"}}}],)"
             R"("next":"a1"})");
-  const auto rest = body_of(ask(Method::get, std::string{path} + "?prefix=a&limit=5&after=a1"));
+  const auto rest =
+      body_of(ask(Method::get, std::string{entries_path} + "?prefix=a&limit=5&after=a1"));
   EXPECT_EQ(rest.at("entries").as_array().size(), 1U);
   EXPECT_TRUE(rest.at("next").is_null());
   EXPECT_EQ(problem_of(ask(Method::get, "/v1/collections/orders/entries")), "conflict");

@@ -9,7 +9,7 @@ namespace {
 
 using http::Method;
 
-constexpr const char* path = "/v1/transactions";
+constexpr const char* transactions_path = "/v1/transactions";
 
 class TransactionsTest : public testing::Test, protected ApiFixture {
  protected:
@@ -19,7 +19,7 @@ class TransactionsTest : public testing::Test, protected ApiFixture {
                              R"("scale":0,"never_below":"0","except":[{"location":"OUT"}]}})");
   }
   http::Response run(const std::string& body, const Fields& fields = {}) {
-    return ask(Method::post, path, body, fields);
+    return ask(Method::post, transactions_path, body, fields);
   }
   static std::string put(const std::string& key, const std::string& value) {
     return R"({"put":{"collection":"orders","key":")" + key + R"(","value":)" + value + "}}";
@@ -139,7 +139,8 @@ TEST_F(TransactionsTest, BadBodiesAreRefusedWithTheirPlace) {
       problem_of(run(R"({"operations":[{"put":{"collection":"_audit","key":"a","value":1}}]})")),
       "forbidden");
   EXPECT_EQ(problem_of(run("", {})), "invalid_argument");
-  EXPECT_EQ(problem_of(ask(Method::post, std::string{path} + "?x=1", "{}")), "invalid_argument");
+  EXPECT_EQ(problem_of(ask(Method::post, std::string{transactions_path} + "?x=1", "{}")),
+            "invalid_argument");
   EXPECT_TRUE(backend.commands.empty());
 }
 

@@ -8,8 +8,8 @@
 namespace mainstay::cluster {
 namespace {
 
-struct ChangesTest : testing::Test {
-  ChangesTest() {
+struct ClusterChangesTest : testing::Test {
+  ClusterChangesTest() {
     node.declare("orders");
     node.declare("notes");
     begin.revision = node.revision();
@@ -28,7 +28,7 @@ struct ChangesTest : testing::Test {
   FeedPosition begin;
 };
 
-TEST_F(ChangesTest, EachComesInOrderWithTheValueThatItHadThen) {
+TEST_F(ClusterChangesTest, EachComesInOrderWithTheValueThatItHadThen) {
   put("orders", "A", 1);
   put("notes", "N", 1);
   put("orders", "A", 2);
@@ -45,7 +45,7 @@ TEST_F(ChangesTest, EachComesInOrderWithTheValueThatItHadThen) {
   EXPECT_TRUE(changes_after(*node.state, seen->up_to, {"orders"})->changes.empty());
 }
 
-TEST_F(ChangesTest, EachHasItsPreviousValueRevisionAndTime) {
+TEST_F(ClusterChangesTest, EachHasItsPreviousValueRevisionAndTime) {
   put("orders", "A", 1);
   clock.passed += Millis{5};
   put("orders", "A", 2);
@@ -61,7 +61,7 @@ TEST_F(ChangesTest, EachHasItsPreviousValueRevisionAndTime) {
   EXPECT_EQ(changes[1].time, clock.wall());
 }
 
-TEST_F(ChangesTest, ManyComeInPiecesWithoutAGap) {
+TEST_F(ClusterChangesTest, ManyComeInPiecesWithoutAGap) {
   // Each commit has more changes than fit into one piece.
   for (int from = 0; from < 240; from += 120) {
     record::Command command;
@@ -82,7 +82,7 @@ TEST_F(ChangesTest, ManyComeInPiecesWithoutAGap) {
   EXPECT_EQ(pieces, 3u);
 }
 
-TEST_F(ChangesTest, WhatTheTimelineHasForgottenIsSaid) {
+TEST_F(ClusterChangesTest, WhatTheTimelineHasForgottenIsSaid) {
   put("orders", "A", 1);
   record::Counters counters = node.state->counters();
   counters.floor = counters.revision;

@@ -13,15 +13,15 @@ namespace {
 
 using testing::HasSubstr;
 
-class AdaptersTest : public testing::Test {
+class DaemonAdaptersTest : public testing::Test {
  protected:
-  AdaptersTest() {
+  DaemonAdaptersTest() {
     std::string name = testing::TempDir() + "adapters-XXXXXX";
     directory = mkdtemp(name.data());
     write("m.json", R"({"mapping":"m","version":1,
       "records":[{"collection":"c","key":"/text","value":{"text":"/text"}}]})");
   }
-  ~AdaptersTest() override { std::filesystem::remove_all(directory); }
+  ~DaemonAdaptersTest() override { std::filesystem::remove_all(directory); }
 
   void write(const std::string& name, const std::string& text) {
     std::ofstream{directory + "/" + name} << text;
@@ -44,7 +44,7 @@ class AdaptersTest : public testing::Test {
 };
 
 // Simulates a running node that has already loaded two adapter definitions.
-class AdapterFilesTest : public AdaptersTest {
+class AdapterFilesTest : public DaemonAdaptersTest {
  protected:
   AdapterFilesTest() {
     write("shop.toml", line_printer());
@@ -63,13 +63,13 @@ class AdapterFilesTest : public AdaptersTest {
   std::unique_ptr<AdapterFiles> files;
 };
 
-TEST_F(AdaptersTest, NoDirectoryGivesNone) {
+TEST_F(DaemonAdaptersTest, NoDirectoryGivesNone) {
   const auto files = AdapterFiles::open("", clock);
   ASSERT_TRUE(files);
   EXPECT_TRUE((*files)->poll()->usable.empty());
 }
 
-TEST_F(AdaptersTest, ADefinitionWithALibraryIsLoaded) {
+TEST_F(DaemonAdaptersTest, ADefinitionWithALibraryIsLoaded) {
   write("printer.toml", line_printer());
   const auto files = AdapterFiles::open(directory, clock);
   ASSERT_TRUE(files) << files.error().message;
@@ -81,7 +81,7 @@ TEST_F(AdaptersTest, ADefinitionWithALibraryIsLoaded) {
   EXPECT_TRUE(loaded->kinds->make("line-printer", context));
 }
 
-TEST_F(AdaptersTest, MistakesAreNamedWithTheFile) {
+TEST_F(DaemonAdaptersTest, MistakesAreNamedWithTheFile) {
   write("printer.toml", "kind = ");
   EXPECT_THAT(refusal(), HasSubstr("printer.toml:1"));
   write("printer.toml", "kind = \"none\"\n[source]\ntypes = {line = \"m.json\"}\n");
@@ -95,7 +95,7 @@ TEST_F(AdaptersTest, MistakesAreNamedWithTheFile) {
               HasSubstr("cannot be read"));
 }
 
-TEST_F(AdaptersTest, ALibraryThatIsNoAdapterIsRefused) {
+TEST_F(DaemonAdaptersTest, ALibraryThatIsNoAdapterIsRefused) {
   write("x.toml",
         "kind = \"x\"\nlibrary = \"" NO_ADAPTER "\"\n[source]\ntypes = {l = \"m.json\"}\n");
   EXPECT_THAT(refusal(), HasSubstr("is not an adapter library"));

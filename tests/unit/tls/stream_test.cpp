@@ -11,12 +11,12 @@ namespace {
 
 const Identity two{"plant", NodeId{2}};
 
-class StreamTest : public TlsTest {
+class TlsStreamTest : public TlsTest {
  protected:
   std::filesystem::path plant_ = authority("plant", "plant");
 };
 
-TEST_F(StreamTest, two_nodes_of_a_cluster_know_each_other) {
+TEST_F(TlsStreamTest, two_nodes_of_a_cluster_know_each_other) {
   StreamPair pair{node(plant_, one), node(plant_, two)};
   pair.shake_hands();
   ASSERT_EQ(pair.dialler_progress, Progress::done) << pair.dialler->failure_text();
@@ -25,7 +25,7 @@ TEST_F(StreamTest, two_nodes_of_a_cluster_know_each_other) {
   EXPECT_EQ(pair.listener->peer(), one);
 }
 
-TEST_F(StreamTest, the_binding_is_shared_by_both_ends_and_differs_between_connections) {
+TEST_F(TlsStreamTest, the_binding_is_shared_by_both_ends_and_differs_between_connections) {
   const auto a = node(plant_, one);
   const auto b = node(plant_, two);
   StreamPair first{a, b};
@@ -36,7 +36,7 @@ TEST_F(StreamTest, the_binding_is_shared_by_both_ends_and_differs_between_connec
   EXPECT_NE(first.dialler->binding(), second.dialler->binding());
 }
 
-TEST_F(StreamTest, two_authorities_are_trusted_while_one_takes_the_place_of_the_other) {
+TEST_F(TlsStreamTest, two_authorities_are_trusted_while_one_takes_the_place_of_the_other) {
   const auto next = authority("next", "plant");
   node(plant_, one);
   node(next, two);
@@ -55,7 +55,7 @@ TEST_F(StreamTest, two_authorities_are_trusted_while_one_takes_the_place_of_the_
   EXPECT_EQ(too_early.dialler->failure(), HandshakeFailure::stranger);
 }
 
-TEST_F(StreamTest, carries_bytes_in_both_directions_and_says_when_it_would_block) {
+TEST_F(TlsStreamTest, carries_bytes_in_both_directions_and_says_when_it_would_block) {
   StreamPair pair{node(plant_, one), node(plant_, two)};
   pair.shake_hands();
   std::array<char, 64> buffer{};
@@ -78,7 +78,7 @@ TEST_F(StreamTest, carries_bytes_in_both_directions_and_says_when_it_would_block
   EXPECT_EQ(last, Progress::want_write);
 }
 
-TEST_F(StreamTest, a_write_to_a_closed_connection_fails_and_raises_no_signal) {
+TEST_F(TlsStreamTest, a_write_to_a_closed_connection_fails_and_raises_no_signal) {
   StreamPair pair{node(plant_, one), node(plant_, two)};
   pair.shake_hands();
   ::shutdown(pair.sockets[1], SHUT_RDWR);
@@ -88,7 +88,7 @@ TEST_F(StreamTest, a_write_to_a_closed_connection_fails_and_raises_no_signal) {
   EXPECT_EQ(last, Progress::failed);
 }
 
-TEST_F(StreamTest, a_stranger_of_another_authority_is_refused_by_both) {
+TEST_F(TlsStreamTest, a_stranger_of_another_authority_is_refused_by_both) {
   const auto foreign = authority("foreign", "plant");
   StreamPair dialled{node(foreign, one), node(plant_, two)};
   dialled.shake_hands();
@@ -111,7 +111,7 @@ TEST_F(StreamTest, a_stranger_of_another_authority_is_refused_by_both) {
       << accepted.listener->failure_text();
 }
 
-TEST_F(StreamTest, an_expired_certificate_is_refused) {
+TEST_F(TlsStreamTest, an_expired_certificate_is_refused) {
   const auto old = sys::system_clock().wall() - 24h * 400;
   const auto directory = authority("old", "plant", old);
   const auto expired = node(directory, one, old);
@@ -126,7 +126,8 @@ TEST_F(StreamTest, an_expired_certificate_is_refused) {
   EXPECT_EQ(other_way.dialler->failure(), HandshakeFailure::stranger);
 }
 
-TEST_F(StreamTest, a_certificate_of_another_cluster_is_refused_even_when_its_authority_is_trusted) {
+TEST_F(TlsStreamTest,
+       a_certificate_of_another_cluster_is_refused_even_when_its_authority_is_trusted) {
   const auto other = authority("other", "other");
   const auto both = temporary_.path() / "both.pem";
   ASSERT_TRUE(sys::write_file_durably(both, *sys::read_file(authority_file(plant_), 65536) +
@@ -142,7 +143,7 @@ TEST_F(StreamTest, a_certificate_of_another_cluster_is_refused_even_when_its_aut
   EXPECT_EQ(pair.dialler->failure(), HandshakeFailure::wrong_cluster);
 }
 
-TEST_F(StreamTest, a_peer_without_certificate_is_a_stranger) {
+TEST_F(TlsStreamTest, a_peer_without_certificate_is_a_stranger) {
   StreamPair pair{node(plant_, one), node(plant_, two)};
   std::unique_ptr<SSL_CTX, Freer<SSL_CTX_free>> anonymous{SSL_CTX_new(TLS_client_method())};
   std::unique_ptr<SSL, Freer<SSL_free>> client{SSL_new(anonymous.get())};
@@ -157,7 +158,7 @@ TEST_F(StreamTest, a_peer_without_certificate_is_a_stranger) {
   EXPECT_EQ(pair.listener->failure(), HandshakeFailure::stranger) << pair.listener->failure_text();
 }
 
-TEST_F(StreamTest, tls_1_2_is_refused) {
+TEST_F(TlsStreamTest, tls_1_2_is_refused) {
   StreamPair pair{node(plant_, one), node(plant_, two)};
   std::unique_ptr<SSL_CTX, Freer<SSL_CTX_free>> old{SSL_CTX_new(TLS_client_method())};
   SSL_CTX_set_max_proto_version(old.get(), TLS1_2_VERSION);
@@ -169,7 +170,7 @@ TEST_F(StreamTest, tls_1_2_is_refused) {
   EXPECT_EQ(pair.listener->failure(), HandshakeFailure::protocol);
 }
 
-TEST_F(StreamTest, garbage_fails_its_own_connection_and_no_other) {
+TEST_F(TlsStreamTest, garbage_fails_its_own_connection_and_no_other) {
   const auto a = node(plant_, one);
   const auto b = node(plant_, two);
   StreamPair healthy{a, b};
@@ -187,7 +188,7 @@ TEST_F(StreamTest, garbage_fails_its_own_connection_and_no_other) {
 }
 
 // The test reissues node 1's certificate so that it is valid only for server authentication.
-TEST_F(StreamTest, a_certificate_for_one_end_only_is_refused) {
+TEST_F(TlsStreamTest, a_certificate_for_one_end_only_is_refused) {
   node(plant_, one);
   node(plant_, two);
   const auto read_certificate_of = [](const std::filesystem::path& path) {

@@ -5,7 +5,7 @@
 namespace mainstay::torture {
 namespace {
 
-TEST(EvidenceTest, AFindingFailsItsCheckAlone) {
+TEST(TortureEvidenceTest, AFindingFailsItsCheckAlone) {
   Evidence evidence;
   evidence.expect("first", "rows");
   evidence.expect("second", "calls");
@@ -19,7 +19,7 @@ TEST(EvidenceTest, AFindingFailsItsCheckAlone) {
   EXPECT_EQ(checks[1].findings, std::vector<std::string>{"it was 5"});
 }
 
-TEST(EvidenceTest, FindingsAreCountedAndTheFirstOnesTold) {
+TEST(TortureEvidenceTest, FindingsAreCountedAndTheFirstOnesTold) {
   Evidence evidence;
   evidence.expect("one", "rows");
   for (int i = 0; i < 1000; ++i) evidence.wrong("one", std::to_string(i));
@@ -27,7 +27,7 @@ TEST(EvidenceTest, FindingsAreCountedAndTheFirstOnesTold) {
   EXPECT_EQ(evidence.checks()[0].findings.size(), findings_kept_max);
 }
 
-TEST(EvidenceTest, ACheckThatLookedAtNothingPassesOnlyWhenThereWasNothing) {
+TEST(TortureEvidenceTest, ACheckThatLookedAtNothingPassesOnlyWhenThereWasNothing) {
   Evidence evidence;
   evidence.expect("one", "images");
   EXPECT_EQ(evidence.checks()[0].verdict(), "NONE");

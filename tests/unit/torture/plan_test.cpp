@@ -13,20 +13,20 @@ std::vector<std::string> lines_of(const PlanOptions& options) {
   return lines;
 }
 
-TEST(PlanTest, TheSameSeedGivesTheSamePlan) {
+TEST(TorturePlanTest, TheSameSeedGivesTheSamePlan) {
   const PlanOptions options{42, 5, Millis{600'000}};
   EXPECT_EQ(lines_of(options), lines_of(options));
   EXPECT_NE(lines_of(options), lines_of({43, 5, Millis{600'000}}));
 }
 
-TEST(PlanTest, ALongerRunBeginsAsTheShorterOne) {
+TEST(TorturePlanTest, ALongerRunBeginsAsTheShorterOne) {
   const auto shorter = lines_of({7, 3, Millis{60'000}});
   const auto longer = lines_of({7, 3, Millis{600'000}});
   ASSERT_LT(shorter.size(), longer.size());
   EXPECT_TRUE(std::equal(shorter.begin(), shorter.end(), longer.begin()));
 }
 
-TEST(PlanTest, FaultsComeOneAfterTheOtherAndEndBeforeTheLoad) {
+TEST(TorturePlanTest, FaultsComeOneAfterTheOtherAndEndBeforeTheLoad) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const Millis length{120'000};
     Millis end{0};
@@ -41,7 +41,7 @@ TEST(PlanTest, FaultsComeOneAfterTheOtherAndEndBeforeTheLoad) {
   }
 }
 
-TEST(PlanTest, EveryKindComesBeforeOneComesAgain) {
+TEST(TorturePlanTest, EveryKindComesBeforeOneComesAgain) {
   const auto plan = make_plan({11, 3, Millis{1'200'000}});
   ASSERT_GE(plan.size(), 2 * drawn_kinds);
   for (std::size_t round = 0; round < 2; ++round) {
@@ -51,7 +51,7 @@ TEST(PlanTest, EveryKindComesBeforeOneComesAgain) {
   }
 }
 
-TEST(PlanTest, OneWayIsDrawnInBothDirections) {
+TEST(TorturePlanTest, OneWayIsDrawnInBothDirections) {
   std::set<bool> deaf;
   for (const Fault& fault : make_plan({11, 3, Millis{3'600'000}}))
     if (fault.kind == FaultKind::one_way) deaf.insert(fault.deaf);
@@ -60,7 +60,7 @@ TEST(PlanTest, OneWayIsDrawnInBothDirections) {
 
 // With two daemon programs, the plan must restart the nodes with every combination of them. Apart
 // from that, its faults must be the same as in a run with one program.
-TEST(PlanTest, TwoProgramsMixInEveryWay) {
+TEST(TorturePlanTest, TwoProgramsMixInEveryWay) {
   const Millis length{3'600'000};
   const auto plan = make_plan({11, 3, length, true});
   const auto with_one = make_plan({11, 3, length});
@@ -83,7 +83,7 @@ TEST(PlanTest, TwoProgramsMixInEveryWay) {
       "3.0 s: kill all (current leader) for 0.5 s, then switch to the other release on node 1 3");
 }
 
-TEST(PlanTest, TheVersionGoesUpAndDownInTurnOnceARound) {
+TEST(TorturePlanTest, TheVersionGoesUpAndDownInTurnOnceARound) {
   const auto plan = make_plan({11, 3, Millis{3'600'000}, true, true});
   ASSERT_GE(plan.size(), 4 * exercise_kinds);
   bool finalized = false;
@@ -99,7 +99,7 @@ TEST(PlanTest, TheVersionGoesUpAndDownInTurnOnceARound) {
   EXPECT_EQ(to_string(down), "3.0 s: downgrade, then switch to the other release on node 3");
 }
 
-TEST(PlanTest, ClocksJumpByDaysAndByYearsInBothDirections) {
+TEST(TorturePlanTest, ClocksJumpByDaysAndByYearsInBothDirections) {
   constexpr std::int64_t day = 86'400'000;
   std::set<std::pair<bool, bool>> ahead_and_years;
   for (const Fault& fault :
@@ -113,13 +113,13 @@ TEST(PlanTest, ClocksJumpByDaysAndByYearsInBothDirections) {
             "3.0 s: long stop, 3.0 days for 0.5 s");
 }
 
-TEST(PlanTest, AnExerciseDrawsNoFaultThatOlderReleasesDoNotSurvive) {
+TEST(TorturePlanTest, AnExerciseDrawsNoFaultThatOlderReleasesDoNotSurvive) {
   EXPECT_EQ(kinds_drawn(false).size(), drawn_kinds);
   EXPECT_EQ(kinds_drawn(true).size(), exercise_kinds);
   for (const FaultKind kind : kinds_drawn(true)) EXPECT_FALSE(needs_one_release(kind));
 }
 
-TEST(PlanTest, EachLayoutDrawsItsOwnFaultsWithCutsInBothDirections) {
+TEST(TorturePlanTest, EachLayoutDrawsItsOwnFaultsWithCutsInBothDirections) {
   const auto drawn = [](Layout layout, FaultKind kind) {
     std::set<bool> directions;
     for (const Fault& fault : make_plan({11, 5, Millis{3'600'000}, false, false, {}, layout}))
@@ -137,7 +137,7 @@ TEST(PlanTest, EachLayoutDrawsItsOwnFaultsWithCutsInBothDirections) {
             "3.0 s: zone kill (site of node 2) for 4.0 s");
 }
 
-TEST(PlanTest, EveryKindHasANameAndSaysWhatItNeeds) {
+TEST(TorturePlanTest, EveryKindHasANameAndSaysWhatItNeeds) {
   std::set<std::string_view> names;
   for (std::size_t i = 0; i < fault_kinds; ++i) {
     const auto kind = static_cast<FaultKind>(i);

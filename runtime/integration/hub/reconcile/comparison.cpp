@@ -18,10 +18,6 @@ namespace {
 
 constexpr std::string_view kinds[] = {"missing_here", "missing_there", "differs", "unexpected"};
 
-Value text(std::string_view value) {
-  return Value::string(std::string{value});
-}
-
 void leaves(const Value& value, const std::string& pointer, std::vector<std::string>& found) {
   if (!value.is(Type::object)) {
     found.push_back(pointer);
@@ -143,25 +139,26 @@ std::optional<DifferenceKind> difference_kind_of(std::string_view name) {
 
 Value to_value(const DiscrepancyRow& row) {
   Value value = Value::object();
-  value.set("adapter", text(row.adapter));
-  value.set("name", text(row.name));
-  value.set("key", text(row.difference.key));
-  value.set("kind", text(to_string(row.difference.kind)));
-  if (!row.difference.id.empty()) value.set("id", text(row.difference.id));
+  value.set("adapter", json::string_value(row.adapter));
+  value.set("name", json::string_value(row.name));
+  value.set("key", json::string_value(row.difference.key));
+  value.set("kind", json::string_value(to_string(row.difference.kind)));
+  if (!row.difference.id.empty()) value.set("id", json::string_value(row.difference.id));
   json::Array fields;
   for (const FieldDifference& field : row.difference.fields)
-    fields.push_back(Value::object(
-        {{"pointer", text(field.pointer)}, {"here", field.here}, {"there", field.there}}));
+    fields.push_back(Value::object({{"pointer", json::string_value(field.pointer)},
+                                    {"here", field.here},
+                                    {"there", field.there}}));
   value.set("fields", Value::array(std::move(fields)));
-  value.set("first", text(row.first));
-  value.set("last", text(row.last));
-  value.set("state", text(row.state));
+  value.set("first", json::string_value(row.first));
+  value.set("last", json::string_value(row.last));
+  value.set("state", json::string_value(row.state));
   if (!row.explanation.empty()) {
-    value.set("explained_by", text(row.explained_by));
-    value.set("explained_at", text(row.explained_at));
-    value.set("explanation", text(row.explanation));
+    value.set("explained_by", json::string_value(row.explained_by));
+    value.set("explained_at", json::string_value(row.explained_at));
+    value.set("explanation", json::string_value(row.explanation));
   }
-  if (row.state == "open") value.set("open", text(row.adapter));
+  if (row.state == "open") value.set("open", json::string_value(row.adapter));
   return value;
 }
 
@@ -196,19 +193,21 @@ std::string discrepancy_key(std::string_view adapter, std::string_view name, std
 }
 
 Value to_value(const ReconciliationRow& row) {
-  Value value = Value::object({{"adapter", text(row.adapter)}, {"name", text(row.name)}});
-  if (!row.cut.empty()) value.set("cut", text(row.cut));
-  if (!row.verified_through.empty()) value.set("verified_through", text(row.verified_through));
+  Value value = Value::object(
+      {{"adapter", json::string_value(row.adapter)}, {"name", json::string_value(row.name)}});
+  if (!row.cut.empty()) value.set("cut", json::string_value(row.cut));
+  if (!row.verified_through.empty())
+    value.set("verified_through", json::string_value(row.verified_through));
   value.set("compared", Value::number(row.compared));
   value.set("equal", Value::number(row.equal));
   value.set("pending", Value::number(row.pending));
   value.set("open", Value::number(row.open));
   value.set("explained", Value::number(row.explained));
-  if (!row.accuracy.empty()) value.set("accuracy", text(row.accuracy));
-  if (!row.last_run.empty()) value.set("last_run", text(row.last_run));
+  if (!row.accuracy.empty()) value.set("accuracy", json::string_value(row.accuracy));
+  if (!row.last_run.empty()) value.set("last_run", json::string_value(row.last_run));
   value.set("passed", Value::boolean(row.passed));
   if (!row.every.empty()) value.set("every_ms", Value::number(row.every));
-  if (!row.detail.empty()) value.set("detail", text(row.detail));
+  if (!row.detail.empty()) value.set("detail", json::string_value(row.detail));
   return value;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -34,9 +35,6 @@ constexpr const char* unknown_origin =
     "the reconciliation compared nothing, because no record comes from the system that its 'where' "
     "names. An adapter's name is that of its definition file. Check the name in 'where'";
 
-Value text(std::string_view value) {
-  return Value::string(std::string{value});
-}
 record::RecordCheck unchanged(const char* collection, std::string key, record::Version version) {
   record::RecordCheck check;
   check.collection = collection;
@@ -356,9 +354,9 @@ Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const Dis
   command.adapter = epoch_.adapter;
   command.id = key_part("repair-" + what.name + "-" + row.difference.key);
   command.command = "backfill";
-  command.arguments = Value::object({{"type", text(what.kind)},
-                                     {"from", text(row.difference.id)},
-                                     {"to", text(row.difference.id)},
+  command.arguments = Value::object({{"type", json::string_value(what.kind)},
+                                     {"from", json::string_value(row.difference.id)},
+                                     {"to", json::string_value(row.difference.id)},
                                      {"again", Value::boolean(true)}});
   command.asked_by = "reconciliation " + what.name;
   command.at = time_text(port_.wall());

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/cluster/actor_effects.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
@@ -45,10 +46,6 @@ struct Name {
 };
 using RecordName = std::pair<std::string, std::string>;  // A collection and a key.
 
-Value text(std::string_view value) {
-  return Value::string(std::string{value});
-}
-
 bool has_text(const Value& record, const NameField& field, const std::string& wanted) {
   const auto texts = texts_at(record, field.pointer);
   return std::find(texts.begin(), texts.end(), wanted) != texts.end();
@@ -76,7 +73,7 @@ class Tracer {
     std::stable_sort(events_.begin(), events_.end(), [](const Value& a, const Value& b) {
       return text_of(a, "time") < text_of(b, "time");
     });
-    return Value::object({{"key", text(key_)},
+    return Value::object({{"key", json::string_value(key_)},
                           {"complete", Value::boolean(complete_)},
                           {"events", Value::array(std::move(events_))}});
   }
@@ -321,7 +318,7 @@ class Tracer {
     };
     if (const auto* index =
             usable_index(view_, field.collection, *row, field.index, field.pointer)) {
-      const auto value = record::index_key(text(wanted));
+      const auto value = record::index_key(json::string_value(wanted));
       view_.scan_index(
           row->id, index->id, *value, "",
           [&](std::string_view at, std::string_view key) { return at == *value && examine(key); });
@@ -356,18 +353,19 @@ class Tracer {
   // --- Building the events ---
 
   void add(const std::string& time, std::string_view what, const Value& row, Value event = {}) {
-    Value whole = Value::object({{"time", text(time)}, {"what", text(what)}});
+    Value whole =
+        Value::object({{"time", json::string_value(time)}, {"what", json::string_value(what)}});
     for (const char* name : {"adapter", "type", "subject"})
-      if (!text_of(row, name).empty()) whole.set(name, text(text_of(row, name)));
+      if (!text_of(row, name).empty()) whole.set(name, json::string_value(text_of(row, name)));
     if (event.is(Type::object))
       for (auto& [name, member] : event.members()) whole.set(name, std::move(member));
     events_.push_back(std::move(whole));
   }
 
   void came_in(const Value& row) {
-    Value event = Value::object({{"id", text(text_of(row, "id"))},
-                                 {"version", text(text_of(row, "version"))},
-                                 {"mapping", text(text_of(row, "mapping"))}});
+    Value event = Value::object({{"id", json::string_value(text_of(row, "id"))},
+                                 {"version", json::string_value(text_of(row, "version"))},
+                                 {"mapping", json::string_value(text_of(row, "mapping"))}});
     if (const Value* remark = row.find("remark")) event.set("detail", *remark);
     add(text_of(row, "at"), "received", row, std::move(event));
     for (const RecordName& record : records_of(row)) take(record);
@@ -376,13 +374,13 @@ class Tracer {
   void went_out(const Value& row) {
     const std::string state = text_of(row, "state");
     const auto event = [&](const char* member, bool last) {
-      Value value = Value::object({{"effect", text(text_of(row, "key"))}});
+      Value value = Value::object({{"effect", json::string_value(text_of(row, "key"))}});
       if (last && row.find("receipt") != nullptr) value.set("receipt", *row.find("receipt"));
       if (last && !text_of(row, "detail").empty())
-        value.set("detail", text(text_of(row, "detail")));
+        value.set("detail", json::string_value(text_of(row, "detail")));
       if (std::string_view{member} == "sent") {
         if (const Value* attempt = row.find("attempt")) value.set("attempt", *attempt);
-        value.set("state", text(state));
+        value.set("state", json::string_value(state));
       }
       return value;
     };
@@ -396,19 +394,20 @@ class Tracer {
 
   void parked(const std::string& row_key, const Value& row) {
     const std::string letter = row_key.substr(std::min(row_key.find('/') + 1, row_key.size()));
-    Value event = Value::object({{"letter", text(letter)},
-                                 {"class", text(text_of(row, "class"))},
-                                 {"detail", text(text_of(row, "reason"))},
-                                 {"state", text(text_of(row, "state"))}});
+    Value event = Value::object({{"letter", json::string_value(letter)},
+                                 {"class", json::string_value(text_of(row, "class"))},
+                                 {"detail", json::string_value(text_of(row, "reason"))},
+                                 {"state", json::string_value(text_of(row, "state"))}});
     add(text_of(row, "first"), "parked", row, event);
     const auto state = letter_state_of(row);
     if (state && !is_open(*state))
-      add(text_of(row, "last"), to_string(*state), row, Value::object({{"letter", text(letter)}}));
+      add(text_of(row, "last"), to_string(*state), row,
+          Value::object({{"letter", json::string_value(letter)}}));
   }
 
   void add_version(const RecordName& record, const record::Record& version) {
-    Value event = Value::object({{"collection", text(record.first)},
-                                 {"key", text(record.second)},
+    Value event = Value::object({{"collection", json::string_value(record.first)},
+                                 {"key", json::string_value(record.second)},
                                  {"version", Value::number(version.version)},
                                  {"revision", Value::number(version.revision)}});
     add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}),
@@ -422,8 +421,9 @@ class Tracer {
       if (!may_see_(collection) || is_full()) continue;
       if (!method.empty())
         add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}), "message",
-            Value::object({{"type", text(method)}}),
-            Value::object({{"collection", text(collection)}, {"key", text(key)}}));
+            Value::object({{"type", json::string_value(method)}}),
+            Value::object({{"collection", json::string_value(collection)},
+                           {"key", json::string_value(key)}}));
       else if (!records_.contains({collection, key}))
         add_version({collection, key}, version);
     }

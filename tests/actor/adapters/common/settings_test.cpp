@@ -5,12 +5,12 @@
 namespace mainstay::adapters {
 namespace {
 
-json::Value json_of(std::string_view text) {
+json::Value settings_json(std::string_view text) {
   return json::parse(text).value();
 }
 
 TEST(Settings, AreTakenWithTheirDefaults) {
-  const json::Value table = json_of(
+  const json::Value table = settings_json(
       R"({"name":"x","on":true,"many":7,"bytes":"2KiB","wait":"3s","list":["a"],"in":[{"k":"v"}]})");
   Settings settings{table};
   EXPECT_EQ(settings.required_text("name"), "x");
@@ -28,7 +28,7 @@ TEST(Settings, AreTakenWithTheirDefaults) {
 }
 
 TEST(Settings, TellTheFullNameAndWhatIsExpected) {
-  const json::Value table = json_of(R"({"in":[{"k":5}]})");
+  const json::Value table = settings_json(R"({"in":[{"k":5}]})");
   Settings settings{table};
   settings.tables("in")[0].text("k", "");
   const auto done = settings.done();
@@ -38,7 +38,7 @@ TEST(Settings, TellTheFullNameAndWhatIsExpected) {
 }
 
 TEST(Settings, TellTheNearestNameOfAnUnknownOne) {
-  const json::Value table = json_of(R"({"diretory":"x"})");
+  const json::Value table = settings_json(R"({"diretory":"x"})");
   Settings settings{table};
   settings.text("directory", "");
   settings.text("pattern", "");
@@ -49,7 +49,7 @@ TEST(Settings, TellTheNearestNameOfAnUnknownOne) {
 }
 
 TEST(Settings, WrongValuesAreRefused) {
-  const json::Value table = json_of(R"({"n":11,"w":"soon","c":"z","t":[1]})");
+  const json::Value table = settings_json(R"({"n":11,"w":"soon","c":"z","t":[1]})");
   for (int i = 0; i < 5; ++i) {
     Settings settings{table};
     if (i == 0) settings.integer("n", 1, 1, 10);

@@ -18,7 +18,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-constexpr std::string_view settings_text = R"({
+constexpr std::string_view edi_settings_text = R"({
   "arrival": "rename",
   "envelope": {"own_id": "WAREHOUSE", "own_qualifier": "12", "partner_id": "PARTNER"},
   "out": [{"type": "shipment", "set": "945"},
@@ -27,7 +27,7 @@ constexpr std::string_view settings_text = R"({
 class EdiAdapterTest : public FolderTest {
  protected:
   EdiAdapterTest() { adapter_ = make(); }
-  std::unique_ptr<integration::Adapter> make(std::string_view settings = settings_text) const {
+  std::unique_ptr<integration::Adapter> make(std::string_view settings = edi_settings_text) const {
     auto made = make_edi_adapter(context(settings));
     EXPECT_TRUE(made) << to_string(made.error());
     return made ? std::move(*made) : nullptr;

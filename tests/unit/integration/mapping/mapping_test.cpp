@@ -47,13 +47,13 @@ constexpr const char* order_mapping = R"({
   "drop": ["/lines/*/id"]
 })";
 
-constexpr const char* order = R"({"number":"SO-1","state":"confirmed","revision":7,
+constexpr const char* sample_order = R"({"number":"SO-1","state":"confirmed","revision":7,
   "date":"2026-11-22","note":"x","lines":[
     {"id":1,"product":{"code":"A"},"quantity":1.50,"unit":"u"},
     {"id":2,"product":{"code":"B"},"quantity":"2","unit":"kg","colour":"red"}]})";
 
 TEST(Mapping, AnOrderBecomesRecordsAndEntries) {
-  const auto made = run(*mapping(order_mapping), order);
+  const auto made = run(*mapping(order_mapping), sample_order);
   ASSERT_TRUE(made) << made.error().message;
   ASSERT_EQ(made->records.size(), 3U);
   const MappedRecord& record = made->records[0];

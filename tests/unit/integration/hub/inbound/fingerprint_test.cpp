@@ -23,10 +23,11 @@ Fingerprint known(std::string_view document, std::uint64_t times = limits::finge
   return fingerprint;
 }
 
-constexpr const char* order = R"({"no":"1","note":null,"lines":[{"q":1,"p":2},{"q":2}]})";
+constexpr const char* fingerprinted_order =
+    R"({"no":"1","note":null,"lines":[{"q":1,"p":2},{"q":2}]})";
 
 TEST(Fingerprint, KnowsTheShape) {
-  const Compared first = compared({}, order);
+  const Compared first = compared({}, fingerprinted_order);
   EXPECT_EQ(first.drift, Drift::unchanged);
   EXPECT_EQ(
       json::to_text(first.next.to_json()),
@@ -35,14 +36,14 @@ TEST(Fingerprint, KnowsTheShape) {
       R"("/lines/*/p":{"types":["number"],"always":false},)"
       R"("/lines/*/q":{"types":["number"],"always":true},)"
       R"("/no":{"types":["string"],"always":true},"/note":{"types":["null"],"always":true}}})");
-  const Compared again = compared(known(order), order);
+  const Compared again = compared(known(fingerprinted_order), fingerprinted_order);
   EXPECT_EQ(again.drift, Drift::unchanged);
-  EXPECT_EQ(again.next, known(order)) << "nothing to store";
+  EXPECT_EQ(again.next, known(fingerprinted_order)) << "nothing to store";
 }
 
 TEST(Fingerprint, AnUnknownFieldGrows) {
   const Compared grown =
-      compared(known(order), R"({"no":"1","note":"x","lines":[{"q":1,"c":true}]})");
+      compared(known(fingerprinted_order), R"({"no":"1","note":"x","lines":[{"q":1,"c":true}]})");
   EXPECT_EQ(grown.drift, Drift::grew);
   EXPECT_THAT(grown.changes,
               ElementsAre("/lines/*/c: is a new field of type boolean",
@@ -53,23 +54,25 @@ TEST(Fingerprint, AnUnknownFieldGrows) {
 }
 
 TEST(Fingerprint, AnotherTypeBreaks) {
-  const Compared broken = compared(known(order), R"({"no":1,"note":null,"lines":[]})");
+  const Compared broken =
+      compared(known(fingerprinted_order), R"({"no":1,"note":null,"lines":[]})");
   EXPECT_EQ(broken.drift, Drift::breaking);
   EXPECT_THAT(broken.changes,
               ElementsAre("/no: is of type number, but was previously of type string"));
   EXPECT_EQ(compared(broken.next, R"({"no":1,"note":null,"lines":[]})").drift, Drift::unchanged)
       << "once it is accepted";
-  EXPECT_EQ(compared(known(order), R"({"no":null,"note":null,"lines":[]})").drift,
+  EXPECT_EQ(compared(known(fingerprinted_order), R"({"no":null,"note":null,"lines":[]})").drift,
             Drift::unchanged);
 }
 
 TEST(Fingerprint, AMissingFieldBreaksOnceItWasAlwaysThere) {
-  const Compared missing = compared(known(order), R"({"note":null,"lines":[{"q":1},{"p":1}]})");
+  const Compared missing =
+      compared(known(fingerprinted_order), R"({"note":null,"lines":[{"q":1},{"p":1}]})");
   EXPECT_EQ(missing.drift, Drift::breaking);
   EXPECT_THAT(missing.changes,
               ElementsAre("/lines/*/q: is missing, but was present in all earlier messages",
                           "/no: is missing, but was present in all earlier messages"));
-  const Compared early = compared(known(order, 3), R"({"note":null,"lines":[]})");
+  const Compared early = compared(known(fingerprinted_order, 3), R"({"note":null,"lines":[]})");
   EXPECT_EQ(early.drift, Drift::unchanged);
   EXPECT_FALSE(early.next.fields().at("/no").always);
   EXPECT_THAT(early.changes, IsEmpty());
@@ -107,9 +110,9 @@ TEST(Fingerprint, AMemberNamedLikeAnItemIsNone) {
 }
 
 TEST(Fingerprint, IsReadAgain) {
-  const Fingerprint one = known(order, 7);
+  const Fingerprint one = known(fingerprinted_order, 7);
   EXPECT_EQ(Fingerprint::parse(one.to_json()).value(), one);
-  EXPECT_EQ(one.hash(), known(order, 8).hash());
+  EXPECT_EQ(one.hash(), known(fingerprinted_order, 8).hash());
   EXPECT_NE(one.hash(), known("{}").hash());
   for (const char* text :
        {"1", "{}", R"({"documents":"1","fields":{}})", R"({"documents":1,"fields":{"/a":{}}})",
@@ -117,7 +120,7 @@ TEST(Fingerprint, IsReadAgain) {
     EXPECT_FALSE(Fingerprint::parse(json::parse(text).value())) << text;
 }
 
-json::Value any_document(int depth) {
+json::Value random_document(int depth) {
   const int kind = *rc::gen::inRange(0, depth == 0 ? 4 : 6);
   if (kind == 0) return json::Value::string("s");
   if (kind == 1) return json::Value::number("1");
@@ -126,9 +129,9 @@ json::Value any_document(int depth) {
   json::Value value = kind == 4 ? json::Value::array() : json::Value::object();
   for (int i = *rc::gen::inRange(0, 4); i > 0; --i) {
     if (kind == 4)
-      value.items().push_back(any_document(depth - 1));
+      value.items().push_back(random_document(depth - 1));
     else
-      value.set(std::string(1, *rc::gen::inRange('a', 'd')), any_document(depth - 1));
+      value.set(std::string(1, *rc::gen::inRange('a', 'd')), random_document(depth - 1));
   }
   return value;
 }
@@ -137,7 +140,7 @@ TEST(FingerprintProperties, WhatWasAcceptedIsKnown) {
   EXPECT_TRUE(rc::check([] {
     Fingerprint fingerprint;
     for (int i = *rc::gen::inRange(1, 6); i > 0; --i) {
-      const json::Value document = any_document(3);
+      const json::Value document = random_document(3);
       const Compared once = compare(fingerprint, document);
       RC_ASSERT(compare(once.next, document).drift == Drift::unchanged);
       RC_ASSERT(teaches_nothing(fingerprint, document) ==

@@ -7,7 +7,7 @@
 namespace mainstay::integration {
 namespace {
 
-json::Value parsed(std::string_view text) {
+json::Value parsed_value(std::string_view text) {
   return json::parse(text).value();
 }
 
@@ -19,31 +19,33 @@ std::vector<std::string> pointers(const std::vector<FieldDifference>& difference
 }
 
 TEST(Comparison, NumbersAreEqualBySizeAndTextsByLetter) {
-  EXPECT_TRUE(same_value(parsed("1.50"), parsed("1.5")));
-  EXPECT_TRUE(same_value(parsed("\"1.50\""), parsed("1.5")));
-  EXPECT_TRUE(same_value(parsed("12345678901234567890.10"), parsed("\"12345678901234567890.1\"")));
-  EXPECT_FALSE(same_value(parsed("12345678901234567890.1"), parsed("12345678901234567890.2")));
-  EXPECT_FALSE(same_value(parsed("\"1.50\""), parsed("\"1.5\"")));
-  EXPECT_FALSE(same_value(parsed("\"x\""), parsed("1")));
-  EXPECT_FALSE(same_value(parsed("null"), parsed("0")));
-  EXPECT_TRUE(same_value(parsed(R"({"a":1,"b":[2]})"), parsed(R"({"b":[2.0],"a":1})")));
+  EXPECT_TRUE(same_value(parsed_value("1.50"), parsed_value("1.5")));
+  EXPECT_TRUE(same_value(parsed_value("\"1.50\""), parsed_value("1.5")));
+  EXPECT_TRUE(same_value(parsed_value("12345678901234567890.10"),
+                         parsed_value("\"12345678901234567890.1\"")));
+  EXPECT_FALSE(
+      same_value(parsed_value("12345678901234567890.1"), parsed_value("12345678901234567890.2")));
+  EXPECT_FALSE(same_value(parsed_value("\"1.50\""), parsed_value("\"1.5\"")));
+  EXPECT_FALSE(same_value(parsed_value("\"x\""), parsed_value("1")));
+  EXPECT_FALSE(same_value(parsed_value("null"), parsed_value("0")));
+  EXPECT_TRUE(same_value(parsed_value(R"({"a":1,"b":[2]})"), parsed_value(R"({"b":[2.0],"a":1})")));
 }
 
 TEST(Comparison, WithoutFieldsEverythingThatTheCounterpartSaysCounts) {
-  const auto here = parsed(R"({"a":1,"b":{"c":"x","d/e":2},"mine":7})");
-  EXPECT_TRUE(differences(here, parsed(R"({"a":1,"b":{"c":"x"}})"), {}).empty());
-  const auto found = differences(here, parsed(R"({"a":2,"b":{"d/e":3},"new":[1]})"), {});
+  const auto here = parsed_value(R"({"a":1,"b":{"c":"x","d/e":2},"mine":7})");
+  EXPECT_TRUE(differences(here, parsed_value(R"({"a":1,"b":{"c":"x"}})"), {}).empty());
+  const auto found = differences(here, parsed_value(R"({"a":2,"b":{"d/e":3},"new":[1]})"), {});
   EXPECT_THAT(pointers(found), testing::ElementsAre("/a", "/b/d~1e", "/new"));
-  EXPECT_EQ(found[0].here, parsed("1"));
-  EXPECT_EQ(found[0].there, parsed("2"));
+  EXPECT_EQ(found[0].here, parsed_value("1"));
+  EXPECT_EQ(found[0].there, parsed_value("2"));
   EXPECT_EQ(found[2].here, json::Value{});
 }
 
 TEST(Comparison, DeclaredFieldsAloneCountAndMissingOnesDiffer) {
-  const auto here = parsed(R"({"a":1,"b":2})"), there = parsed(R"({"a":9,"b":2})");
+  const auto here = parsed_value(R"({"a":1,"b":2})"), there = parsed_value(R"({"a":9,"b":2})");
   EXPECT_TRUE(differences(here, there, {"/b"}).empty());
   EXPECT_THAT(pointers(differences(here, there, {"/b", "/a"})), testing::ElementsAre("/a"));
-  EXPECT_THAT(pointers(differences(here, parsed("{}"), {"/b"})), testing::ElementsAre("/b"));
+  EXPECT_THAT(pointers(differences(here, parsed_value("{}"), {"/b"})), testing::ElementsAre("/b"));
 }
 
 TEST(Comparison, WhatIsToldOfADifferenceIsBounded) {
@@ -59,9 +61,10 @@ TEST(Comparison, WhatIsToldOfADifferenceIsBounded) {
 }
 
 TEST(Comparison, OfAListOfThingsTheCounterpartMaySayLess) {
-  const auto here = parsed(R"({"lines":[{"line":"1","quantity":"5","shipped":"2"},{"line":"2"}]})");
+  const auto here =
+      parsed_value(R"({"lines":[{"line":"1","quantity":"5","shipped":"2"},{"line":"2"}]})");
   const auto differ = [&here](const char* there) {
-    return !differences(here, parsed(there), {}).empty();
+    return !differences(here, parsed_value(there), {}).empty();
   };
   EXPECT_FALSE(differ(R"({"lines":[{"line":"1","quantity":5.0},{"line":"2"}]})"));
   EXPECT_TRUE(differ(R"({"lines":[{"line":"1","quantity":"6"},{"line":"2"}]})"));
@@ -70,7 +73,7 @@ TEST(Comparison, OfAListOfThingsTheCounterpartMaySayLess) {
 }
 
 TEST(Comparison, WhereSelectsByValues) {
-  const auto value = parsed(R"({"site":"R1","n":5,"live":true,"o":{}})");
+  const auto value = parsed_value(R"({"site":"R1","n":5,"live":true,"o":{}})");
   EXPECT_TRUE(takes_part(value, {}));
   EXPECT_TRUE(takes_part(value, {{"/site", "R1"}, {"/n", "5.0"}, {"/live", "true"}}));
   EXPECT_FALSE(takes_part(value, {{"/site", "R2"}}));
@@ -92,15 +95,16 @@ TEST(Comparison, AccuracyIsOneOnlyWhenAllAreEqual) {
 }
 
 TEST(Comparison, RowsComeBackAsTheyWere) {
-  DiscrepancyRow row{"wms",
-                     "orders",
-                     {DifferenceKind::differs, "A/1", "id-7", {{"/a", parsed("1"), parsed("[2]")}}},
-                     "2026-01-01T00:00:00.000Z",
-                     "2026-01-02T00:00:00.000Z",
-                     "open",
-                     "ann",
-                     "2026-01-03T00:00:00.000Z",
-                     "written off"};
+  DiscrepancyRow row{
+      "wms",
+      "orders",
+      {DifferenceKind::differs, "A/1", "id-7", {{"/a", parsed_value("1"), parsed_value("[2]")}}},
+      "2026-01-01T00:00:00.000Z",
+      "2026-01-02T00:00:00.000Z",
+      "open",
+      "ann",
+      "2026-01-03T00:00:00.000Z",
+      "written off"};
   const auto back = discrepancy_row(to_value(row));
   ASSERT_TRUE(back);
   EXPECT_EQ(back->difference, row.difference);
@@ -111,8 +115,8 @@ TEST(Comparison, RowsComeBackAsTheyWere) {
   row.state = "resolved";
   EXPECT_EQ(to_value(row).find("open"), nullptr);
   EXPECT_EQ(discrepancy_key("wms", "orders", "A/1"), "wms/orders/A%2F1");
-  EXPECT_FALSE(discrepancy_row(parsed("[]")));
-  EXPECT_FALSE(reconciliation_row(parsed("{}")));
+  EXPECT_FALSE(discrepancy_row(parsed_value("[]")));
+  EXPECT_FALSE(reconciliation_row(parsed_value("{}")));
 
   ReconciliationRow totals;
   totals.adapter = "wms", totals.name = "orders", totals.equal = 9, totals.compared = 10;
