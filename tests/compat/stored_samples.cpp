@@ -54,7 +54,7 @@ constexpr std::uint64_t journal_file_bytes = 1024;
 constexpr store::Journal::Position journal_begin{3, 7};
 
 Result<std::string> journal_of(const std::vector<std::string>& bodies) {
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   TRY_ASSIGN(auto journal, store::Journal::create(directory.path(), life, journal_file_bytes));
   journal.begin(journal_begin);
   for (const std::string& body : bodies) TRY(journal.append(body));
@@ -67,7 +67,7 @@ Result<std::string> journal_of(const std::vector<std::string>& bodies) {
 }
 
 Result<std::string> read_and_write_journal(const Bytes& bytes) {
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   const std::string_view both = bytes.view();
   TRY(sys::write_file_durably(directory.path() / "journal.0", both.substr(0, both.size() / 2)));
   TRY(sys::write_file_durably(directory.path() / "journal.1", both.substr(both.size() / 2)));
@@ -175,7 +175,7 @@ struct Environment {
     }
   }
 
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   store::lmdb::Env env;
   std::optional<Txn> txn;
   RecordTables tables;

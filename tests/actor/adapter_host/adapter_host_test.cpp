@@ -57,7 +57,7 @@ class OneOrder final : public integration::Adapter {
   Counterpart& counterpart_;
 };
 
-class AdapterHostTest : public testing::ActorTest {
+class AdapterHostTest : public fixtures::ActorTest {
  protected:
   AdapterHostTest() {
     backend.declare("things");

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 // Runs the admin actor of node 1, and records the requests that it sends to the local replica and
 // to other nodes.
-class AdminTest : public testing::ActorTest {
+class AdminTest : public fixtures::ActorTest {
  protected:
   AdminTest() {
     auto ports = std::make_shared<Ports>();

@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Runs the reporter actor of node 1, which has a link to node 2.
-class ReporterTest : public testing::ActorTest {
+class ReporterTest : public fixtures::ActorTest {
  protected:
   ReporterTest() {
     backend.cluster_view = doctor::healthy_report(1).view;

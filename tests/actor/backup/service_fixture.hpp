@@ -19,7 +19,7 @@
 
 namespace mainstay::services {
 
-class ServiceTest : public testing::ActorTest {
+class ServiceTest : public fixtures::ActorTest {
  protected:
   ServiceTest() {
     for (const auto& [name, declaration] : service_host::collections()) declare(name, declaration);

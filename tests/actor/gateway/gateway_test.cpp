@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Runs the gateway actor, and records the messages that it sends to the replica and to other nodes.
-class GatewayTest : public testing::ActorTest {
+class GatewayTest : public fixtures::ActorTest {
  protected:
   GatewayTest() {
     auto ports = std::make_shared<Ports>();

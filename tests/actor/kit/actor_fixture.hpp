@@ -1,7 +1,7 @@
 // The fixture of all actor tests. The actors run on one thread in virtual time, and only when the
 // test calls a function such as settle() or run_for().
 //
-//   class GatewayTest : public mainstay::testing::ActorTest {};
+//   class GatewayTest : public fixtures::ActorTest {};
 //   TEST_F(GatewayTest, answers_busy_at_the_bound) {
 //     Inbox<PeerUp, PeerDown> inbox{*this};
 //     auto gateway = spawn<Gateway>(config, inbox.handle());
@@ -29,7 +29,7 @@
 #include "actors/kit/actor_system.hpp"
 #include "actors/kit/errors.hpp"
 
-namespace mainstay::testing {
+namespace mainstay::fixtures {
 
 using namespace std::chrono_literals;
 
@@ -169,4 +169,4 @@ class Inbox {
   caf::actor handle_;
 };
 
-}  // namespace mainstay::testing
+}  // namespace mainstay::fixtures

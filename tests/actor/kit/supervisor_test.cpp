@@ -64,7 +64,7 @@ class Stuck final : public caf::event_based_actor {
   const bool& is_stuck_;
 };
 
-class SupervisorTest : public mainstay::testing::ActorTest {
+class SupervisorTest : public fixtures::ActorTest {
  protected:
   ChildSpec worker(const std::string& id, bool stubborn = false) {
     ChildSpec spec;

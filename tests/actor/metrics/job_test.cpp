@@ -7,7 +7,7 @@
 namespace mainstay::metrics {
 namespace {
 
-using JobActorTest = testing::ActorTest;
+using JobActorTest = fixtures::ActorTest;
 
 TEST_F(JobActorTest, ItWaitsForItsJobAndThenRunsItOncePerPeriod) {
   int calls = 0;

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 // Runs the metrics actor with fakes for the peer link actor and two supervisors. The test sets
 // their responses.
-class MetricsActorTest : public testing::ActorTest {
+class MetricsActorTest : public fixtures::ActorTest {
  protected:
   MetricsActorTest() {
     answering = keep(system().spawn([this](caf::event_based_actor*) {

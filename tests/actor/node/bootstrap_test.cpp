@@ -31,7 +31,7 @@ peer_link::PeerUp up(std::uint64_t id, std::uint64_t incarnation, ClusterId clus
 }
 
 // Runs one node's bootstrap actor (`Bootstrap`) on a real data directory.
-class BootstrapTest : public testing::ActorTest {
+class BootstrapTest : public fixtures::ActorTest {
  protected:
   BootstrapTest() {
     std::string pattern = std::filesystem::temp_directory_path() / "mainstay-steward-XXXXXX";

@@ -46,7 +46,7 @@ class Certificates {
   }
 
  private:
-  mainstay::testing::TemporaryDirectory directory_;
+  fixtures::TemporaryDirectory directory_;
 };
 
 }  // namespace mainstay::peer_link

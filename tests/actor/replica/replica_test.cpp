@@ -24,7 +24,7 @@ class StillClock final : public sys::Clock {
 };
 
 // Runs the replica actor of a single-node cluster, with fake storage that responds immediately.
-class ReplicaTest : public testing::ActorTest {
+class ReplicaTest : public fixtures::ActorTest {
  protected:
   explicit ReplicaTest(bool own_ticker = false) {
     auto ports = std::make_shared<Ports>();

@@ -78,7 +78,7 @@ class Tally {
   Seen& seen_;
 };
 
-class ServiceHostTest : public testing::ActorTest {
+class ServiceHostTest : public fixtures::ActorTest {
  protected:
   ServiceHostTest() {
     backend.declare("orders");

@@ -12,7 +12,7 @@
 namespace mainstay::services {
 namespace {
 
-class LowStockTest : public testing::ActorTest {
+class LowStockTest : public fixtures::ActorTest {
  protected:
   LowStockTest() {
     backend.declare("stock", R"({"kind":"ledger","ledger":{"scale":0,

@@ -74,7 +74,7 @@ class ApplierTest : public StorageTest {
   }
 
   // Acts as the snapshot copier. It waits for the applier's request, makes the copy and reports it.
-  void make_the_copy(testing::Inbox<CopySnapshot, PruneSnapshots>& copies) {
+  void make_the_copy(fixtures::Inbox<CopySnapshot, PruneSnapshots>& copies) {
     run_for(200ms);
     ASSERT_EQ(copies.take<CopySnapshot>().size(), 1u);
     send_to(applier, SnapshotCopied{store->records().copy_snapshot()});
@@ -362,7 +362,7 @@ TEST_F(ApplierTest, ADowngradeCutsTheLogAndReplacesTheSnapshotOnceAllIsConverted
 
 // The test acts as the snapshot copier, so it controls when the copy finishes.
 TEST_F(ApplierTest, ApplyingGoesOnDuringACopyAndTheSnapshotHasTheMembershipOfItsEntry) {
-  testing::Inbox<CopySnapshot, PruneSnapshots> slow{*this};
+  fixtures::Inbox<CopySnapshot, PruneSnapshots> slow{*this};
   copier = slow.handle();
   start(100);
   log_and_apply(1, 150);
@@ -399,7 +399,7 @@ TEST_F(ApplierTest, ApplyingGoesOnDuringACopyAndTheSnapshotHasTheMembershipOfIts
 }
 
 TEST_F(ApplierTest, ACopyThatFailedIsTriedAgainLater) {
-  testing::Inbox<CopySnapshot, PruneSnapshots> slow{*this};
+  fixtures::Inbox<CopySnapshot, PruneSnapshots> slow{*this};
   copier = slow.handle();
   start(100);
   log_and_apply(1, 150);

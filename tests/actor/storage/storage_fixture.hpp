@@ -108,7 +108,7 @@ inline WritePersist persist_of(std::uint64_t sequence, std::vector<consensus::En
   return request;
 }
 
-class StorageTest : public testing::ActorTest {
+class StorageTest : public fixtures::ActorTest {
  protected:
   StorageTest() {
     listeners->persisted = [this](PersistDone event) { persisted.push_back(event.sequence); };

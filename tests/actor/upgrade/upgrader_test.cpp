@@ -16,7 +16,7 @@ using upgrade::State;
 
 // Node 1 runs release 0.5.1 and also has 0.5.2 installed. It is the leader of a cluster with node
 // 2.
-class UpgraderTest : public testing::ActorTest, protected upgrade::InstalledReleases {
+class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledReleases {
  protected:
   UpgraderTest() {
     for (const char* release : {"0.5.1", "0.5.2"}) install(release, "exit 0");

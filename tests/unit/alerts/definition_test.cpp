@@ -21,7 +21,7 @@ class AlertDefinition : public ::testing::Test {
     return load_definition(directory.path());
   }
 
-  testing::TemporaryDirectory directory;
+  fixtures::TemporaryDirectory directory;
   const std::string mail =
       "[channels.a]\nkind = 'email'\nserver = 'localhost:465'\nfrom = 'a@example.org'\n";
 };

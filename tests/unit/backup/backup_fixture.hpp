@@ -50,7 +50,7 @@ class BackupTest : public ::testing::Test {
  protected:
   std::filesystem::path file(const std::string& name) const { return directory_.path() / name; }
 
-  testing::TemporaryDirectory directory_;
+  fixtures::TemporaryDirectory directory_;
   DirectoryStorage storage_{directory_.path()};
   const SecretKey key_ = SecretKey::generate();
 };

@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
 TEST(CheckFiles, NamesEachFileThatAStartWouldRefuse) {
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   const auto file = [&directory](const char* name) { return (directory.path() / name).string(); };
   const WallTime now = sys::system_clock().wall();
   ASSERT_TRUE(tls::make_authority(directory.path(), "plant", now));
@@ -44,7 +44,7 @@ TEST(CheckFiles, NamesEachFileThatAStartWouldRefuse) {
 }
 
 TEST(CheckFiles, TypesOfFilesWithoutAMappingAreNamed) {
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   config::Config config;
   config.adapters_directory = directory.path().string();
   std::ofstream{directory.path() / "m.json"}
@@ -63,7 +63,7 @@ TEST(CheckFiles, TypesOfFilesWithoutAMappingAreNamed) {
 }
 
 TEST(CheckFiles, AFileThatMayNotBeReadIsNotMissing) {
-  const testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   const std::string file = (directory.path() / "api.pem").string();
   std::ofstream{file} << "x";
   std::filesystem::permissions(file, std::filesystem::perms::none);

@@ -68,7 +68,7 @@ class SampleFiles : public ::testing::Test {
     return at("/messages/0/documents/0/outcome" + pointer);
   }
 
-  mainstay::testing::TemporaryDirectory directory_;
+  fixtures::TemporaryDirectory directory_;
   api::SampleFile sample_;
   json::Value result_;
   SampleTester tester_;

@@ -57,7 +57,7 @@ class WindowsFiles : public ::testing::TestWithParam<std::string> {
     for (const fs::path& file : files_below(folder.path(), extension)) save(file, content_of(file));
   }
 
-  testing::TemporaryDirectory folder;
+  fixtures::TemporaryDirectory folder;
 };
 
 INSTANTIATE_TEST_SUITE_P(Notepad, WindowsFiles,

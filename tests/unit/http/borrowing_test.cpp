@@ -261,7 +261,7 @@ TEST_F(BorrowingTest, AStopEndsWhatIsOnTheLoopAndLeavesTheLoopRunning) {
 }
 
 TEST_F(BorrowingTest, TlsGoesAlong) {
-  const mainstay::testing::TemporaryDirectory temporary;
+  const fixtures::TemporaryDirectory temporary;
   const auto directory = temporary.path() / "ca";
   const WallTime now = sys::system_clock().wall();
   ASSERT_TRUE(tls::make_authority(directory, "plant", now));

@@ -47,7 +47,7 @@ class HttpsTest : public ServerTest {
     return client.call(server_->endpoint(), Call{Method::get, target}, soon());
   }
 
-  mainstay::testing::TemporaryDirectory temporary_;
+  fixtures::TemporaryDirectory temporary_;
   const fs::path directory_ = temporary_.path() / "ca";
   ClientOptions trusting_;
 };

@@ -155,7 +155,7 @@ class SignIn : public ::testing::Test, public sys::Clock {
     return finish();
   }
 
-  mainstay::testing::TemporaryDirectory directory_;
+  fixtures::TemporaryDirectory directory_;
   std::string issuer_, header_ = R"({"alg":"RS256"})";
   // The verifier and its challenge are the test vector of RFC 7636, appendix B.
   Attempt attempt_{"dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk", "https://plant.example/?a&b"};

@@ -15,7 +15,7 @@ namespace mainstay::sys {
 namespace {
 
 TEST(StartNotification, ReachesAPathAndAnAbstractName) {
-  const mainstay::testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   const std::string path = directory.path() / "n";
   for (const std::string& name : {path, '@' + path}) {
     sockaddr_un address{};
@@ -36,7 +36,7 @@ TEST(StartNotification, ReachesAPathAndAnAbstractName) {
 }
 
 TEST(StartNotification, ALongNameIsAnErrorButAMissingOneIsNot) {
-  const mainstay::testing::TemporaryDirectory directory;
+  const fixtures::TemporaryDirectory directory;
   ::setenv("NOTIFY_SOCKET", (directory.path() / std::string(108, 'n')).c_str(), 1);
   const auto result = notify_started();
   ASSERT_FALSE(result);

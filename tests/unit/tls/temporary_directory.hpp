@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace mainstay::testing {
+namespace mainstay::fixtures {
 
 class TemporaryDirectory {
  public:
@@ -29,4 +29,4 @@ class TemporaryDirectory {
   std::filesystem::path path_;
 };
 
-}  // namespace mainstay::testing
+}  // namespace mainstay::fixtures

@@ -51,7 +51,7 @@ class TlsTest : public ::testing::Test {
     return load(files_of(directory, identity.node), identity);
   }
 
-  mainstay::testing::TemporaryDirectory temporary_;
+  fixtures::TemporaryDirectory temporary_;
 };
 
 // Two TLS streams connected by a non-blocking socket pair, so that nothing waits.

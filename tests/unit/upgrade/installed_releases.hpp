@@ -29,7 +29,7 @@ class InstalledReleases {
     std::filesystem::permissions(program, std::filesystem::perms::owner_all);
   }
 
-  mainstay::testing::TemporaryDirectory scratch;
+  fixtures::TemporaryDirectory scratch;
   // The installation as seen by a process of release 0.5.1.
   std::unique_ptr<Installation> installation;
 };
