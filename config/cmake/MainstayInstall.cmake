@@ -7,6 +7,9 @@ include(CMakePackageConfigHelpers)
 
 if(MAINSTAY_MUTANTS OR MAINSTAY_SANITIZE)
   install(CODE "message(FATAL_ERROR \"a build with planted bugs or sanitizers is not for installing\")")
+elseif(MAINSTAY_QUICK)
+  install(CODE [[message(WARNING "This is the quick build of ./quickstart and ./check. It is mostly unoptimized, "
+                                 "and is not for production. For production, build the packages with release/make.")]])
 endif()
 
 set(MAINSTAY_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/mainstay)

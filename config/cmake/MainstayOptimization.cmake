@@ -4,15 +4,26 @@
 #   speed  the layers that every request passes through
 #   size   the rest of the product, including adapters, imports and backups
 #   none   tests, and the tool's commands that handle no bulk data
+#
+# The quick build (MAINSTAY_QUICK) optimizes only the request layers, and only for size, which is the cheapest kind of optimization. It also
+# has no debug information, and larger units.
 set(MAINSTAY_REQUEST_LAYERS base sys consensus record wire store replica requests tls http metrics api
                             actors_kit actors_storage actors_peer_link actors_replica actors_gateway)
 
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-  set(MAINSTAY_FLAGS_none -O0 -U_FORTIFY_SOURCE) # Fortification needs the optimizer.
+  set(MAINSTAY_FLAGS_none -O0 -U_FORTIFY_SOURCE -fplt) # Fortification needs the optimizer. clang is faster without -fno-plt.
   set(MAINSTAY_FLAGS_size -Os)
   if(MAINSTAY_SANITIZE AND NOT MAINSTAY_SANITIZE STREQUAL "address") # The soak tests use that sanitizer alone, and need the speed.
     set(MAINSTAY_FLAGS_size -O0) # Instrumented code takes much longer to optimize.
   endif()
+endif()
+
+set(MAINSTAY_PRODUCT_LEVEL size)
+if(MAINSTAY_QUICK)
+  set(MAINSTAY_PRODUCT_LEVEL none)
+  set(MAINSTAY_FLAGS_speed -Oz)
+  string(APPEND CMAKE_CXX_FLAGS_RELWITHDEBINFO " -g0")
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0) # Each target is one unit, unless it sets its own size.
 endif()
 
 # Each kind of precompiled header holds pch.hpp and these headers.
@@ -21,6 +32,16 @@ set(MAINSTAY_PCH_actors <caf/all.hpp>)
 set(MAINSTAY_PCH_tool <CLI/CLI.hpp>)
 set(MAINSTAY_PCH_runtime_test ${CMAKE_CURRENT_LIST_DIR}/pch_test.hpp)
 set(MAINSTAY_PCH_actors_test ${MAINSTAY_PCH_runtime_test} <caf/all.hpp>)
+
+# The Debian packages that these headers come from.
+set(MAINSTAY_PCH_PACKAGES libc6-dev linux-libc-dev libstdc++-*-dev libexpected-dev libfmt-dev)
+set(MAINSTAY_PCH_PACKAGES_actors libcaf-dev)
+set(MAINSTAY_PCH_PACKAGES_tool libcli11-dev)
+set(MAINSTAY_PCH_PACKAGES_runtime_test libgmock-dev libgtest-dev)
+set(MAINSTAY_PCH_PACKAGES_actors_test ${MAINSTAY_PCH_PACKAGES_runtime_test} libcaf-dev)
+if(EXISTS /var/lib/dpkg/status)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS /var/lib/dpkg/status)
+endif()
 
 function(mainstay_add_pch NAME KIND LEVEL)
   add_library(${NAME} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.cpp)
@@ -40,10 +61,13 @@ function(mainstay_add_pch NAME KIND LEVEL)
     set(header ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${NAME}.dir/cmake_pch.hxx)
     set_target_properties(${NAME} PROPERTIES CXX_COMPILER_LAUNCHER "")
     file(CONFIGURE OUTPUT ${header}.pch.sum CONTENT ${NAME})
-    # clang rejects the file after a system header has changed. An upgraded header has the date of its package, which can be older.
-    if(EXISTS /var/lib/dpkg/status)
-      set_property(SOURCE ${header}.cxx APPEND PROPERTY OBJECT_DEPENDS /var/lib/dpkg/status)
-    endif()
+    # clang rejects the file after a system header has changed. The build cannot see that from the header's date, because an upgraded header
+    # has the date of its package. The precompiled header therefore also depends on a file with the versions of its packages.
+    execute_process(COMMAND dpkg-query --show ${MAINSTAY_PCH_PACKAGES} ${MAINSTAY_PCH_PACKAGES_${KIND}}
+                    OUTPUT_VARIABLE versions ERROR_QUIET)
+    string(REGEX MATCHALL "[^\n]+\t[^\n]+" installed "${versions}")
+    file(CONFIGURE OUTPUT ${header}.packages CONTENT "${installed}")
+    set_property(SOURCE ${header}.cxx APPEND PROPERTY OBJECT_DEPENDS ${header}.packages)
   endif()
 endfunction()
 

@@ -1,7 +1,8 @@
-# mainstay_library(NAME [SOURCES ...] [UNOPTIMIZED ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
+# mainstay_library(NAME [SOURCES ...] [UNOPTIMIZED ...] [COLD ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
 #   One static library per folder. NAME is the folder's layer name (base, consensus, actors_kit ...), the target mainstay_<NAME>,
 #   for users of the package mainstay::<NAME>. Includes are written from the top of the tree: "runtime/base/result.hpp".
-#   UNOPTIMIZED lists further sources, which never handle bulk data (MainstayOptimization.cmake).
+#   UNOPTIMIZED lists further sources, which never handle bulk data (MainstayOptimization.cmake). COLD lists further sources of a
+#   request layer, which ordinary reads and writes do not pass through. Only the quick build leaves these unoptimized.
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -15,7 +16,12 @@ add_custom_target(mainstay_generated)
 add_custom_target(mainstay_fuzzers)
 
 function(mainstay_library NAME)
-  cmake_parse_arguments(ARG "" "" "SOURCES;UNOPTIMIZED;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;UNOPTIMIZED;COLD;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
+  if(MAINSTAY_QUICK)
+    list(APPEND ARG_UNOPTIMIZED ${ARG_COLD})
+  else()
+    list(APPEND ARG_SOURCES ${ARG_COLD})
+  endif()
   set(target mainstay_${NAME})
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
@@ -30,7 +36,7 @@ function(mainstay_library NAME)
     if(NAME IN_LIST MAINSTAY_REQUEST_LAYERS)
       mainstay_use_pch(${target} ${kind} speed)
     else()
-      mainstay_use_pch(${target} ${kind} size)
+      mainstay_use_pch(${target} ${kind} ${MAINSTAY_PRODUCT_LEVEL})
     endif()
     if(ARG_UNOPTIMIZED)
       add_library(${target}_unoptimized OBJECT ${ARG_UNOPTIMIZED})

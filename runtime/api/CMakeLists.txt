@@ -8,18 +8,15 @@ add_custom_command(OUTPUT ${document} ${CMAKE_CURRENT_BINARY_DIR}/openapi.json
                    DEPENDS ${openapi} ${embed} VERBATIM)
 
 mainstay_library(api
-  SOURCES access.cpp adapters.cpp admission.cpp audit.cpp backups.cpp balances.cpp batch.cpp body.cpp changes.cpp cluster.cpp
-          cluster_time.cpp retention.cpp doctor.cpp nodes.cpp audit_list.cpp events.cpp identity.cpp metric_history.cpp sla.cpp
-          collections.cpp commands.cpp entries.cpp feed.cpp flows.cpp health.cpp history.cpp index_bounds.cpp index_query.cpp
-          letters.cpp operations.cpp reading.cpp reconciliations.cpp records.cpp render.cpp request_parts.cpp
-          conflicts.cpp foreign_session.cpp region_pages.cpp region_unsent.cpp regions.cpp
-          flow_position.cpp service_letters.cpp
-          flow_picture.cpp letter_groups.cpp planned_change.cpp record_restore.cpp recovery.cpp
-          services.cpp steering.cpp stranger_limits.cpp times.cpp tokens.cpp trace.cpp transactions.cpp upgrade.cpp writing.cpp
-          zones.cpp ${document} origin.cpp alerts.cpp actors.cpp
-          answers.cpp long_read.cpp sign_in.cpp item_factors.cpp
-          definitions.cpp previews.cpp purge.cpp author.cpp notices.cpp
-          actor_deletion.cpp undone_turns.cpp
+  SOURCES access.cpp admission.cpp author.cpp balances.cpp batch.cpp body.cpp commands.cpp entries.cpp origin.cpp reading.cpp
+          records.cpp render.cpp request_parts.cpp transactions.cpp writing.cpp
+  COLD ${document} actor_deletion.cpp actors.cpp adapters.cpp alerts.cpp answers.cpp audit.cpp audit_list.cpp backups.cpp changes.cpp
+       cluster.cpp cluster_time.cpp collections.cpp conflicts.cpp definitions.cpp doctor.cpp events.cpp feed.cpp flow_picture.cpp
+       flow_position.cpp flows.cpp foreign_session.cpp health.cpp history.cpp identity.cpp index_bounds.cpp index_query.cpp
+       item_factors.cpp letter_groups.cpp letters.cpp long_read.cpp metric_history.cpp nodes.cpp notices.cpp operations.cpp
+       planned_change.cpp previews.cpp purge.cpp reconciliations.cpp record_restore.cpp recovery.cpp region_pages.cpp region_unsent.cpp
+       regions.cpp retention.cpp service_letters.cpp services.cpp sign_in.cpp sla.cpp steering.cpp stranger_limits.cpp times.cpp
+       tokens.cpp trace.cpp undone_turns.cpp upgrade.cpp zones.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_sys mainstay_config mainstay_http mainstay_integration mainstay_record mainstay_region
           mainstay_upgrade
   PRIVATE_DEPENDS mainstay_answers mainstay_doctor mainstay_events mainstay_metrics mainstay_text mainstay_tls Boost::json fmt::fmt)

@@ -50,11 +50,12 @@ mainstay_library(tool
                   CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
 target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}"
                            MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}" MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
+target_compile_definitions(mainstay_tool PRIVATE MAINSTAY_QUICK=$<BOOL:${MAINSTAY_QUICK}>)
 
 add_executable(mainstay main.cpp)
 target_compile_definitions(mainstay PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstay PRIVATE mainstay_options mainstay_tool)
-mainstay_use_pch(mainstay tool size)
+mainstay_use_pch(mainstay tool ${MAINSTAY_PRODUCT_LEVEL})
 mainstay_link_first(mainstay base sys record wire store http client text workbook backup integration linearizability torture tool)
 set_target_properties(mainstay PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 install(TARGETS mainstay RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

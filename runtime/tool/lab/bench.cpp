@@ -17,6 +17,7 @@ namespace mainstay::tool {
 
 namespace {
 
+constexpr bool is_quick_build = MAINSTAY_QUICK;
 constexpr std::size_t histogram_columns = 40;
 // The pause between rounds. Each round starts all requests that are due.
 constexpr Millis start_step{1};
@@ -208,6 +209,10 @@ Result<int> bench(Run& run, const BenchOptions& options) {
     return print_plan(
         run, fmt::format("send load to {0} for {1} and overwrite its records bench-0 to bench-{2}",
                          options.collection, options.duration, options.keys - 1));
+  if (is_quick_build)
+    print_notice(run,
+                 "this is the quick build of ./quickstart and ./check, which is mostly unoptimized "
+                 "and not for production. For meaningful figures, use the packages");
   Load load{run, *session, options, wait};
   const Millis took = load.go(duration);
   return report(run, options, load, took);
