@@ -1,6 +1,7 @@
-# micro: one layer at a time (Google Benchmark). load: the generator for whole clusters; `bench/compare` drives it against us and a peer.
+# load is the generator for whole clusters, which bench/compare runs against Mainstay and other systems. micro measures one layer at a time.
 add_subdirectory(load)
 add_subdirectory(actor_runs)
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/micro/CMakeLists.txt)
-  add_subdirectory(micro)
+add_subdirectory(micro)
+if(MAINSTAY_TESTS)
+  mainstay_stage_programs(mainstay-load mainstay-bench-cell mainstay-micro)
 endif()

@@ -5,9 +5,17 @@
 #   Any command. It gets a temporary directory of its own, and exits with 77 if it skipped anything. A test with the label `timed`
 #   runs alone. TIMEOUT only ends a test that hangs. Split a test that needs more than the default of five minutes.
 #   The default is 15 minutes with the label `integration` or `released`, and four hours with the label `full`.
-# mainstay_test(NAME [OPTIMIZED] [SOURCES ...] [DEPENDS ...] [LABELS ...] [TIMEOUT s])
-#   One GoogleTest program, registered with ctest as one test. Its own sources are compiled without optimization, which halves their
-#   compile time. Use OPTIMIZED for a test that spends more time running than that saves.
+# mainstay_test_program(PROGRAM FOLDERS ... [ACTORS])
+#   A GoogleTest program that the tests in these folders of tests/, and in their subfolders, share. That saves build time. ACTORS selects
+#   the precompiled header with CAF.
+# mainstay_test(NAME [OWN_PROGRAM] [NO_MAIN] [OPTIMIZED] [SOURCES ...] [DEPENDS ...] [DEFINITIONS ...] [LABELS ...] [TIMEOUT s]
+#               [FULL_SIZE variable=value])
+#   The GoogleTest cases in these sources, registered with ctest as one test. The target NAME builds their program.
+#   Use OWN_PROGRAM for a test that replaces functions of a library, or that depends on what its program links. NO_MAIN and OPTIMIZED imply
+#   it. Test sources are compiled without optimization, so use OPTIMIZED for a test that spends more time running than that saves.
+#   FULL_SIZE also registers the test full_NAME, which runs with that environment variable.
+# mainstay_stage_programs(TARGET...)
+#   Marks programs that no test of plain ./check needs. The quick build makes them only for the target mainstay_stages.
 # mainstay_system_test(NAME MODULE python.module [EACH_CASE] [TIMED] [TIMED_CASES ...] [UNSANITIZED] [FULL_SIZE variable] [ARGS ...]
 #                      [LABELS ...] [TIMEOUT s])
 #   A Python module that tests the programs of this build. It receives --build DIR. EACH_CASE registers each method test_<case> of the
@@ -52,25 +60,87 @@ function(mainstay_add_test NAME)
   endif()
 endfunction()
 
-function(mainstay_test NAME)
-  cmake_parse_arguments(ARG "NO_MAIN;OPTIMIZED" "TIMEOUT" "SOURCES;DEPENDS;LABELS;ARGS" ${ARGN})
-  add_executable(${NAME} ${ARG_SOURCES})
+add_custom_target(mainstay_stages)
+function(mainstay_stage_programs)
+  add_dependencies(mainstay_stages ${ARGN})
+  set_target_properties(${ARGN} PROPERTIES EXCLUDE_FROM_ALL ${MAINSTAY_QUICK})
+endfunction()
+
+function(mainstay_add_test_executable NAME)
+  add_executable(${NAME})
   target_include_directories(${NAME} PRIVATE ${CMAKE_SOURCE_DIR})
-  target_link_libraries(${NAME} PRIVATE mainstay_options ${ARG_DEPENDS} GTest::gmock)
-  if(NOT ARG_NO_MAIN)
-    target_link_libraries(${NAME} PRIVATE GTest::gtest_main)
+  target_link_libraries(${NAME} PRIVATE mainstay_options GTest::gmock)
+  mainstay_use_pch(${NAME} ${ARGN})
+  if(MAINSTAY_QUICK)
+    set_target_properties(${NAME} PROPERTIES UNITY_BUILD_BATCH_SIZE 32)
   endif()
-  if(ARG_OPTIMIZED)
-    mainstay_use_pch(${NAME} runtime size)
-  elseif(ARG_DEPENDS MATCHES "mainstay_actors_" AND NOT ARG_DEPENDS MATCHES "mainstay_actors_adapters_")
-    mainstay_use_pch(${NAME} actors_test)
+endfunction()
+
+function(mainstay_test_program PROGRAM)
+  cmake_parse_arguments(ARG "ACTORS" "" "FOLDERS" ${ARGN})
+  if(ARG_ACTORS)
+    mainstay_add_test_executable(${PROGRAM} actors_test)
   else()
-    mainstay_use_pch(${NAME} runtime_test)
+    mainstay_add_test_executable(${PROGRAM} runtime_test)
   endif()
-  # The same cases each time; the program started by hand draws new ones.
+  # The linker keeps the first copy of a template. The optimized copies in these two layers make the unoptimized code faster.
+  target_link_options(${PROGRAM} PRIVATE $<TARGET_OBJECTS:mainstay_base> $<TARGET_OBJECTS:mainstay_record>)
+  target_link_libraries(${PROGRAM} PRIVATE mainstay_test_main mainstay_record)
+  foreach(folder IN LISTS ARG_FOLDERS)
+    set_property(GLOBAL PROPERTY mainstay_program_for_${CMAKE_SOURCE_DIR}/tests/${folder} ${PROGRAM})
+  endforeach()
+endfunction()
+
+# Sets OUT to the shared program of the current folder, or else of its nearest parent.
+function(mainstay_shared_program OUT)
+  set(folder ${CMAKE_CURRENT_SOURCE_DIR})
+  while(NOT folder STREQUAL CMAKE_SOURCE_DIR)
+    get_property(program GLOBAL PROPERTY mainstay_program_for_${folder})
+    if(program)
+      set(${OUT} ${program} PARENT_SCOPE)
+      return()
+    endif()
+    cmake_path(GET folder PARENT_PATH folder)
+  endwhile()
+  message(FATAL_ERROR "Add this folder to a program in tests/CMakeLists.txt, or use OWN_PROGRAM.")
+endfunction()
+
+function(mainstay_test NAME)
+  cmake_parse_arguments(ARG "OWN_PROGRAM;NO_MAIN;OPTIMIZED" "TIMEOUT;FULL_SIZE" "SOURCES;DEPENDS;DEFINITIONS;LABELS" ${ARGN})
+  set(sources "")
+  set(selection "")
+  foreach(source IN LISTS ARG_SOURCES)
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    list(APPEND sources ${source})
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
+    list(APPEND selection ${source})
+  endforeach()
+  if(ARG_OWN_PROGRAM OR ARG_NO_MAIN OR ARG_OPTIMIZED)
+    set(program ${NAME})
+    set(selection "")
+    if(ARG_OPTIMIZED)
+      mainstay_add_test_executable(${NAME} runtime size)
+    else()
+      mainstay_add_test_executable(${NAME} runtime_test)
+    endif()
+    if(NOT ARG_NO_MAIN)
+      target_link_libraries(${NAME} PRIVATE GTest::gtest_main)
+    endif()
+  else()
+    mainstay_shared_program(program)
+    add_custom_target(${NAME})
+    add_dependencies(${NAME} ${program})
+  endif()
+  target_sources(${program} PRIVATE ${sources})
+  target_link_libraries(${program} PRIVATE ${ARG_DEPENDS})
+  target_compile_definitions(${program} PRIVATE ${ARG_DEFINITIONS})
+  set(command COMMAND $<TARGET_FILE:${program}> ${selection})
+  # ctest runs the same property cases each time. A program that is started by hand draws new ones.
   math(EXPR cases "100 / ${MAINSTAY_TEST_SLOWNESS}")
-  mainstay_add_test(${NAME} COMMAND $<TARGET_FILE:${NAME}> ${ARG_ARGS} LABELS ${ARG_LABELS} TIMEOUT ${ARG_TIMEOUT}
-                    ENVIRONMENT "RC_PARAMS=seed=1 max_success=${cases}")
+  mainstay_add_test(${NAME} ${command} LABELS ${ARG_LABELS} TIMEOUT ${ARG_TIMEOUT} ENVIRONMENT "RC_PARAMS=seed=1 max_success=${cases}")
+  if(ARG_FULL_SIZE)
+    mainstay_add_test(full_${NAME} ${command} LABELS full ENVIRONMENT ${ARG_FULL_SIZE})
+  endif()
 endfunction()
 
 # Sets OUT to the names of the test methods in a Python module, without their prefix test_.

@@ -79,6 +79,7 @@ replace_in_exchanges(CHILD_RECEIVE _ZN8mainstay3sys12ChildProcess7receiveB5cxx11
                      NSt6chrono10time_pointINS2_3_V212steady_clockENS2_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
 
 mainstay_test(parsers_smoke_test
+  OWN_PROGRAM
   SOURCES parsers_smoke_test.cpp
   DEPENDS mainstay_fuzz_exchanges)
 

@@ -46,6 +46,7 @@ add_library(mainstay_mutation_gate INTERFACE)
 target_sources(mainstay_mutation_gate INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/mutation_gate.cpp)
 
 mainstay_test(harness_test
+  OWN_PROGRAM
   SOURCES sim_disk_test.cpp
   DEPENDS mainstay_harness PkgConfig::LMDB)
 
@@ -55,3 +56,4 @@ target_link_libraries(adapter_driver PRIVATE mainstay_options mainstay_integrati
                                              mainstay_actors_adapters_odbc mainstay_actors_adapters_postgres
                                              mainstay_actors_adapters_tryton)
 mainstay_use_pch(adapter_driver runtime)
+mainstay_stage_programs(adapter_driver)

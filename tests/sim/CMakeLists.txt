@@ -1,6 +1,7 @@
 add_executable(mainstay-sim main.cpp clock_simulation.cpp runner.cpp)
 target_link_libraries(mainstay-sim PRIVATE mainstay_options mainstay_harness CLI11::CLI11)
 mainstay_use_pch(mainstay-sim runtime size)
+mainstay_stage_programs(mainstay-sim)
 
 # The mutation gate (`./check --mutants`): everything once more, with the planted bugs in it. Built only when asked for.
 add_executable(mainstay-sim-mutants EXCLUDE_FROM_ALL main.cpp mutation_gate.cpp clock_simulation.cpp runner.cpp)

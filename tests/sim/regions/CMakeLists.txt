@@ -8,8 +8,10 @@ mainstay_use_pch(mainstay_region_sim runtime size)
 add_executable(mainstay-region-sim main.cpp)
 target_link_libraries(mainstay-region-sim PRIVATE mainstay_options mainstay_region_sim CLI11::CLI11)
 mainstay_use_pch(mainstay-region-sim runtime size)
+mainstay_stage_programs(mainstay-region-sim)
 
 mainstay_test(region_sim_test
+  OPTIMIZED
   SOURCES region_sim_test.cpp
   DEPENDS mainstay_region_sim)
 

@@ -17,8 +17,9 @@ mainstay_add_test(actors_python_library_test COMMAND python3 -B -m unittest test
 add_executable(script_actor script_actor.cpp)
 target_link_libraries(script_actor PRIVATE mainstay_options mainstay_actor_sandbox)
 mainstay_use_pch(script_actor runtime)
+mainstay_stage_programs(script_actor)
 mainstay_system_test(system_actors_agreement_test MODULE tests.system.actors.agreement_test EACH_CASE LABELS system)
 mainstay_system_test(system_actors_code_test MODULE tests.system.actors.code_test EACH_CASE LABELS system)
-mainstay_test(actor_groups_test SOURCES group_test.cpp DEPENDS mainstay_actor_engine mainstay_actor)
-set_source_files_properties(group_test.cpp PROPERTIES COMPILE_DEFINITIONS "PROBE_ACTOR=\"$<TARGET_FILE:probe_actor>\"")
+mainstay_test(actor_groups_test SOURCES group_test.cpp DEPENDS mainstay_actor_engine mainstay_actor
+              DEFINITIONS PROBE_ACTOR="$<TARGET_FILE:probe_actor>")
 add_dependencies(actor_groups_test probe_actor)

@@ -2,6 +2,7 @@
 foreach(library line_printer careless)
   add_library(crash_kit_${library} MODULE)
   target_link_libraries(crash_kit_${library} PRIVATE mainstay_options mainstay::integration)
+  mainstay_stage_programs(crash_kit_${library})
 endforeach()
 target_sources(crash_kit_line_printer PRIVATE ${CMAKE_SOURCE_DIR}/tests/system/install/consumer/line_printer.cpp)
 target_sources(crash_kit_careless PRIVATE careless.cpp)

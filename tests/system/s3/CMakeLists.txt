@@ -3,6 +3,7 @@ add_executable(s3_check s3_check.cpp)
 target_include_directories(s3_check PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(s3_check PRIVATE mainstay_options mainstay_backup GTest::gmock GTest::gtest_main)
 mainstay_use_pch(s3_check runtime)
+mainstay_stage_programs(s3_check)
 
 mainstay_system_test(system_s3 MODULE tests.system.s3.s3_test ARGS stand-in LABELS system)
 mainstay_system_test(system_s3_s3rver MODULE tests.system.s3.s3_test ARGS s3rver LABELS system counterpart)

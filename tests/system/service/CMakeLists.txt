@@ -5,6 +5,7 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   add_library(careless_service MODULE careless.cpp)
   target_link_libraries(careless_service PRIVATE mainstay_options mainstay_actors_kit mainstay_integration)
   mainstay_use_pch(careless_service actors size)
+  mainstay_stage_programs(careless_service)
   mainstay_system_test(system_supervision_test MODULE tests.system.service.supervision_test EACH_CASE LABELS system)
   mainstay_system_test(released_library_test MODULE tests.system.service.released_library_test EACH_CASE LABELS released)
   foreach(release 0.6.0 0.7.0)

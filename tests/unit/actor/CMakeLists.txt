@@ -1,9 +1,9 @@
 mainstay_test(durable_actor_test
   SOURCES sandbox_test.cpp shard_test.cpp mail_test.cpp model_test.cpp
           serial_test.cpp draft_test.cpp follow_test.cpp
-  DEPENDS mainstay_actor_engine mainstay_actor_sandbox)
-mainstay_add_test(full_durable_actor_test COMMAND $<TARGET_FILE:durable_actor_test> LABELS full ENVIRONMENT ACTOR_SEEDS=5000)
-mainstay_test(actor_program_test SOURCES actor_test.cpp DEPENDS mainstay_actor)
+  DEPENDS mainstay_actor_engine mainstay_actor_sandbox
+  FULL_SIZE ACTOR_SEEDS=5000)
+mainstay_test(actor_program_test OWN_PROGRAM SOURCES actor_test.cpp DEPENDS mainstay_actor)
 
 mainstay_mutation_gate(mainstay-actor-mutants
   LAYERS actor_engine

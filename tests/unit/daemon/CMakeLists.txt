@@ -4,10 +4,9 @@ target_link_libraries(line_printer PRIVATE mainstay_options mainstay_integration
 mainstay_test(daemon_test
   SOURCES adapters_test.cpp check_files_test.cpp load_report_test.cpp request_meter_test.cpp server_meter_test.cpp
           monitor_test.cpp process_meter_test.cpp services_test.cpp
-  DEPENDS mainstay_api mainstay_daemon mainstay_daemon_adapters mainstay_integration mainstay_tls)
+  DEPENDS mainstay_api mainstay_daemon mainstay_daemon_adapters mainstay_integration mainstay_tls
+  DEFINITIONS LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>" MAINSTAY_RELEASE="${PROJECT_VERSION}")
 add_library(no_adapter MODULE no_adapter.cpp)
-target_compile_definitions(daemon_test PRIVATE LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>"
-                                               MAINSTAY_RELEASE="${PROJECT_VERSION}")
 add_dependencies(daemon_test line_printer no_adapter)
 mainstay_test(checked_program_test
   SOURCES checked_program_test.cpp content_hash_test.cpp

@@ -33,7 +33,6 @@ mainstay_test(hub_safeguards_test
 
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
-# A program of its own: it runs beside the other.
 mainstay_test(mapping_test
   SOURCES
     canonical/collections_test.cpp canonical/item_units_test.cpp canonical/lattice_test.cpp canonical/origin_test.cpp

@@ -1,4 +1,5 @@
 mainstay_test(store_test
+  OWN_PROGRAM
   SOURCES change_tracker_test.cpp live_rows_test.cpp
           fatal_test.cpp history_order_test.cpp identity_test.cpp lmdb_test.cpp log_store_model_test.cpp log_store_test.cpp
           commit_note_test.cpp lost_writes_test.cpp node_store_test.cpp rehearsal_test.cpp
@@ -13,5 +14,6 @@ set_property(TEST store_test APPEND PROPERTY ENVIRONMENT "RC_PARAMS=seed=2026112
 
 # On the simulated disk, which routes this program's file calls: a program of its own.
 mainstay_test(store_durability_test
+  OWN_PROGRAM
   SOURCES checkpoint_test.cpp journal_test.cpp power_cut_test.cpp store_fixture.cpp
   DEPENDS mainstay_store mainstay_harness PkgConfig::LMDB)

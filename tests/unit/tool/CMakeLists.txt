@@ -27,6 +27,3 @@ mainstay_test(node_commands_test
                       cluster/upgrade_run_test.cpp context_warning_test.cpp flow/adapter_poll_test.cpp records/answers_test.cpp
                       restore/restore_effects_test.cpp backup/backup_retire_test.cpp cluster/status_tree_test.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_backup Boost::json)
-# `actor new` looks for its templates in ../share, seen from the running program.
-file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/../share/mainstay)
-file(CREATE_LINK ${CMAKE_SOURCE_DIR}/clients/actor ${CMAKE_CURRENT_BINARY_DIR}/../share/mainstay/actor SYMBOLIC)

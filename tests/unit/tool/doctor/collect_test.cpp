@@ -147,7 +147,7 @@ TEST_F(CollectTest, ALockIsSeenWithoutTakingIt) {
   const DirectorySeen seen = inspect_directory(path("data"));
   EXPECT_TRUE(seen.locked);
   EXPECT_EQ(seen.holder, static_cast<std::uint64_t>(::getpid()));
-  EXPECT_EQ(seen.holder_name, "collect_test");
+  EXPECT_EQ(seen.holder_name, "tool_tests");
   EXPECT_THAT(
       offline({"--config", configuration("[api]\nlisten = \"" + closed_address() + "\"\n")}),
       testing::Contains("directory-locked"));
@@ -157,7 +157,7 @@ TEST_F(CollectTest, Ports) {
   const auto endpoint = config::parse_endpoint(node_.address()).value();
   EXPECT_FALSE(is_free(endpoint));
   EXPECT_TRUE(takes_connections(endpoint));
-  EXPECT_EQ(listener_of(endpoint.port), "pid " + std::to_string(::getpid()) + " (collect_test)");
+  EXPECT_EQ(listener_of(endpoint.port), "pid " + std::to_string(::getpid()) + " (tool_tests)");
   const auto closed = config::parse_endpoint(closed_address()).value();
   EXPECT_TRUE(is_free(closed));
   EXPECT_FALSE(takes_connections(closed));
