@@ -57,7 +57,7 @@ run_stage() {
     return
   fi
   mkdir -p "$top/build/stages" && rm -f "$top/build/stages/$1"
-  build_once
+  build_for "$1"
   stages_run+=("$1")
   "stage_$1"
   if [ -z "$pattern" ] && [ "$(tree_hash)" = "$tree" ]; then say "$tree" >"$top/build/stages/$1"; fi
@@ -88,20 +88,28 @@ summarize() {
   .ci/results counts "$test_results"
 }
 
-built=false
-build_once() {
-  if $built; then return; fi
+# build_for STAGE: builds the programs of the stage, and sets `build` to their directory. Stages that check time limits, compare releases or
+# run for hours use a fully optimized build. The others use the quick build, which ./quickstart also makes.
+built=
+build_for() {
+  local is_quick=ON targets=(all)
+  case $1 in
+    system) build=build/check targets+=(mainstay_stages) ;;
+    tests | tidy | tsan | coverage | kubernetes | platforms) build=build/check ;;
+    *) build=build/optimized is_quick=OFF ;;
+  esac
+  if [ "$built" = "$build ${targets[*]}" ]; then return; fi
   step "packages" ensure_packages build check
   ensure_tools
-  step "configure" configure build/check -DMAINSTAY_TESTS=ON -DMAINSTAY_STAGES=ON -DMAINSTAY_BENCH=ON
-  step "build" build_in build/check
-  built=true
+  step "configure" configure "$build" -DMAINSTAY_QUICK=$is_quick -DMAINSTAY_TESTS=ON -DMAINSTAY_STAGES=ON -DMAINSTAY_BENCH=ON
+  step "build in $build" build_in "$build" --target "${targets[@]}"
+  built="$build ${targets[*]}"
 }
 
 quick_check() {
-  build_once
+  build_for tests
   step "format" check_format
-  step "fast tests" run_tests build/check -LE "slow|system|timed|$special_labels"
+  step "fast tests" run_tests "$build" -LE "slow|system|timed|$special_labels"
 }
 
 stage_tests() {
@@ -117,7 +125,7 @@ stage_system() { step "system tests" run_group system; }
 
 stage_timed() {
   step "timed tests" run_group timed
-  show_gaps build/check
+  show_gaps "$build"
 }
 
 stage_seeds() { step "more seeds" more_seeds; }
@@ -132,13 +140,13 @@ stage_tidy() { step "clang-tidy of all files" tidy_all; }
 stage_integration() {
   step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "external systems" ensure_counterparts
-  MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests build/check -L 'integration|counterpart' -j 1
+  MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests "$build" -L 'integration|counterpart' -j 1
 }
 
 stage_clients() {
   step "Java 8, Maven and the .NET SDK" ensure_client_tools
   step "the jar and the NuGet package" python3 -B -m tests.system.conformance.build
-  step "client tests" run_tests build/check -L clients -j 1
+  step "client tests" run_tests "$build" -L clients -j 1
 }
 
 stage_asan() {

@@ -238,8 +238,8 @@ debian_packages() {
   release/make --image && lintian --fail-on=error,warning build/packages/*.deb &&
     (cd build/packages && sha256sum --check --quiet SHA256SUMS && cd ../image && sha256sum --check --quiet SHA256SUMS) &&
     tests/system/packages/fresh_debian.sh build/packages build/next/bin/mainstayd &&
-    tests/system/packages/unit.sh build/check &&
-    /usr/bin/python3 -B -m tests.system.deploy.pair_test -k destroyed_region &&
+    tests/system/packages/unit.sh build/optimized &&
+    /usr/bin/python3 -B -m tests.system.deploy.pair_test --build build/optimized -k destroyed_region &&
     tests/system/packages/archive.sh build/packages/mainstay-*-linux-*.tar.gz
 }
 
@@ -286,7 +286,7 @@ next_daemon() {
 
 # exercise FROM TO NAME: an upgrade from one mainstayd to another, with its report in build/exercise-NAME.
 exercise() {
-  rm -rf "build/exercise-$3" && build/check/bin/mainstay upgrade exercise --from "$1" --to "$2" --directory "build/exercise-$3"
+  rm -rf "build/exercise-$3" && build/optimized/bin/mainstay upgrade exercise --from "$1" --to "$2" --directory "build/exercise-$3"
 }
 
 released_daemons() {
@@ -304,8 +304,8 @@ upgrade_exercises() {
     release=${release##*/}
     exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
   done
-  exercise build/check/bin/mainstayd build/next/bin/mainstayd next &&
-    as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
+  exercise build/optimized/bin/mainstayd build/next/bin/mainstayd next &&
+    as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --build build/optimized --walks 8 --clusters "$(jobs)"
 }
 
 # --- the simulator ---
@@ -317,24 +317,24 @@ region_seeds=20000     # two regions; the default test run has the first 1,000
 mutant_seeds_max=10000 # within which every planted bug must be caught
 
 more_seeds() {
-  build/check/tests/sim/mainstay-sim --seeds $sim_seeds --nodes mix --jobs "$(jobs)" &&
-    build/check/tests/sim/mainstay-sim --seeds $zone_seeds --nodes mix --zones --jobs "$(jobs)" &&
-    build/check/tests/sim/mainstay-sim --seeds $liveness_seeds --nodes mix --liveness --jobs "$(jobs)" &&
-    build/check/tests/sim/regions/mainstay-region-sim --seeds $region_seeds
+  build/optimized/tests/sim/mainstay-sim --seeds $sim_seeds --nodes mix --jobs "$(jobs)" &&
+    build/optimized/tests/sim/mainstay-sim --seeds $zone_seeds --nodes mix --zones --jobs "$(jobs)" &&
+    build/optimized/tests/sim/mainstay-sim --seeds $liveness_seeds --nodes mix --liveness --jobs "$(jobs)" &&
+    build/optimized/tests/sim/regions/mainstay-region-sim --seeds $region_seeds
 }
 
 oracle_mutants() {
-  build_in build/check --target mainstayd-mutants &&
-    /usr/bin/python3 -B -m tests.system.integration.together.oracle --mutants
+  build_in build/optimized --target mainstayd-mutants &&
+    /usr/bin/python3 -B -m tests.system.integration.together.oracle --build build/optimized --mutants
 }
 
 mutation_gate() {
-  build_in build/check --target mainstay-sim-mutants mainstay-hub-mutants mainstay-backup-mutants mainstay-region-mutants \
+  build_in build/optimized --target mainstay-sim-mutants mainstay-hub-mutants mainstay-backup-mutants mainstay-region-mutants \
     mainstay-actor-mutants mainstay-fence-mutants &&
-    build/check/tests/actor/service_host/mainstay-fence-mutants &&
-    build/check/tests/unit/actor/mainstay-actor-mutants &&
-    build/check/tests/sim/regions/mainstay-region-mutants &&
-    build/check/tests/unit/integration/mainstay-hub-mutants &&
-    build/check/tests/unit/backup/mainstay-backup-mutants &&
-    build/check/tests/sim/mainstay-sim-mutants --gate --seeds $mutant_seeds_max --jobs "$(jobs)"
+    build/optimized/tests/actor/service_host/mainstay-fence-mutants &&
+    build/optimized/tests/unit/actor/mainstay-actor-mutants &&
+    build/optimized/tests/sim/regions/mainstay-region-mutants &&
+    build/optimized/tests/unit/integration/mainstay-hub-mutants &&
+    build/optimized/tests/unit/backup/mainstay-backup-mutants &&
+    build/optimized/tests/sim/mainstay-sim-mutants --gate --seeds $mutant_seeds_max --jobs "$(jobs)"
 }

@@ -1,6 +1,9 @@
 # Sourced by ./check: selects tests by their ctest labels, and runs them.
 # shellcheck shell=bash disable=SC2154
 
+# The build directory of the current stage (see build_for in stages.sh).
+build=build/check
+
 # The tests of these groups take hours, or need something that only their stage installs or builds.
 # shellcheck disable=SC2034
 special_groups=(integration upgrades lifetime full clients)
@@ -22,14 +25,14 @@ select_group() {
 # tests_of GROUP [DIR]: prints the names of the group's tests that match the pattern.
 tests_of() {
   select_group "$1"
-  ctest --test-dir "${2:-build/check}" -N --fixture-exclude-any '.*' "${selection[@]}" ${pattern:+-R "$pattern"} |
+  ctest --test-dir "${2:-$build}" -N --fixture-exclude-any '.*' "${selection[@]}" ${pattern:+-R "$pattern"} |
     sed -nE 's/^ *Test +#[0-9]+: ([^ ]+).*/\1/p'
 }
 
 run_group() {
   if [ -n "$pattern" ] && [ -z "$(tests_of "$1")" ]; then return; fi
   select_group "$1"
-  run_tests build/check "${selection[@]}"
+  run_tests "$build" "${selection[@]}"
 }
 
 # run_tests DIR [ctest options]: runs one test on each core. Fails if a test fails, or is skipped for a reason that tests/skips.txt does

@@ -19,7 +19,7 @@ def parser(description, report):
     options.add_argument("--json", action="store_true", help="print the figures as one JSON object")
     if report:
         options.add_argument("--report", metavar="FILE", help=f"write the report there, its plots and figures beside it ({report})")
-    options.add_argument("--build", default=os.environ.get("MAINSTAY_BUILD", str(ROOT / "build" / "check")),
+    options.add_argument("--build", default=os.environ.get("MAINSTAY_BUILD", str(ROOT / "build" / "optimized")),
                          help="build directory with mainstayd and mainstay-load")
     return options
 

@@ -20,7 +20,7 @@ ROOM_MIN = 2 << 30  # bytes that a fill leaves free in the temporary folder
 def generator():
     path = pathlib.Path(BUILD["directory"]) / "bench" / "load" / "mainstay-load"
     if not path.exists():
-        raise RuntimeError(f"{path} is missing: build first (./check does), or name the build directory with --build")
+        raise RuntimeError(f"{path} is missing. Run `cmake --preset optimized && cmake --build --preset optimized`, or use --build")
     return path
 
 

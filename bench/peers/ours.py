@@ -7,7 +7,7 @@ from tests.system.lab.process import wait_until
 from .peer import Side, cpu_of, tree
 
 FIRST_TOKEN = "mst_bootstrp_" + 43 * "x"  # of clusters that end with the command; clients show one that the cluster keeps
-BUILD = {"directory": "build/check"}  # set by the commands
+BUILD = {"directory": "build/optimized"}  # set by the commands
 
 
 class Mainstay:

@@ -81,7 +81,7 @@ class ScriptTest(unittest.TestCase):
 
     def shell(self, script):
         sources = "".join(f". '{TOP}/.ci/{name}.sh'; " for name in ("setup", "steps", "tests", "stages"))
-        return self.run_here("bash", "-euc", f"top=$PWD again=false pattern=; {sources}built=true; {script}")[1]
+        return self.run_here("bash", "-euc", f"top=$PWD again=false pattern=; {sources}build_for() {{ :; }}; {script}")[1]
 
     def test_clang_tidy_gets_the_files_of_every_commit_since_its_base(self):
         base = self.commit(**{"old.cpp": ""})

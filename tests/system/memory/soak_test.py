@@ -17,7 +17,7 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.flood import Flood
 
 OPTIONS = argparse.Namespace(build="build/soak")
-PLAIN_TOOL = "build/check/bin/mainstay"
+PLAIN_TOOL = "build/optimized/bin/mainstay"
 MINUTES = 10
 TORTURE_RUNS = 4
 CHECKS_OF_SPEED = {"answered within 1 s", "no long gap without a write", "overload is shed without an election"}

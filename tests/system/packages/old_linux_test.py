@@ -182,7 +182,7 @@ class Debian11(unittest.TestCase):
     def use_actors(self):
         actors = self.plant / "services/actors"
         shutil.copytree(TOP / "clients/actor/python", actors)
-        subprocess.run(["install", "--strip", BUILD / "check/tests/system/actors/probe_actor", actors / "tally"], check=True)
+        subprocess.run(["install", "--strip", BUILD / "optimized/tests/system/actors/probe_actor", actors / "tally"], check=True)
         (actors / "probe.toml").write_text('settings.program = ["./tally"]\n')
         self.must("set -e\n" + from_manual("patchelf") + DEPLOY)
         self.assertEqual('{"total":2}\n', self.tool("""--deadline 60s actor call my-kind A add '{"amount": 2}'"""))
