@@ -15,10 +15,6 @@ namespace {
 
 constexpr std::size_t problem_bytes_max = 400;
 
-int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return static_cast<const std::stop_token*>(stop)->stop_requested() ? 1 : 0;
-}
-
 struct SmtpResponses {
   std::string first_rejection;
   std::vector<int> codes;
@@ -53,11 +49,7 @@ std::size_t keep_response(char* data, std::size_t size, std::size_t count, void*
 }
 
 void prepare(remote::CurlHandle& curl, const Channel& channel, const std::stop_token& stop) {
-  curl.set(CURLOPT_TIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
-  curl.set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise, a hanging name lookup outlasts the timeout.
-  curl.set(CURLOPT_XFERINFOFUNCTION, &abort_if_stopped);
-  curl.set(CURLOPT_XFERINFODATA, static_cast<const void*>(&stop));
-  curl.set(CURLOPT_NOPROGRESS, 0L);
+  curl.limit(delivery_time_max, stop);
   if (!channel.ca_file.empty()) curl.set(CURLOPT_CAINFO, channel.ca_file.c_str());
   curl.receive(limits::mib);
 }
@@ -129,17 +121,12 @@ Delivery send_request(const Channel& channel, const Message& message, const std:
   prepare(curl, channel, stop);
   curl.set(CURLOPT_URL, request.url.c_str());
   curl.set(CURLOPT_USERAGENT, "Mainstay");
-  if (!channel.proxy.empty()) {
-    curl.set(CURLOPT_PROXY, channel.proxy.c_str());
-    curl.set(CURLOPT_NOPROXY, "");
-  }
+  curl.use_proxy(channel.proxy);
   for (const std::string& header : request.headers) curl.add(header);
   curl.set(CURLOPT_HTTPHEADER, curl.lines());
   if (!request.body.empty()) curl.set(CURLOPT_POSTFIELDS, request.body.c_str());
   if (const auto done = curl.perform(); done.code != CURLE_OK) return {false, done.why};
-  long status = 0;
-  curl.get(CURLINFO_RESPONSE_CODE, &status);
-  const std::string rejection = rejection_in(channel, status, curl.take_received());
+  const std::string rejection = rejection_in(channel, curl.status(), curl.take_received());
   return {rejection.empty(), rejection};
 }
 

@@ -21,7 +21,7 @@ namespace mainstay::oidc {
 
 namespace {
 
-constexpr long provider_request_ms_max = 10'000;
+constexpr Millis provider_request_time_max{10'000};
 constexpr std::size_t provider_error_bytes_max = 300;
 
 std::string form_of(std::initializer_list<std::pair<const char*, std::string>> fields) {
@@ -48,10 +48,6 @@ std::string challenge_of(const Attempt& attempt) {
   std::ranges::replace(challenge, '/', '_');
   std::erase(challenge, '=');
   return challenge;
-}
-
-int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return static_cast<const std::stop_token*>(stop)->stop_requested() ? 1 : 0;
 }
 
 struct Reply {
@@ -141,11 +137,7 @@ class Endpoints {
     curl_.set(CURLOPT_URL, url.c_str());
     curl_.set(CURLOPT_PROTOCOLS_STR, "https");
     curl_.set(CURLOPT_USERAGENT, "mainstay");
-    curl_.set(CURLOPT_TIMEOUT_MS, provider_request_ms_max);
-    curl_.set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise, a hanging name lookup outlasts the timeout.
-    curl_.set(CURLOPT_XFERINFOFUNCTION, &abort_if_stopped);
-    curl_.set(CURLOPT_XFERINFODATA, static_cast<void*>(&stop_));
-    curl_.set(CURLOPT_NOPROGRESS, 0L);
+    curl_.limit(provider_request_time_max, stop_);
     if (!settings_.ca_file.empty()) curl_.set(CURLOPT_CAINFO, settings_.ca_file.c_str());
     if (!settings_.proxy.empty()) curl_.set(CURLOPT_PROXY, settings_.proxy.c_str());
     if (!form.empty()) curl_.set(CURLOPT_POSTFIELDS, form.c_str());
@@ -158,9 +150,7 @@ class Endpoints {
                   stop_.stop_requested()
                       ? "the node is stopping. Sign in again"
                       : "cannot reach the identity provider at " + url + ": " + done.why);
-    Reply reply{0, json::parse(curl_.take_received()).value_or(json::Value{})};
-    curl_.get(CURLINFO_RESPONSE_CODE, &reply.status);
-    return reply;
+    return Reply{curl_.status(), json::parse(curl_.take_received()).value_or(json::Value{})};
   }
 
   const Settings& settings_;

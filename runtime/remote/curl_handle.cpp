@@ -18,6 +18,10 @@ constexpr Millis::rep slowness_max = 8;
 constexpr curl_off_t socket_buffer_bytes_max = 4'194'304;
 constexpr curl_off_t slow_line_bytes_per_ms = 64;
 
+int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  return static_cast<const std::stop_token*>(stop)->stop_requested() ? 1 : 0;
+}
+
 }  // namespace
 
 CurlHandle::CurlHandle() {
@@ -58,6 +62,17 @@ std::size_t CurlHandle::take(char* from, std::size_t size, std::size_t count, vo
   return size * count;
 }
 
+void CurlHandle::use_proxy(const std::string& proxy, const std::string& user,
+                           const std::string& password) const {
+  if (!proxy.empty()) {
+    set(CURLOPT_PROXY, proxy.c_str());
+    set(CURLOPT_NOPROXY, "");
+  }
+  if (user.empty()) return;
+  set(CURLOPT_PROXYUSERNAME, user.c_str());
+  set(CURLOPT_PROXYPASSWORD, password.c_str());
+}
+
 void CurlHandle::send(std::string_view content) {
   unsent_ = content;
   set(CURLOPT_UPLOAD, 1L);
@@ -96,6 +111,31 @@ void CurlHandle::limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max
   set(CURLOPT_NOPROGRESS, 0L);
 }
 
+void CurlHandle::limit(Millis timeout, const std::stop_token& stop) const {
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>(timeout.count()));
+  set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise, a hanging name lookup outlasts the timeout.
+  set(CURLOPT_XFERINFOFUNCTION, &abort_if_stopped);
+  set(CURLOPT_XFERINFODATA, static_cast<const void*>(&stop));
+  set(CURLOPT_NOPROGRESS, 0L);
+}
+
+Errc CurlHandle::Done::errc() const {
+  switch (code) {
+    case CURLE_WRITE_ERROR:
+      return Errc::too_large;
+    case CURLE_OPERATION_TIMEDOUT:
+      return Errc::deadline_exceeded;
+    case CURLE_PEER_FAILED_VERIFICATION:
+    case CURLE_SSL_CACERT_BADFILE:
+      return Errc::unauthorized;
+    case CURLE_URL_MALFORMAT:
+    case CURLE_UNSUPPORTED_PROTOCOL:
+      return Errc::invalid_argument;
+    default:
+      return Errc::unavailable;
+  }
+}
+
 CurlHandle::Done CurlHandle::perform() {
   why_[0] = '\0';
   set(CURLOPT_ERRORBUFFER, static_cast<char*>(why_));
@@ -114,6 +154,18 @@ CurlHandle::Done CurlHandle::perform() {
   if (code != CURLE_OK)
     for (const auto& [option, path] : pem_files_) done.why += sys::utf16_advice(path);
   return done;
+}
+
+int CurlHandle::status() const {
+  long code = 0;
+  get(CURLINFO_RESPONSE_CODE, &code);
+  return static_cast<int>(code);
+}
+
+int CurlHandle::tunnel_status() const {
+  long code = 0;
+  get(CURLINFO_HTTP_CONNECTCODE, &code);
+  return static_cast<int>(code);
 }
 
 std::string CurlHandle::header(const char* name) const {

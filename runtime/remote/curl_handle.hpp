@@ -1,9 +1,10 @@
-// Wraps a libcurl easy handle and its connection. This header is private to runtime/remote,
-// runtime/alerts and actors/adapters/web. Only one thread may use a handle.
+// Wraps a libcurl easy handle and its connection. All of the product's transfers with libcurl use
+// this class. Only one thread may use a handle.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -11,6 +12,7 @@
 #include <curl/curl.h>
 
 #include "runtime/base/assert.hpp"
+#include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 
 namespace mainstay::remote {
@@ -34,6 +36,11 @@ class CurlHandle {
     curl_easy_getinfo(curl_, info, value);
   }
 
+  // Sends the next transfer through `proxy`, even if the variable no_proxy exempts the server. If
+  // `proxy` is empty, https_proxy and the related variables apply. An empty `user` means no login.
+  void use_proxy(const std::string& proxy, const std::string& user = "",
+                 const std::string& password = "") const;
+
   // Adds a header or an SFTP command for the next transfer. Pass lines() to the corresponding
   // libcurl option.
   void add(const std::string& line) { lines_ = curl_slist_append(lines_, line.c_str()); }
@@ -50,12 +57,22 @@ class CurlHandle {
   // MiB of `bytes_max`. The transfer also fails with CURLE_OPERATION_TIMEDOUT if no data moves for
   // three times `call`.
   void limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max);
+  // Sets the timeout of the next transfer, and also ends it when `stop` is requested. `stop` must
+  // stay valid until the handle is reset or destroyed.
+  void limit(Millis timeout, const std::stop_token& stop) const;
 
   struct Done {
     CURLcode code = CURLE_OK;
     std::string why;
+
+    // Classifies a failed HTTP transfer. `unauthorized` means that the server is not trusted.
+    Errc errc() const;
   };
   Done perform();
+  // Returns the status code of the last HTTP response, or 0.
+  int status() const;
+  // Returns the status code of the proxy's response to the last request for a tunnel, or 0.
+  int tunnel_status() const;
   // Returns a header of the last HTTP response, or "".
   std::string header(const char* name) const;
   // Clears all options, but keeps the connection open.

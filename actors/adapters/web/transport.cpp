@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t response_bytes_max = 64U << 20;
 constexpr std::size_t header_fields_max = 1'000;
 constexpr long idle_seconds_max = 4;  // Many servers close an idle connection after five seconds.
-constexpr long proxy_login_required = 407;
+constexpr int proxy_login_required = 407;
 
 // The state that libcurl's callbacks share during one request.
 struct Progress {
@@ -120,15 +120,16 @@ void HttpTransport::set_tls() const {
   curl_->set(CURLOPT_KEYPASSWD, "");  // Otherwise OpenSSL would prompt on the terminal.
 }
 
-// Both options are always set, because libcurl would otherwise take them from the environment.
+// An adapter never takes its proxy from the environment, which the empty proxy prevents.
 Result<void> HttpTransport::set_proxy() const {
-  curl_->set(CURLOPT_PROXY, options_.proxy.c_str());
-  curl_->set(CURLOPT_NOPROXY, "");
-  if (options_.proxy_user.empty()) return {};
-  const auto password = read_secret(options_.proxy_password_file);
-  if (!password) return fail(Errc::unavailable, password.error().message);
-  curl_->set(CURLOPT_PROXYUSERNAME, options_.proxy_user.c_str());
-  curl_->set(CURLOPT_PROXYPASSWORD, password->c_str());
+  std::string password;
+  if (!options_.proxy_user.empty()) {
+    auto secret = read_secret(options_.proxy_password_file);
+    if (!secret) return fail(Errc::unavailable, secret.error().message);
+    password = *std::move(secret);
+  }
+  curl_->set(CURLOPT_PROXY, "");
+  curl_->use_proxy(options_.proxy, options_.proxy_user, password);
   return {};
 }
 
@@ -179,17 +180,15 @@ Result<http::Reply> HttpTransport::send(bool tls, const config::Endpoint& server
   TRY(set_proxy());
   TRY(set_request(call));
   const remote::CurlHandle::Done done = curl_->perform();
-  long status = 0, tunnel_status = 0;
-  curl_->get(CURLINFO_RESPONSE_CODE, &status);
-  curl_->get(CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+  const int status = curl_->status();
+  const int tunnel_status = curl_->tunnel_status();
   curl_->reset();  // The handle must not keep pointers to this call.
   if (!options_.proxy.empty() && (tls ? tunnel_status : status) == proxy_login_required)
     return fail(Errc::unavailable, "the proxy " + options_.proxy +
                                        " requires a valid login. Check 'proxy_user' and "
                                        "'proxy_password_file'");
   if (done.code != CURLE_OK) return transfer_failure(done, progress.sent, name, options_);
-  return unpacked({static_cast<int>(status), std::move(progress.headers), curl_->take_received()},
-                  name);
+  return unpacked({status, std::move(progress.headers), curl_->take_received()}, name);
 }
 
 }  // namespace mainstay::adapters

@@ -1,5 +1,6 @@
 #include "runtime/backup/storage/s3_client.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/backup/storage/s3_storage.hpp"
@@ -12,16 +13,12 @@ namespace {
 
 constexpr std::size_t s3_error_bytes_max = 64 * limits::kib;
 constexpr int s3_redirects_max = 3;
+constexpr int proxy_login_required = 407;
 
 }  // namespace
 
 S3Client::S3Client(const StorageOptions& options, S3Address address, const sys::Clock& clock)
-    : address_{std::move(address)},
-      credentials_file_{options.credentials_file},
-      profile_{options.profile},
-      clock_{clock},
-      web_{{options.ca_file, options.call_timeout, options.more_for_a_mib, options.proxy}},
-      retries_{options.retry_for} {}
+    : address_{std::move(address)}, options_{options}, clock_{clock}, retries_{options.retry_for} {}
 
 Result<S3Response> S3Client::send(const S3Request& request, const std::string& name,
                                   std::size_t body_bytes_max, const std::string& what) {
@@ -44,7 +41,7 @@ Result<S3Response> S3Client::send(const S3Request& request, const std::string& n
 Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request,
                                      const std::string& name, std::size_t body_bytes_max) {
   // The credentials are read for every request, because they may expire and be replaced.
-  auto credentials = read_s3_credentials(credentials_file_, profile_);
+  auto credentials = read_s3_credentials(options_.credentials_file, options_.profile);
   // A missing credentials file must not be mistaken for a missing repository file, so a request for
   // a file reports it as `unauthorized`.
   if (!credentials)
@@ -53,23 +50,46 @@ Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request
   request.path = address.path_of(name);
   request.headers["host"] = address.host;
   sign(request, *credentials, address.region, clock_.wall());
-  remote::WebCall call;
-  call.method = request.method;
-  call.url = address.scheme + address.host + request.path;
-  if (!request.query.empty()) call.url += "?" + request.query_text();
-  for (const auto& [header, value] : request.headers)
-    call.headers.emplace_back(header).append(": ").append(value);
-  call.body = request.body;
-  call.answer_bytes_max = body_bytes_max + s3_error_bytes_max;
-  call.proxy_user = credentials->proxy_user;
-  call.proxy_password = credentials->proxy_password;
-  TRY_ASSIGN(remote::WebAnswer answer, web_.call(call));
-  if (answer.status == 429 || answer.status >= 500) retries_.server_answered();
-  const std::string seconds = web_.header("retry-after");
+  std::string url = address.scheme + address.host + request.path;
+  if (!request.query.empty()) url += "?" + request.query_text();
+  TRY_ASSIGN(S3Response response,
+             transfer(url, request, body_bytes_max + s3_error_bytes_max, *credentials));
+  if (response.status == 429 || response.status >= 500) retries_.server_answered();
+  const std::string seconds = curl_.header("retry-after");
   if (is_whole_number(seconds) && seconds.size() < 6)
     retries_.pause_at_least(std::chrono::seconds{digits_at(seconds, 0, seconds.size())});
-  return S3Response{answer.status, std::move(answer.body), web_.header("etag"),
-                    web_.header("location"), web_.header("x-amz-bucket-region")};
+  return response;
+}
+
+Result<S3Response> S3Client::transfer(const std::string& url, const S3Request& request,
+                                      std::size_t response_bytes_max,
+                                      const S3Credentials& credentials) {
+  curl_.reset();
+  curl_.set(CURLOPT_URL, url.c_str());
+  curl_.set(CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_.limit(options_.call_timeout, options_.more_for_a_mib,
+              std::max(request.body.size(), response_bytes_max));
+  if (!options_.ca_file.empty()) curl_.set(CURLOPT_CAINFO, options_.ca_file.c_str());
+  curl_.use_proxy(options_.proxy, credentials.proxy_user, credentials.proxy_password);
+  if (request.method == "PUT") curl_.send(request.body);
+  if (request.method == "HEAD") curl_.set(CURLOPT_NOBODY, 1L);
+  curl_.set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  for (const auto& [name, value] : request.headers)
+    curl_.add(std::string{name}.append(": ").append(value));
+  curl_.add("Expect:");  // This removes the header, which would cost a round trip for each file.
+  curl_.set(CURLOPT_HTTPHEADER, curl_.lines());
+  curl_.receive(response_bytes_max);
+  const remote::CurlHandle::Done done = curl_.perform();
+  // A proxy that rejects a tunnel is reported in the same way as one that rejects a plain request.
+  if (curl_.tunnel_status() == proxy_login_required)
+    return S3Response{proxy_login_required, "", "", "", ""};
+  if (done.code != CURLE_OK)
+    return fail(done.errc(),
+                "cannot reach " + url.substr(0, url.find('?')) +
+                    (options_.proxy.empty() ? "" : " through the proxy " + options_.proxy) + ": " +
+                    done.why);
+  return S3Response{curl_.status(), curl_.take_received(), curl_.header("etag"),
+                    curl_.header("location"), curl_.header("x-amz-bucket-region")};
 }
 
 }  // namespace mainstay::backup

@@ -8,7 +8,8 @@
 #include "runtime/backup/storage/s3_address.hpp"
 #include "runtime/backup/storage/s3_errors.hpp"
 #include "runtime/backup/storage/s3_signature.hpp"
-#include "runtime/remote/web.hpp"
+#include "runtime/backup/storage/storage.hpp"
+#include "runtime/remote/curl_handle.hpp"
 
 namespace mainstay::backup {
 
@@ -29,12 +30,13 @@ class S3Client {
  private:
   Result<S3Response> send_to(const S3Address& address, S3Request request, const std::string& name,
                              std::size_t body_bytes_max);
+  Result<S3Response> transfer(const std::string& url, const S3Request& request,
+                              std::size_t response_bytes_max, const S3Credentials& credentials);
 
   const S3Address address_;
-  const std::string credentials_file_;
-  const std::string profile_;
+  const StorageOptions options_;
   const sys::Clock& clock_;
-  remote::Web web_;
+  remote::CurlHandle curl_;
   Retries retries_;
 };
 

@@ -10,7 +10,6 @@
 
 #include "runtime/backup/storage/s3_signature.hpp"
 #include "runtime/backup/storage/storage.hpp"
-#include "runtime/remote/web.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/remote/web.hpp"
+#include "runtime/remote/curl_handle.hpp"
 
 namespace mainstay::remote {
 namespace {
@@ -49,9 +49,11 @@ TEST(Sftp, UrlsAreChecked) {
 }
 
 TEST(Curl, ARejectedOptionFailsOnlyItsOwnCall) {
-  Web web{{}};
-  const auto error_of = [&web](const std::string& url) {
-    return web.call({"GET", url, {}, {}}).error().message;
+  CurlHandle curl;
+  const auto error_of = [&curl](const std::string& url) {
+    curl.reset();
+    curl.set(CURLOPT_URL, url.c_str());
+    return curl.perform().why;
   };
   // libcurl accepts at most 8 MB for an option.
   // NOLINTNEXTLINE(bugprone-string-constructor): the text must exceed the limit of libcurl
