@@ -12,95 +12,19 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/spawn.hpp"
 
 namespace mainstay::sys {
 
 namespace {
 
-constexpr int child_descriptor = 3;
 constexpr std::size_t output_line_bytes_max = 2'000;
-// A memory limit would break sanitized programs, which reserve terabytes for their shadow memory.
-#ifdef MAINSTAY_SANITIZED
-constexpr bool can_limit_memory = false;
-#else
-constexpr bool can_limit_memory = true;
-#endif
-
-// The data that the child needs before exec. After vfork(), the child shares this process's memory
-// and must not allocate.
-struct Launch {
-  char* const* arguments;
-  char* const* environment;
-  const char* directory;
-  ::rlimit memory;
-  int socket, output;
-  int descriptors_max;
-  ::pid_t parent;
-  volatile int error = 0;
-};
-
-// If the process runs as root with the node's user as its effective user, the child must not be
-// able to become root again. Raw system calls are used because the C library's wrappers would also
-// change the parent's threads.
-bool keep_only_effective_user() {
-  const ::uid_t user = ::geteuid();
-  const ::gid_t group = ::getegid();
-  return user == ::getuid() || (::syscall(SYS_setresgid, group, group, group) == 0 &&
-                                ::syscall(SYS_setresuid, user, user, user) == 0);
-}
-
-[[noreturn, gnu::noinline]] void become_child(Launch& launch) {
-  for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
-  ::sigset_t none;
-  sigemptyset(&none);
-  ::setpgid(0, 0);
-  const bool has_user = keep_only_effective_user();
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  // The descriptors are first duplicated to higher numbers, so that the dup2() calls below cannot
-  // overwrite them.
-  const int socket = ::fcntl(launch.socket, F_DUPFD, child_descriptor + 1);
-  const int output = ::fcntl(launch.output, F_DUPFD, child_descriptor + 1);
-  if (has_user && ::getppid() == launch.parent &&
-      ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO) >= 0 &&
-      ::dup2(output, STDOUT_FILENO) >= 0 && ::dup2(output, STDERR_FILENO) >= 0 &&
-      ::dup2(socket, child_descriptor) >= 0 && ::chdir(launch.directory) == 0) {
-    if (::close_range(child_descriptor + 1, ~0U, 0) != 0)
-      for (int file = child_descriptor + 1; file < launch.descriptors_max; ++file) ::close(file);
-    if (can_limit_memory) ::setrlimit(RLIMIT_DATA, &launch.memory);
-    ::sigprocmask(SIG_SETMASK, &none, nullptr);
-    ::execvpe(launch.arguments[0], launch.arguments, launch.environment);
-  }
-  launch.error = errno;
-  ::_exit(127);
-}
-
-// Uses vfork(). posix_spawn() can set neither the memory limit nor the parent-death signal, and
-// fork() would stall the node while it copies the page tables.
-[[gnu::noinline]] ::pid_t launch_child(Launch& launch) {
-  ::sigset_t all, before;
-  sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  const ::pid_t id = ::vfork();
-  if (id == 0) become_child(launch);
-  if (id < 0) launch.error = errno;
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return id;
-}
-
-std::vector<char*> c_strings(std::vector<std::string>& texts) {
-  std::vector<char*> pointers(texts.size() + 1);
-  std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
-  return pointers;
-}
 
 Failure closed_by_child() {
   return fail(Errc::unavailable, "the process has closed its connection");
@@ -145,29 +69,28 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(Options options) {
   std::vector<std::string> variables{fmt::format("PATH={}", fmt::join(directories, ":")),
                                      "LANG=C.UTF-8", "PYTHONDONTWRITEBYTECODE=1"};
   if (const char* zone = std::getenv("TZ")) variables.push_back(fmt::format("TZ={}", zone));
-  const std::vector<char*> arguments = c_strings(options.words), environment = c_strings(variables);
   auto child = std::make_unique<ChildProcess>();
   child->on_output_ = std::move(options.on_output);
   std::array<int, 2> sockets{-1, -1}, pipe{-1, -1};
   const bool has_files =
       ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) == 0 &&
       ::pipe2(pipe.data(), O_CLOEXEC) == 0 && ::fcntl(pipe[0], F_SETFL, O_NONBLOCK) == 0;
-  const int error = has_files ? 0 : errno;
+  const int error = errno;
   child->socket_ = sockets[0];
   child->output_ = pipe[0];
-  Launch launch{arguments.data(),
-                environment.data(),
-                options.directory.c_str(),
-                {options.memory_bytes, options.memory_bytes},
-                sockets[1],
-                pipe[1],
-                std::min(::getdtablesize(), 1 << 20),
-                ::getpid(),
-                error};
-  if (has_files) child->id_ = std::max(launch_child(launch), 0);
+  const Result<int> id = has_files ? spawn({.words = std::move(options.words),
+                                            .environment = std::move(variables),
+                                            .directory = std::move(options.directory),
+                                            .output = pipe[1],
+                                            .channel = sockets[1],
+                                            .memory_bytes = options.memory_bytes,
+                                            .is_tied_to_thread = true,
+                                            .is_user_program = true})
+                                   : Failure{system_error("run", options.words[0], error)};
   ::close(sockets[1]);
   ::close(pipe[1]);
-  if (launch.error != 0) return Failure{system_error("run", options.words[0], launch.error)};
+  if (!id) return Failure{id.error()};
+  child->id_ = *id;
   // If the host runs out of memory, the kernel should end the child rather than this process.
   if (auto score = File::open(fmt::format("/proc/{}/oom_score_adj", child->id_), File::Mode::write))
     static_cast<void>(score->write_at(0, "1000"));
@@ -191,12 +114,11 @@ std::string ChildProcess::stop(Millis grace) {
   const MonotonicTime deadline = monotonic_now() + grace;
   while (is_child() && end.si_pid == 0 && monotonic_now() < deadline)
     if (!read_output()) ::poll(nullptr, 0, 1);
-  int status = 0;
+  int exit_code = 0;
   if (is_child()) {
     ::kill(-id_, SIGKILL);
     ::kill(id_, SIGKILL);
-    while (::waitpid(id_, &status, 0) < 0 && errno == EINTR) {
-    }
+    exit_code = wait_for_exit(id_).value_or(0);
     // If this process is PID 1 of a container, it has just inherited the child's own children and
     // must reap them.
     while (::waitpid(-id_, nullptr, 0) > 0 || errno == EINTR) {
@@ -204,8 +126,8 @@ std::string ChildProcess::stop(Millis grace) {
   }
   id_ = 0;
   for (int pieces = 0; pieces < 16 && read_output();) ++pieces;
-  if (WIFEXITED(status)) return fmt::format("exited with code {}", WEXITSTATUS(status));
-  const char* name = ::sigabbrev_np(WTERMSIG(status));
+  if (exit_code >= 0) return fmt::format("exited with code {}", exit_code);
+  const char* name = ::sigabbrev_np(-exit_code);
   return name ? fmt::format("was ended by SIG{}", name) : "was ended by a signal";
 }
 

@@ -11,28 +11,18 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sched.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/spawn.hpp"
 
 namespace mainstay::torture {
 
 namespace {
 
 constexpr Millis process_poll_interval{5};
-constexpr int not_started = 127;
-
-std::vector<char*> pointers(std::vector<std::string>& words) {
-  std::vector<char*> found;
-  found.reserve(words.size() + 1);
-  for (std::string& word : words) found.push_back(word.data());
-  found.push_back(nullptr);
-  return found;
-}
 
 // Returns the child's environment. Inherited MAINSTAY_* variables are dropped, because they are
 // meant for another node and would override the child's configuration.
@@ -49,24 +39,6 @@ std::vector<std::string> variables_of(const Command& command) {
     found.back().append("=").append(value);
   }
   return found;
-}
-
-// Runs in the child between fork and exec, so it may only make system calls.
-[[noreturn]] void exec_child(char* const* words, char* const* variables, int output, int space) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (space >= 0 && ::setns(space, CLONE_NEWNET) != 0) ::_exit(not_started);
-  const int nothing = ::open("/dev/null", O_RDONLY);
-  ::dup2(nothing, STDIN_FILENO);
-  ::dup2(output, STDOUT_FILENO);
-  ::dup2(output, STDERR_FILENO);
-  // The child gets its own process group, but not its own session. The scheduler would give a new
-  // session as much processor time as all of the caller's processes together.
-  ::setpgid(0, 0);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::execve(words[0], words, variables);
-  ::_exit(not_started);
 }
 
 // Returns true if the thread is stopped or dead, according to the state letter in its /proc stat
@@ -90,20 +62,17 @@ bool all_stopped(int id) {
 }  // namespace
 
 Result<Process> Process::start(const Command& command) {
-  std::vector<std::string> words = command.words;
-  std::vector<std::string> variables = variables_of(command);
-  const std::vector<char*> word_pointers = pointers(words);
-  const std::vector<char*> variable_pointers = pointers(variables);
   const int output =
       ::open(command.output.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
   if (output < 0) return Failure{sys::system_error("open", command.output, errno)};
-  const int id = ::fork();
-  if (id == 0)
-    exec_child(word_pointers.data(), variable_pointers.data(), output, command.network_namespace);
-  const int error = errno;
+  const Result<int> id = sys::spawn({.words = command.words,
+                                     .environment = variables_of(command),
+                                     .output = output,
+                                     .network_namespace = command.network_namespace,
+                                     .is_tied_to_thread = true});
   ::close(output);
-  if (id < 0) return Failure{sys::system_error("start", command.words.at(0), error)};
-  return Process{id};
+  if (!id) return Failure{id.error()};
+  return Process{*id};
 }
 
 Process::Process(Process&& other) noexcept
@@ -121,8 +90,7 @@ Process::~Process() {
 
 std::optional<int> Process::ended() {
   int status = 0;
-  if (!ended_ && ::waitpid(id_, &status, WNOHANG) == id_)
-    ended_ = WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
+  if (!ended_ && ::waitpid(id_, &status, WNOHANG) == id_) ended_ = sys::exit_code_in(status);
   return ended_;
 }
 

@@ -1,17 +1,13 @@
 #include "runtime/tool/cluster/restart.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
+#include <cstdlib>
 #include <optional>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include "runtime/sys/file.hpp"
+#include "runtime/sys/spawn.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/doctor/collect_nodes.hpp"
 
@@ -113,20 +109,13 @@ Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
 // The command keeps the terminal, so that ssh and sudo can ask for a password. Its output goes to
 // standard error, because standard output carries the tool's result.
 Result<void> run_restart_step(const RestartStep& step) {
-  std::string shell = "/bin/sh", flag = "-c", script = "exec >&2\n" + step.command;
-  const std::array<char*, 4> words{shell.data(), flag.data(), script.data(), nullptr};
-  ::pid_t child = 0;
-  if (const int error = ::posix_spawn(&child, words[0], nullptr, nullptr, words.data(), environ))
-    return Failure{sys::system_error("run", shell, error)};
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0)
-    if (errno != EINTR) return Failure{sys::system_error("wait for", shell, errno)};
-  if (status == 0) return {};
-  return fail(
-      Errc::io_error,
-      fmt::format("the command for node {} failed with {} {}: {}", step.node.value,
-                  WIFEXITED(status) ? "exit code" : "signal",
-                  WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), step.command));
+  TRY_ASSIGN(const int child,
+             sys::spawn({.words = {"/bin/sh", "-c", "exec >&2\n" + step.command}}));
+  TRY_ASSIGN(const int code, sys::wait_for_exit(child));
+  if (code == 0) return {};
+  return fail(Errc::io_error,
+              fmt::format("the command for node {} failed with {} {}: {}", step.node.value,
+                          code > 0 ? "exit code" : "signal", std::abs(code), step.command));
 }
 
 // Readiness does not prove a restart, because a command such as `reboot` returns while the old

@@ -2,7 +2,6 @@
 // analysis. The archive contains no secrets and no records.
 #include <algorithm>
 #include <csignal>
-#include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <ostream>
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/program.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/debug/archive.hpp"
@@ -28,6 +28,7 @@ namespace fs = std::filesystem;
 
 constexpr Millis dump_wait_max{1500};
 constexpr Millis dump_poll{50};
+constexpr Millis journal_wait_max{10'000};
 constexpr std::size_t small_file_bytes_max = 1 << 20;
 constexpr std::size_t dump_bytes_max = 64U << 20;
 
@@ -206,18 +207,11 @@ class Bundle {
 
   // Adds the end of the node's log, if the node runs under systemd.
   Result<void> add_journal() {
-    const std::string command =
-        "timeout 3 journalctl --no-pager -n 2000 -u '" + options_.unit + "' 2>/dev/null";
-    const auto close = [](std::FILE* pipe) { ::pclose(pipe); };
-    const std::unique_ptr<std::FILE, decltype(close)> pipe{::popen(command.c_str(), "r"), close};
-    std::string text;
-    char buffer[4096];
-    while (pipe && text.size() < 8 * small_file_bytes_max) {
-      const std::size_t got = std::fread(buffer, 1, sizeof buffer, pipe.get());
-      if (got == 0) break;
-      text.append(buffer, got);
-    }
-    if (!text.empty()) return add("host/journal.txt", text);
+    // `timeout` ends a slow journalctl first, so that its output until then is kept.
+    const char* script = R"(timeout 3 journalctl --no-pager -n 2000 -u "$0" 2>/dev/null)";
+    const auto ran = sys::run_program({"/bin/sh", "-c", script, options_.unit}, journal_wait_max,
+                                      {}, 8 * small_file_bytes_max);
+    if (ran && !ran->output.empty()) return add("host/journal.txt", ran->output);
     miss("journal of " + options_.unit, "journalctl returned no entries");
     return {};
   }

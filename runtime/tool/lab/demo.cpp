@@ -1,10 +1,8 @@
 #include "runtime/tool/lab/demo.hpp"
 
-#include <cerrno>
 #include <system_error>
 
-#include <unistd.h>
-
+#include "runtime/sys/program.hpp"
 #include "runtime/tool/programs.hpp"
 
 namespace mainstay::tool {
@@ -46,13 +44,8 @@ Result<int> become_demo(const Run& run, DemoOptions options) {
     TRY_ASSIGN(const std::filesystem::path daemon, find_release(run.world.environment, "this"));
     words.push_back("--daemon=" + daemon.string());
   }
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  ::execvp(arguments.front(), arguments.data());
-  const std::string reason = std::generic_category().message(errno);
-  return fail(Errc::not_found, "cannot run python3: " + reason +
+  const Error error = sys::become_program(std::move(words));
+  return fail(Errc::not_found, error.message +
                                    ". The demo needs Python 3.11 or later. On Debian, install the "
                                    "package python3");
 }

@@ -15,6 +15,7 @@ mainstay_test(sys_test
     random_test.cpp
     read_ahead_test.cpp
     service_unit_test.cpp
+    spawn_test.cpp
     thread_times_test.cpp
     child_process_test.cpp
   DEPENDS mainstay_sys)

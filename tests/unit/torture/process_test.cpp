@@ -53,10 +53,10 @@ TEST_F(ProcessTest, IsStoppedAndGoesOn) {
   EXPECT_EQ(process.ended(), -SIGKILL);
 }
 
-TEST_F(ProcessTest, AProgramThatIsNotThereEndsAtOnce) {
+TEST_F(ProcessTest, AMissingProgramIsAnError) {
   auto process = Process::start({{"/nowhere/at/all"}, {}, output_.string()});
-  ASSERT_TRUE(process);
-  EXPECT_EQ(process->wait(Millis{10'000}), 127);
+  ASSERT_FALSE(process);
+  EXPECT_EQ(process.error().message, "cannot run '/nowhere/at/all': No such file or directory");
 }
 
 }  // namespace
