@@ -2,7 +2,8 @@
 
     python3 -m tests.compat.headers INCLUDE_DIRECTORY > tests/compat/released/RELEASE/headers.txt
 
-INCLUDE_DIRECTORY is include/mainstay of the installed release. Recording needs Universal Ctags.
+INCLUDE_DIRECTORY is include/mainstay of the installed release. Recording needs Universal Ctags. It covers only the supported headers,
+because new internal headers and names carry no promise.
 """
 import collections
 import functools
@@ -45,7 +46,7 @@ def identifiers_in(header):
 
 
 def record(directory):
-    headers = sorted(str(path.relative_to(directory)) for path in directory.rglob("*") if path.is_file())
+    headers = sorted(listed_headers("supported"))
     tags = subprocess.check_output(["ctags", "--kinds-C++=+px", "--output-format=json", *(one for one in headers if one.endswith(".hpp"))],
                                    cwd=directory, text=True)
     names = collections.defaultdict(set)
@@ -53,7 +54,7 @@ def record(directory):
         in_namespace = tag.get("scopeKind") == "namespace" and tag["scope"].startswith("mainstay")
         if in_namespace and tag["kind"] != "namespace" and re.fullmatch(r"(?!operator\b)[A-Za-z]\w*", tag["name"]):
             names[tag["path"]].add(tag["name"])
-    print("# Each header that this release installed, with the names that it declares at namespace scope.")
+    print("# Each supported header of this release, with the names that it declares at namespace scope.")
     for header in headers:
         print(header, *sorted(names[header]))
 
