@@ -13,6 +13,7 @@ constexpr bool is_digit(char c) {
 constexpr char lower(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
 }
+// Returns true for a lower-case letter or a digit.
 constexpr bool is_small_alphanumeric(char c) {
   return (c >= 'a' && c <= 'z') || is_digit(c);
 }

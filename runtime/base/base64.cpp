@@ -20,6 +20,7 @@ std::string base64(std::string_view bytes) {
     for (std::size_t i = 0; i < 3; ++i)
       word = word << 8 | (i < size ? static_cast<unsigned char>(bytes[at + i]) : 0U);
     for (std::size_t i = 0; i < 4; ++i)
+      // A group of `size` bytes gives `size` + 1 digits, and '=' pads it to four characters.
       out += i <= size ? base64_digits[(word >> (18 - 6 * i)) & 63U] : '=';
   }
   return out;

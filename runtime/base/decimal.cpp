@@ -18,6 +18,7 @@ constexpr Units power_of_ten(unsigned exponent) {
 
 constexpr Units units_end = power_of_ten(Decimal::digits_max);
 
+// Returns true if `units` has at most `digits_max` digits.
 bool has_room(Units units) {
   return units < units_end && units > -units_end;
 }
@@ -50,8 +51,9 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   const std::size_t behind = point == std::string_view::npos ? 0 : e - point - 1;
   const json::Number number = json::number_of(text);
   const std::string mantissa{text.substr(0, e)};
-  // The exponent is the distance between the positions of the decimal point when the text is parsed
-  // with and without its exponent part.
+  // number_of() normalises a number to 0.DIGITS * 10^point. The exponent is thus the difference in
+  // `point` between the text with and without its exponent part. For "1.50e1", the points are 2 and
+  // 1, so the exponent is 1 and the scale is 2 - 1 = 1.
   const json::Number plain = json::number_of(mantissa);
   std::int64_t exponent = number.point - plain.point;
   if (number.is_zero()) exponent = 0;
@@ -59,6 +61,7 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   if (scale > scale_max)
     return fail(Errc::invalid_argument, "the number has more than " + std::to_string(scale_max) +
                                             " digits behind the point");
+  // `number.digits` has no trailing zeros, so `zeros` of them must be appended to get the units.
   const std::int64_t zeros = number.point + scale - static_cast<std::int64_t>(number.digits.size());
   if (number.is_zero()) return Decimal{0, static_cast<unsigned>(scale)};
   if (number.point + scale > digits_max) return no_room();
@@ -97,6 +100,7 @@ Result<Decimal> Decimal::times(const Decimal& other) const {
   Units units = 0;
   if (__builtin_mul_overflow(units_, other.units_, &units)) return no_room();
   unsigned scale = scale_ + other.scale_;
+  // Drops trailing zeros while the scale exceeds the limit.
   for (; scale > scale_max && units % 10 == 0; --scale) units /= 10;
   if (scale > scale_max || !has_room(units)) return no_room();
   return Decimal{units, scale};
@@ -106,6 +110,8 @@ std::string Decimal::to_string() const {
   std::string text;
   // Negating the smallest __int128 would overflow, but that value has more than 38 digits.
   Units rest = units_ < 0 ? -units_ : units_;
+  // The digits are produced from right to left. Zeros are added until one digit stands before the
+  // point, so 5 with the scale 2 becomes "0.05".
   do {
     text += static_cast<char>('0' + static_cast<int>(rest % 10));
     rest /= 10;

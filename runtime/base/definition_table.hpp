@@ -19,9 +19,11 @@ namespace mainstay {
 // finish() reports. `value` must outlive the table.
 class DefinitionTable {
  public:
+  // `where` names the table's location, and starts every error message.
   DefinitionTable(std::string where, const json::Value& value);
 
   const json::Value* find(const std::string& name);  // Returns null if the field is missing.
+  // Reads a non-empty string. If `must` is true, a missing field is a problem.
   std::string text(const std::string& name, std::string otherwise, bool must = false);
   std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t low,
                        std::uint64_t high);
@@ -33,7 +35,9 @@ class DefinitionTable {
   // pointer and text for each value.
   std::vector<std::pair<std::string, std::string>> filter(const std::string& name);
 
+  // Records that the field `name` is invalid, unless an earlier problem is recorded.
   void problem(const std::string& name, const std::string& what);
+  // Records an error from the caller's own checks, unless an earlier problem is recorded.
   void adopt(Error error);
   // Fails with `invalid_argument` if a problem was recorded, or if the table has a field that was
   // never looked up.
@@ -43,6 +47,7 @@ class DefinitionTable {
  private:
   std::string where_;
   const json::Value& value_;
+  // The names that were looked up, which finish() treats as the valid fields.
   std::vector<std::string> known_;
   std::string problem_;
 };

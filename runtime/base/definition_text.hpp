@@ -12,6 +12,8 @@
 
 namespace mainstay {
 
+// Rewrites every number that has a fraction or an exponent with 17 significant digits. For example,
+// 0.1 becomes 0.10000000000000001.
 inline void widen_fractions(json::Value& value) {
   if (value.is(json::Type::array))
     for (json::Value& item : value.items()) widen_fractions(item);

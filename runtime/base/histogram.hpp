@@ -26,9 +26,9 @@ class Histogram {
     if (other.max_ > max_) max_ = other.max_;
   }
 
-  // Returns the smallest recorded value such that at least the fraction `share` of all values is
-  // less than or equal to it. The result is rounded down to the histogram's precision. Returns 0 if
-  // the histogram is empty.
+  // Returns the quantile `share` (0 to 1), such as the median for 0.5. This is the value at
+  // position share * (total() - 1) among the sorted values, rounded down to the histogram's
+  // precision. Returns 0 if the histogram is empty.
   std::uint64_t quantile(double share) const {
     if (total_ == 0) return 0;
     const auto wanted = static_cast<std::uint64_t>(share * static_cast<double>(total_ - 1)) + 1;
@@ -69,6 +69,9 @@ class Histogram {
   static constexpr std::size_t steps = std::size_t{1} << step_bits;
   static constexpr std::size_t powers = 40;
 
+  // Returns the index of the bucket for a value. Values below 64 have one bucket each. A larger
+  // value is shifted right by `power` until it lies in [64, 128), which selects one of the 64
+  // buckets of its power of two. For example, 128 and 129 share bucket 128.
   static std::size_t slot_of(std::uint64_t micros) {
     if (micros < steps) return static_cast<std::size_t>(micros);
     const int power = std::bit_width(micros) - 1 - step_bits;
@@ -77,6 +80,7 @@ class Histogram {
     return slot < powers * steps ? slot : powers * steps - 1;
   }
 
+  // Returns the smallest value that falls into the bucket.
   static std::uint64_t value_of(std::size_t slot) {
     if (slot < steps) return slot;
     const std::size_t power = slot / steps - 1;

@@ -9,6 +9,7 @@ namespace mainstay {
 
 namespace {
 
+// The numbers are syslog priorities.
 std::string_view journal_prefix(LogLevel level) {
   switch (level) {
     case LogLevel::debug:
@@ -26,6 +27,7 @@ std::string_view journal_prefix(LogLevel level) {
 }  // namespace
 
 bool stderr_is_journal() {
+  // systemd sets this variable to "DEVICE:INODE" of the stream that leads to the journal.
   const char* stream = std::getenv("JOURNAL_STREAM");
   struct ::stat status {};
   return stream != nullptr && ::fstat(::fileno(stderr), &status) == 0 &&

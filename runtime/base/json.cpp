@@ -17,6 +17,7 @@ namespace {
 // indexed by name.
 constexpr std::size_t few_members = 16;
 
+// Returns a field name that occurs twice, or null if all names are unique.
 const std::string* repeated_name(const Object& members) {
   if (members.size() <= few_members) {
     for (std::size_t i = 1; i < members.size(); ++i)
@@ -34,7 +35,10 @@ const std::string* repeated_name(const Object& members) {
   return at == names.end() ? nullptr : *at;
 }
 
-// Builds a Value from the parser's events. The parser enforces the depth limit.
+// Builds a Value from the events of the Boost.JSON parser, which enforces the depth limit. `open_`
+// is the stack of unfinished arrays and objects. The parser may deliver a name, a string or a
+// number in several parts, which are collected in `text_`. Each handler returns true to continue
+// parsing.
 class Builder : public Listener {
  public:
   bool on_object_begin(Code&) { return open(Value::object()); }
@@ -118,6 +122,7 @@ class Builder : public Listener {
   std::string repeated_;
 };
 
+// Returns the array item for one step of a JSON pointer. The index must have no leading zero.
 const Value* item_at(const Array& items, const std::string& step) {
   if (step.empty() || (step.size() > 1 && step.front() == '0')) return nullptr;
   std::size_t index = 0;
@@ -442,6 +447,7 @@ bool is_number(std::string_view text) {
 
 Number number_of(std::string_view text) {
   if (!is_number(text)) throw TypeError{"the text is not a JSON number"};
+  // Larger exponents are clamped to this value, so that the arithmetic cannot overflow.
   constexpr std::int64_t exponent_max = 1'000'000'000'000'000;
   Number number;
   number.negative = text.front() == '-';
@@ -469,6 +475,7 @@ Number number_of(std::string_view text) {
 std::strong_ordering operator<=>(const Number& a, const Number& b) {
   const auto sign = [](const Number& n) { return n.is_zero() ? 0 : n.negative ? -1 : 1; };
   if (sign(a) != sign(b) || a.is_zero()) return sign(a) <=> sign(b);
+  // Compares the magnitudes. The order is reversed if both numbers are negative.
   auto size = a.point <=> b.point;
   if (size == 0) size = a.digits.compare(b.digits) <=> 0;
   if (size == 0 || !a.negative) return size;
@@ -539,6 +546,7 @@ void merge(Value& target, const Value& patch) {
       added.emplace_back(name, std::move(fresh));
     }
   }
+  // Removes the erased fields in one pass, and keeps the order of the others.
   std::sort(erased.begin(), erased.end());
   std::size_t kept = 0;
   for (std::size_t i = 0, next = 0; i < before; ++i) {

@@ -89,8 +89,8 @@ void append_string(std::string& out, std::string_view text);
 // have their shortest form.
 std::string canonical_text(const Value& value);
 
-// A number of any length, in normalised form. Its magnitude is 0.`digits` * 10^`point`. For zero,
-// `digits` is empty.
+// A number of any length, in normalised form. Its magnitude is 0.`digits` * 10^`point`. For
+// example, 12.50 has the digits "125" and the point 2. For zero, `digits` is empty.
 struct Number {
   bool negative = false;
   std::string digits;  // The digits, without leading or trailing zeros.

@@ -16,10 +16,12 @@ std::uint64_t digit_value(char digit) {
   return static_cast<std::uint64_t>(digit - '0');
 }
 
-// Returns the power of ten that the Boost.JSON parser adds to the exponent after it has stored the
-// leading digits of a number in a 64-bit mantissa. `bytes_left` counts from the first digit to the
-// end of the text. It matters because the parser reads up to 16 digits at once if enough bytes
-// follow.
+// Boost.JSON 1.81 stores the leading digits of a number in a 64-bit mantissa, and corrects the
+// exponent for them. This function returns that correction. It is +1 for each integer digit that
+// does not fit, and -1 for each fraction digit that is stored. For example, "1.25" gives -2.
+//
+// `bytes_left` counts from the first digit to the end of the whole text. It affects the result,
+// because the parser stores up to 16 fraction digits at once if enough bytes follow.
 std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t bytes_left) {
   constexpr std::size_t block = 16;
   constexpr std::size_t block_digits_max = 18;
@@ -33,6 +35,8 @@ std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t 
       return static_cast<std::int64_t>(whole.size() - i);
     mantissa = mantissa * 10 + digit_value(whole[i]);
   }
+  // `at_once` is the number of fraction digits that the parser's fast path stores unconditionally.
+  // After those, the parser stores digits only while the mantissa fits exactly into a double.
   const std::size_t leading = whole == "0" ? 0 : whole.size();
   std::size_t at_once = std::min(fraction.size(), block);
   if (bytes_left <= 2 * block || leading >= block || leading + at_once > block_digits_max)
@@ -45,6 +49,8 @@ std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t 
 
 // Returns true if a value may follow `start`, which must be a valid prefix of a JSON text.
 bool expects_value(std::string_view start) {
+  // `open` is the stack of open brackets. `last` is the last character outside strings that is not
+  // white space. It starts as ':', because a value may also stand at the start of the text.
   std::string open;
   char last = ':';
   bool in_string = false;
@@ -66,14 +72,19 @@ bool expects_value(std::string_view start) {
 
 std::optional<std::size_t> exponent_overflow_at(std::string_view text, std::string_view number) {
   if (number.size() < smallest_overflowing_exponent_digits) return std::nullopt;
+  // `mark` is the position of the 'e' or 'E'. A number without an exponent cannot overflow.
   const std::size_t mark = number.find_last_not_of("0123456789+-");
   if (mark == std::string_view::npos || number[mark] == '.') return std::nullopt;
   const auto begin = static_cast<std::size_t>(number.data() - text.data());
+  // If the written exponent alone exceeds 32 bits, the error is at the digit that makes it
+  // overflow.
   std::int64_t exponent = 0;
   for (std::size_t at = number.find_first_not_of("+-", mark + 1); at < number.size(); ++at) {
     exponent = exponent * 10 + (number[at] - '0');
     if (exponent > exponent_limit) return begin + at;
   }
+  // If it overflows only after the correction for the mantissa, the error is at the end of the
+  // number.
   const std::size_t sign = number.starts_with('-') ? 1 : 0;
   const std::int64_t total =
       mantissa_scale(number.substr(sign, mark - sign), sign == 1, text.size() - begin - sign) +

@@ -1,6 +1,7 @@
 // Reproduces the errors and error positions of Boost.JSON 1.81. Later versions accept larger
-// exponents, and report some errors at a different byte. The state hash covers these errors, so
-// every build must report them as version 1.81 does. This header is internal to runtime/base.
+// exponents, and report some errors at a different byte. These error messages are stored in the
+// replicated state, whose hash the nodes compare. Every build must therefore report them as version
+// 1.81 does. This header is internal to runtime/base.
 #pragma once
 
 #include <cstddef>

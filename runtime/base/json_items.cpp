@@ -71,18 +71,21 @@ std::size_t end_of_value(std::string_view text, std::size_t at) {
       at = end_of_string(text, at);
       continue;
     }
+    // Adding size_t(-1) subtracts one, for a closing bracket.
     depth += text[at] == '{' || text[at] == '[' ? 1 : std::size_t(-1);
     ++at;
     if (depth == 0) return at;
   }
 }
 
+// Returns true if the quoted JSON string equals `name` once its escapes are decoded.
 bool is_name(std::string_view quoted, std::string_view name) {
   if (quoted.find('\\') == std::string_view::npos)
     return quoted.substr(1, quoted.size() - 2) == name;
   return parse(quoted)->text() == name;
 }
 
+// Returns the text of the field `name`. The whole object is scanned, to detect a duplicate.
 Result<std::optional<std::string_view>> member(std::string_view object, std::string_view name) {
   std::optional<std::string_view> found;
   for (std::size_t at = next_value(object, 1); object[at] != '}'; at = next_value(object, at)) {
@@ -100,6 +103,7 @@ Result<std::optional<std::string_view>> member(std::string_view object, std::str
   return found;
 }
 
+// Returns the text of the array item whose index is the pointer step `step`, such as "3".
 std::optional<std::string_view> item(std::string_view array, const std::string& step) {
   const bool is_index = !step.empty() && (step == "0" || step.front() != '0') &&
                         step.find_first_not_of("0123456789") == std::string::npos;

@@ -1,4 +1,5 @@
-// Parses and builds the reference tokens ("steps") of JSON pointers (RFC 6901).
+// Parses and builds the steps of JSON pointers (RFC 6901 calls them reference tokens). The pointer
+// "/lines/0" has the steps "lines" and "0". Within a step, "~0" stands for '~' and "~1" for '/'.
 #pragma once
 
 #include <algorithm>

@@ -13,6 +13,8 @@
 
 namespace mainstay::json {
 
+// The constructor parses the whole text and passes the events to a `Handler`, which it constructs
+// from `arguments`. `end_` is the offset at which the parser stopped.
 template <class Handler>
 class Reading {
  public:

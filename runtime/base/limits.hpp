@@ -24,20 +24,22 @@ inline constexpr std::size_t transaction_actions_max = 256;
 inline constexpr std::size_t batch_operations_max = 1000;  // Independent writes in one request.
 inline constexpr std::size_t condition_fields_max = 16;    // Fields compared in one condition.
 inline constexpr std::size_t pointer_bytes_max = 256;      // The length of a JSON pointer.
-// The detail text that is stored with a rejection.
+// The length of the explanation that is stored when a command is rejected.
 inline constexpr std::size_t refusal_bytes_max = 256;
 inline constexpr std::size_t collections_max = 4096;
 inline constexpr std::size_t declaration_bytes_max = 64 * kib;
 inline constexpr std::size_t schema_bytes_max = 48 * kib;
 inline constexpr std::size_t index_name_bytes_max = 32;
 inline constexpr std::size_t indexes_max = 16;  // Per collection.
-// The amount of data that one applied entry adds to indexes that are being built.
+// An index is built in steps. Applying one log entry indexes at most this many existing records, or
+// this many bytes of them.
 inline constexpr std::size_t index_build_records = 256;
 inline constexpr std::size_t index_build_bytes = 4 * mib;
-// Limits the stored values that are read, parsed and replaced, because a small command can cause a
-// lot of such work.
+// The total size of the stored values that one command may read, parse and replace. The limit is
+// needed because a small command can cause a lot of such work.
 inline constexpr std::size_t command_read_bytes_max = 16 * mib;
-// When an entry has read this much, its remaining commands are rejected as `busy`.
+// When the commands of one log entry have read this much, its remaining commands are rejected as
+// `busy`.
 inline constexpr std::size_t entry_read_bytes_max = 32 * mib;
 inline constexpr std::size_t ledger_dimensions_max = 8;
 inline constexpr std::size_t ledger_exceptions_max = 64;
@@ -73,8 +75,8 @@ inline constexpr std::size_t record_readers_max = 4096;  // The open read views 
 inline constexpr std::size_t idle_readers_max = 64;  // Closed read views that are kept for reuse.
 // How long the installation of a snapshot waits for open views to close.
 inline constexpr std::uint32_t view_wait_ms_max = 5000;
-// How much a scrub reads in one transaction. An open transaction prevents the reuse of pages that
-// were freed after it began.
+// How much a scrub (the background check for corruption) reads in one transaction. The amount is
+// limited because an open transaction prevents the reuse of pages that were freed after it began.
 inline constexpr std::size_t scrub_piece_bytes = 16 * mib;
 // If more rows than this are written while a scrub reads one piece, the scrub gives up until its
 // next run.
@@ -116,15 +118,17 @@ inline constexpr std::size_t mapping_steps_max = 1'000'000;
 inline constexpr std::size_t mapping_output_bytes_max = 4 * mib;
 inline constexpr std::size_t mapping_unmapped_max = 256;  // The unmapped fields that are reported.
 inline constexpr std::size_t key_part_bytes_max = 120;    // One part of a composite record key.
+// A fingerprint describes the fields of a source's documents, so that a change of format is
+// detected. These limit its fields, and the changes that one comparison reports.
 inline constexpr std::size_t fingerprint_fields_max = 2048;
 inline constexpr std::size_t fingerprint_changes_max = 32;
 // A field counts as always present after it has appeared in this many documents.
 inline constexpr std::uint64_t fingerprint_documents = 50;
 inline constexpr std::size_t reconcile_items_max = 2'000'000;  // The items compared in one run.
-// Per run. More discrepancies indicate a configuration error.
+// The discrepancies that one reconciliation run may find. More indicate a configuration error.
 inline constexpr std::size_t discrepancies_max = 10'000;
 inline constexpr std::size_t discrepancy_fields_max = 20;
-// A reported value is cut to this length.
+// A field value that is reported in a discrepancy is cut to this length.
 inline constexpr std::size_t discrepancy_value_bytes_max = 512;
 
 // --- gateway ---
@@ -153,11 +157,11 @@ inline constexpr std::uint32_t denial_entry_ms = 60'000;
 
 // How long idempotency keys, the timeline, superseded versions and tombstones are kept.
 inline constexpr std::uint64_t retention_window_ms = 48ULL * 3600 * 1000;
-// Each applied entry may delete this many expired rows, or twice the number of rows that it adds if
-// that is more. Expired rows therefore do not pile up, however large the entries are.
+// Applying a log entry may delete this many expired rows, or twice the number of rows that the
+// entry adds if that is more. Expired rows therefore do not pile up, however large the entries are.
 inline constexpr std::size_t expire_rows_min = 4096;
 inline constexpr std::size_t expire_row_bytes =
-    16 * kib;  // A stored version larger than this counts as several rows.
+    16 * kib;  // In that limit, a version counts as one more row per this many bytes.
 
 static_assert(mapping_outputs_max + 8 <= transaction_actions_max,
               "what a document means is committed at once, with the hub's own records");

@@ -1,6 +1,6 @@
 // Staggers periodic work across the nodes of a cluster. Such work delays a node's clients. If each
-// node does it at a different time, the other nodes can respond meanwhile. Snapshots are not
-// periodic, and use replica::staggered() instead.
+// node does it at a different time, the other nodes can respond meanwhile. Raft snapshots are
+// triggered by the log's length instead of a timer, so they use replica::staggered().
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,9 @@
 
 namespace mainstay {
 
-// Returns a node's offset within a cycle of the given length. Any eight consecutive node IDs get
-// different offsets. Any three consecutive IDs are at least a quarter of the cycle apart.
+// Returns a node's offset within a cycle of the given length. Nodes 1, 2, 3, 4, … get 0/8, 3/8,
+// 6/8, 1/8, … of the cycle. Any eight consecutive node IDs thus get different offsets, and any
+// three consecutive IDs are at least a quarter of the cycle apart.
 constexpr std::uint64_t phase_of(NodeId node, std::uint64_t cycle) {
   return cycle * ((node.value - 1) * 3 % 8) / 8;
 }
@@ -22,6 +23,8 @@ constexpr std::uint64_t phase_of(NodeId node, std::uint64_t cycle) {
 // REQUIRES: period > 0.
 constexpr Millis until_next_turn(NodeId node, Millis period, std::uint64_t wall_millis) {
   const auto cycle = static_cast<std::uint64_t>(period.count());
+  // `behind` is the time since the node's last turn. If the next turn is less than half a period
+  // away, it is skipped.
   const std::uint64_t behind = (wall_millis + cycle - phase_of(node, cycle)) % cycle;
   return Millis{behind <= cycle / 2 ? cycle - behind : 2 * cycle - behind};
 }

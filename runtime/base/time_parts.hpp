@@ -1,4 +1,5 @@
-// Splits an ISO 8601 time into its parts. Each caller decides which forms it accepts. Pure.
+// Splits an ISO 8601 time into its parts. Each caller decides which forms it accepts. The code has
+// no side effects.
 #pragma once
 
 #include <chrono>

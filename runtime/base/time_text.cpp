@@ -23,6 +23,7 @@ std::string time_text(WallTime time) {
 
 namespace {
 
+// Parses a zone of the form "", "Z", "+01", "+0100" or "+01:00".
 std::optional<std::chrono::minutes> utc_offset_of(std::string_view zone) {
   if (zone.empty() || zone == "Z" || zone == "z") return std::chrono::minutes{0};
   const std::size_t size = zone.size();
@@ -47,6 +48,7 @@ std::optional<TimeParts> time_parts_of(std::string_view text) {
   const int year = digits_at(text, 0, 4);
   int month = 0, day = 0;
   text.remove_prefix(4);
+  // Consumes one separator character and a two-digit number.
   const auto take = [&time, &text](int& number) {
     if (text.size() < 3) return false;
     time.separators += text[0];
@@ -59,6 +61,7 @@ std::optional<TimeParts> time_parts_of(std::string_view text) {
   if (!time.date.ok()) return std::nullopt;
   if (text.empty()) return time;
   if (!take(time.hour) || !take(time.minute)) return std::nullopt;
+  // Seconds follow if the separator between the hour and the minute appears again.
   const bool has_seconds = text.starts_with(time.separators.back());
   if (has_seconds && !take(time.second)) return std::nullopt;
   const bool has_comma = text.starts_with(',');
@@ -71,6 +74,7 @@ std::optional<TimeParts> time_parts_of(std::string_view text) {
   const auto offset = utc_offset_of(time.zone);
   if (!offset) return std::nullopt;
   time.offset = *offset;
+  // The remaining text is the zone. RFC 3339 allows "Z" or "+01:00", without a space before it.
   time.ends_as_rfc3339 =
       has_seconds && !has_comma && time.zone == text && (text.size() == 1 || text.size() == 6);
   return time;

@@ -8,6 +8,8 @@ CodePoint code_point_at(std::string_view text, std::size_t at) {
   const auto byte_at = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
   const unsigned char first = byte_at(at);
   if (first < 0x80) return {1, first};
+  // The first byte gives the length. Bytes below 0xc2 are continuation bytes or start an overlong
+  // form, and bytes above 0xf4 would exceed U+10FFFF.
   const std::size_t bytes = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
   if (first < 0xc2 || first > 0xf4 || at + bytes > text.size()) return {};
   std::uint32_t value = first & (0xffu >> (bytes + 1));
@@ -16,6 +18,7 @@ CodePoint code_point_at(std::string_view text, std::size_t at) {
     if ((next & 0xc0) != 0x80) return {};
     value = value << 6 | (next & 0x3fu);
   }
+  // The smallest code point for each length. A smaller value is an overlong form.
   constexpr std::uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
   const bool surrogate = value >= 0xd800 && value <= 0xdfff;
   if (value < smallest[bytes] || surrogate || value > 0x10ffff) return {};
@@ -38,6 +41,7 @@ std::string well_formed(std::string_view text) {
 
 std::string beginning_of(std::string_view text, std::size_t bytes_max) {
   std::size_t end = std::min(text.size(), bytes_max);
+  // Moves back while the cut would fall on a continuation byte (10xxxxxx).
   while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80)
     --end;
   return std::string{text.substr(0, end)};
@@ -51,6 +55,7 @@ bool has_utf16_mark(std::string_view bytes) {
 std::string editor_text(std::string bytes) {
   if (bytes.starts_with("\xEF\xBB\xBF")) return bytes.substr(3);
   if (!has_utf16_mark(bytes) || bytes.size() % 2 != 0) return bytes;
+  // `high` is the offset of the high byte in a 16-bit unit. The mark FF FE means little-endian.
   const std::size_t high = bytes[0] == '\xFF' ? 1 : 0;
   const auto unit_at = [&bytes, high](std::size_t at) {
     return static_cast<unsigned char>(bytes[at + high]) * 256U +
@@ -59,6 +64,7 @@ std::string editor_text(std::string bytes) {
   std::string text;
   for (std::size_t at = 2; at < bytes.size(); at += 2) {
     std::uint32_t value = unit_at(at);
+    // A high surrogate (D800 to DBFF) must be followed by a low surrogate (DC00 to DFFF).
     if (value >= 0xd800 && value <= 0xdfff) {
       at += 2;
       if (value >= 0xdc00 || at == bytes.size() || (unit_at(at) & 0xfc00) != 0xdc00) return bytes;
@@ -70,6 +76,7 @@ std::string editor_text(std::string bytes) {
 }
 
 void append_utf8(std::string& text, std::uint32_t value) {
+  // Appends a continuation byte with the six bits that start at `shift`.
   const auto follow = [&text, value](unsigned shift) {
     text += static_cast<char>(0x80 | (value >> shift & 0x3f));
   };

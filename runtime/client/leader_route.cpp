@@ -14,8 +14,9 @@ std::optional<std::size_t> LeaderRoute::pick(std::size_t usual, MonotonicTime no
     Endpoint& endpoint = endpoints_[i];
     if (i == usual || now < endpoint.avoid_until) continue;
     if (endpoint.node == leader_) return i;
+    // An endpoint with an unknown node ID is tried only while the leader's endpoint is not known.
     if (is_known || !endpoint.node.empty()) continue;
-    // Only one write at a time probes an unknown endpoint.
+    // Avoiding this endpoint for a while keeps concurrent writes from all probing it.
     endpoint.avoid_until = now + avoid_first;
     return i;
   }

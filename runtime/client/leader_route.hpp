@@ -1,7 +1,7 @@
 // Tracks which of a client's configured endpoints is the leader. A response to a write gives only
 // the IDs of the responding node and of the leader, so a server can never direct the client to
-// another address. An endpoint is identified by its index in the client's list. The class is
-// thread-safe.
+// another address. The client therefore learns each endpoint's node ID by sending a write to it. An
+// endpoint is identified by its index in the client's list. The class is thread-safe.
 #pragma once
 
 #include <cstddef>

@@ -10,8 +10,8 @@
 namespace mainstay::client {
 
 // Returns a key that consists of `prefix`, the Unix time in milliseconds as 12 hex digits, and 80
-// random bits. The nodes store keys in sorted order. Keys that begin with the time therefore share
-// database pages, while each fully random key would modify its own page.
+// random bits. The nodes store keys in sorted order, so keys that begin with the time land on the
+// same few database pages. With fully random keys, each write would modify a different page.
 std::string new_operation_id(std::string_view prefix, WallTime now, Random& random);
 
 }  // namespace mainstay::client

@@ -31,7 +31,8 @@ Result<void> judge(const config::Endpoint& endpoint, const http::Reply& reply) {
   return fail(problem.code, to_string(endpoint) + ": " + problem.message);
 }
 
-// Returns the error code for a response that came from a proxy instead of a node.
+// Returns the error code for a response that came from a proxy instead of a node. With status 503,
+// the request did not reach a node. With 502 or 504, a node may have carried it out.
 Errc code_of_proxy(int status) {
   if (status == 503) return Errc::unavailable;
   return status == 502 || status == 504 ? Errc::deadline_exceeded : Errc::internal;
@@ -134,8 +135,9 @@ bool Session::may_route(const http::Call& call, const Terms& terms) const {
          call.body.size() <= routed_bytes_max && terms.deadline >= 3 * options_.leader_attempt;
 }
 
-// The request carries the full deadline although the client waits for less, so that the node does
-// not count a slow write as failed.
+// Sends the write to the endpoint that is believed to be the leader. Returns nullopt if the caller
+// should try the endpoints as usual. The request carries the full deadline although the client
+// waits only for `leader_attempt`, so that the node does not count a slow write as failed.
 std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& terms,
                                           bool& perhaps_done) {
   const MonotonicTime now = clock_.monotonic();
@@ -148,10 +150,12 @@ std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& t
   const auto good = reply ? judge(endpoint, *reply) : Result<void>{Failure{reply.error()}};
   if (reply && (good || is_definite(good.error()))) {
     learn_leader(*index, *reply);
-    stay_at(*index);  // No other node is known to have applied this write.
+    stay_at(*index);  // Only this node is known to have applied the write, so later reads go to it.
     return Answer{*std::move(reply), *index};
   }
   route_.failed(*index, clock_.monotonic());
+  // The write certainly did not happen only if it was refused as retryable, or if the endpoint's
+  // certificate was not trusted (`unauthorized`).
   perhaps_done |= !http::retry_soon(good.error().code) && good.error().code != Errc::unauthorized;
   return std::nullopt;
 }
@@ -176,6 +180,8 @@ Result<Answer> Session::seek(const http::Call& call, const Terms& terms) {
   auto answer = try_endpoints(call, terms, perhaps_done);
   if (answer && answer->reply.status == 401 && renew_token(used))
     answer = try_endpoints(call, terms, perhaps_done);
+  // An earlier attempt at this write may have been applied. The last result is reliable only if it
+  // is a success, or a rejection that was made after the idempotency key was looked up.
   if (!perhaps_done || call.method == http::Method::get) return answer;
   if (!answer) return fail(Errc::outcome_unknown, answer.error().message);
   const auto good = judge(options_.endpoints[answer->endpoint], answer->reply);

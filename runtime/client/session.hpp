@@ -107,12 +107,17 @@ class Session {
   // Returns true if the token file holds a token other than `rejected`. Later requests then use
   // that token.
   bool renew_token(const std::string& rejected);
+  // Tries the endpoints in turn until one gives a definite response. Sets `perhaps_done` if an
+  // attempt without such a response may have been carried out.
   Result<Answer> try_endpoints(const http::Call& call, const Terms& terms, bool& perhaps_done);
+  // Returns true if an error response is final, and false if the request should be retried.
   bool is_definite(const Error& error) const;
+  // Returns true if the call may be sent to the leader first (Options::leader_writes).
   bool may_route(const http::Call& call, const Terms& terms) const;
   // Sets `perhaps_done` if the write may have been applied although no definite response arrived.
   std::optional<Answer> try_leader(const http::Call& call, const Terms& terms, bool& perhaps_done);
   void learn_leader(std::size_t endpoint, const http::Reply& reply);
+  // Makes `endpoint` the first choice for later requests.
   void stay_at(std::size_t endpoint);
 
   const Options options_;

@@ -10,11 +10,13 @@ namespace mainstay::cluster {
 namespace {
 
 constexpr std::size_t effect_prefix_digits = 12;
-// An ID consists of 32 digits and a suffix of one or three numbers. The name of a message's row
-// contains the length of the ID before the ID itself, so every possible length must be scanned.
+// An ID consists of 32 digits and a suffix of one or three numbers, so its length varies. A message
+// is stored under "m/LENGTH/ID/KEY", where LENGTH is the length of the ID. A search by ID prefix
+// must therefore scan once for each possible length.
 constexpr std::size_t effect_id_bytes_min = 34, effect_id_bytes_max = 72;
 
-// Returns the oldest retained version that is not a tombstone, or `newest` if there is none.
+// Returns the message as it was first stored, because handling it deletes its record. This is the
+// oldest retained version that is not a tombstone, or `newest` if there is none.
 record::Record message_as_sent(const record::StateReader& view, const std::string& collection,
                                std::string_view name, record::Record newest) {
   view.scan_history(collection, name, newest.revision, [&newest](const record::Record& older) {
@@ -35,6 +37,7 @@ std::vector<ActorEffect> effects_of_actor(const record::StateReader& view, std::
   std::vector<ActorEffect> found;
   if (!view.find_collection(mail::collection_of(kind))) return found;
   const std::string prefix = effect_prefix(kind, key);
+  // Every user collection is searched, because any of them may be a ledger.
   view.scan_collections([&](std::string_view ledger, const record::Collection&) {
     if (record::is_internal(ledger)) return true;
     view.scan_records(ledger, prefix, "", [&](std::string_view id, const record::Record& entry) {

@@ -18,11 +18,15 @@ enum class Cause : std::uint8_t {
   repository_wrong,     // The repository was emptied or replaced, or another service writes to it.
   repository_diverged,  // The repository holds writes that are not part of this cluster's history.
   files_lost,           // The repository has lost files, and the service is saving the data again.
+  // The nodes have different definition files for the service.
   definitions_differ,
-  // exposure_of() derives the following causes.
+  // exposure_of() derives the following causes from the service's state and its last report.
   not_running,
+  // The service has not reported a restorable backup or revision yet.
   not_confirmed,
+  // Some writes have been unsaved for more than a minute.
   late,
+  // The information about the service may be out of date.
   stale,
 };
 inline constexpr std::array<std::string_view, 10> cause_names{"none",
@@ -36,9 +40,9 @@ inline constexpr std::array<std::string_view, 10> cause_names{"none",
                                                               "late",
                                                               "stale"};
 
-// Returns the value for the field "problem_cause" of the service's row. An older release leaves
-// this field unchanged when it updates the row. The code is therefore valid only while `since`
-// equals the row's "problem_since".
+// Returns the value for the field "problem_cause" of the service's row. `since` is when the problem
+// began. An older release that reports another problem updates "problem_since" but leaves
+// "problem_cause" unchanged. The code is therefore valid only while the two times are equal.
 inline json::Value stored_cause(Cause cause, WallTime since) {
   const std::string_view name = cause_names.at(static_cast<std::size_t>(cause));
   return json::Value::object({{"code", json::Value::string(std::string{name})},

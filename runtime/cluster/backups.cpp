@@ -38,6 +38,7 @@ bool is_bookkeeping(const record::Commit& commit) {
 bool is_idle_since(const record::StateReader& view, record::Revision revision) {
   constexpr record::Revision commits_max = 100;
   const record::Counters now = view.counters();
+  // Commits up to the revision `floor` have expired, so they cannot be checked.
   if (revision < now.floor || now.revision - std::min(revision, now.revision) > commits_max)
     return false;
   bool idle = true;
@@ -56,7 +57,8 @@ std::uint64_t unsaved_from(const record::StateReader& view, const std::string& s
   return saved == 0 ? 0 : saved + 1;
 }
 
-// A restored cluster inherits the rows of the cluster that was saved.
+// A restored cluster inherits the rows of the cluster that was backed up. If the row's "cluster" is
+// not `cluster`, it therefore names the most recent ancestor.
 void add_ancestors(const Value& row, ClusterId cluster, std::vector<ClusterId>& found) {
   const auto add = [cluster, &found](const std::string& text) {
     const auto words = words_of_hex(text);

@@ -38,8 +38,8 @@ struct Request {
 json::Value to_value(const Request& request);
 Request request_of(const json::Value& row);
 
-// Returns true if the commit changes only rows of the collections above, service-level rows, or the
-// progress of a region's link.
+// Returns true if the commit holds no user data. It may change only the collections above, the
+// availability records (service_levels.hpp), and the replication progress between regions.
 bool is_bookkeeping(const record::Commit& commit);
 
 // Returns true if all commits after `revision` are bookkeeping, so that a backup up to `revision`

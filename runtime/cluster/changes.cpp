@@ -32,6 +32,7 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
   const record::Counters counters = view.counters();
   Changes found;
   found.up_to = {counters.revision, 0};
+  // Commits up to the revision `floor` have expired.
   if (after.revision < counters.floor) {
     found.from_start = true;
     return found;
@@ -43,6 +44,7 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
   };
   const auto visit = [&](const record::ChangeView& seen) {
     if (found.changes.size() >= most || bytes >= bytes_max || examined >= changes_scanned_max) {
+      // The batch is full. The next batch starts with this change.
       found.up_to = {seen.commit->revision - 1, seen.position};
       return false;
     }

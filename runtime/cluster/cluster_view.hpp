@@ -42,8 +42,8 @@ struct MemberView {
   // Set only on the leader, if the member is a voter that responds, has caught up and is not
   // draining.
   bool takes_part = false;
-  // Set only on the leader, if too few of the other voters have the free disk space to accept
-  // writes.
+  // Set only on the leader, if stopping this member would leave too few voters with enough free
+  // disk space to accept writes.
   bool space_needed = false;
   // Whether `zone` and `priority` are known. They are not in the log, so they are unknown until a
   // running node has heard from the member.
@@ -118,7 +118,8 @@ struct ClusterView {
   std::string zone = {};      // This field and the next three describe this node.
   std::uint32_t priority = limits::node_priority_default;
   std::uint64_t election_min_ms = 0;  // 0 before release 0.6.0.
-  std::uint64_t isolated_ms = 0;      // The remaining time of a zone drill.
+  // How much longer a zone drill (a test of losing a zone) isolates this node.
+  std::uint64_t isolated_ms = 0;
 };
 
 json::Value to_json(ClusterView view);

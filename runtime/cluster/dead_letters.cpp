@@ -19,7 +19,8 @@ using json::Value;
 constexpr const char* declaration = R"({"description":"Changes that services could not process"})";
 constexpr std::size_t id_bytes_max = 48;
 
-// Pads the revision and the position, so that keys sort in the order of the changes.
+// Converts a letter's ID to the ORDER part of its key. The revision is padded to 20 digits and the
+// position to 5, so that keys sort in the order of the changes. A "-NODE" suffix is kept.
 std::string order_of(const std::string& id) {
   const std::size_t first = std::min(id.find('-'), id.size());
   const std::size_t second = std::min(id.find('-', first + 1), id.size());

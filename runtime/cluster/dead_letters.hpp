@@ -46,11 +46,14 @@ json::Value to_value(const Letter& letter);
 // Visits the letters in the order of their changes, starting after the ID `after` ("" for all).
 void scan(const record::StateReader& view, const std::string& service, const std::string& after,
           const std::function<bool(Letter)>& visit);
+// Counts the service's dead letters. If the service is an actor kind, this includes the dead
+// letters of its actors (mail.hpp).
 std::size_t count(const record::StateReader& view, const std::string& service);
 bool is_id(const std::string& text);
 // Fails with `not_found` if the service has no such letter.
 Result<Letter> find(const record::StateReader& view, const std::string& service,
                     const std::string& id);
+// Returns the letter with the change's value and previous value, which are stored separately.
 Letter with_values(const record::StateReader& view, Letter letter);
 // Returns a revision that changes whenever an operator requests a retry.
 record::Revision last_retry(const record::StateReader& view, const std::string& service);

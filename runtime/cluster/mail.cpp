@@ -1,3 +1,16 @@
+// Each row has two keys. Row::name is its record key, which identifies it. Row::queue is an indexed
+// field, which gives its current type and its order. KEY is the actor's key, and SLOT is
+// slot_of(KEY). N is the length of the next part, because that part may itself contain slashes.
+//
+//   Row::name                 Row::queue
+//   c/N/IDEMPOTENCY-KEY/KEY   m/SLOT/TIME-ORDER   a client's call
+//   m/N/ID/KEY                m/SLOT/TIME-ORDER   any other message
+//   t/N/KEY/TIMER             t/SLOT/DUE-TIME     a timer
+//   (name of the call)        r/TIME              a receipt
+//   (name of the failed row)  d/TIME-CHECKSUM     a dead letter
+//
+// A row keeps its name when it becomes a receipt or a dead letter. A name that starts with 't' thus
+// always belongs to a timer, even after the timer has failed.
 #include "runtime/cluster/mail.hpp"
 
 #include <algorithm>
@@ -30,6 +43,8 @@ std::uint64_t leading_number(std::string_view text) {
   return number;
 }
 
+// Returns the command that replaces the row `old` with `row`, or deletes it if `row` is unset. The
+// command is rejected if the stored row has changed since `old` was read.
 record::Command replacement(std::string_view kind, const Row& old, const std::optional<Row>& row) {
   record::Condition unchanged;
   unchanged.version_is = old.version;
@@ -48,6 +63,7 @@ json::Value caller_value(const record::Author& author) {
   return value;
 }
 
+// Reads the JSON field `caller` and encodes it as Row::caller. It is the inverse of caller_value().
 std::string caller_in(const json::Value& row) {
   using record::AuthorKind;
   const json::Value* given = row.find("caller");
@@ -127,6 +143,7 @@ Address address_of(std::string_view name) {
   const std::string_view rest = name.substr(slash + 1);
   if (size >= rest.size()) return {};
   const std::string_view first = rest.substr(0, size), second = rest.substr(size + 1);
+  // A timer's name has the actor's key first. The other names have it last.
   return name.starts_with('t') ? Address{first, second} : Address{second, first};
 }
 
@@ -181,6 +198,8 @@ Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis) 
 }
 
 Row dead_letter_of(Row message, std::uint64_t now_millis) {
+  // The swap remembers the message's position for a retry. If the message has failed before, the
+  // swap also restores its earlier dead-letter `queue`, so that the letter keeps its ID.
   std::swap(message.queue, message.former_queue);
   if (!message.is(Lane::dead))
     message.queue = fmt::format("d/{:013}-{:010}", now_millis, crc32c(message.name));
@@ -191,9 +210,11 @@ Row dead_letter_of(Row message, std::uint64_t now_millis) {
 // delivered.
 Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
                  const Order& order, std::uint64_t now_millis) {
+  // The sender has the form KIND/KEY.
   const std::size_t slash = request.sender.find('/');
   const std::string key = request.sender.substr(slash + 1);
   std::string id = hex_of(xxh3_128(fmt::format("{}/{}", kind, request.name))) + "-answer";
+  // The ID starts with the answering actor's prefix, like the IDs of all messages that it sends.
   const std::string prefix = effect_prefix(kind, address_of(request.name).key);
   id.replace(0, prefix.size(), prefix);
   Row row{.name = message_name(key, id),
@@ -290,6 +311,7 @@ void scan(const record::StateReader& view, std::string_view kind, const std::str
   const std::string from = record::index_key(json::Value::string(prefix)).value_or("");
   view.scan_index(collection->id, index->id, from, "",
                   [&](std::string_view value, std::string_view name) {
+                    // An index value starts with a one-byte type tag, which is removed.
                     return value.starts_with(from) && visit(value.substr(1), name);
                   });
 }
@@ -334,6 +356,7 @@ std::size_t count_dead(const record::StateReader& view, std::string_view kind) {
 }
 
 std::string letter_id(const Row& letter) {
+  // The ID is the `queue` without its "d/".
   return letter.queue.substr(2);
 }
 
@@ -406,6 +429,8 @@ record::Command retry(const record::StateReader& view, std::string_view kind, Ro
 
 record::Command retry_together(const record::StateReader& view, std::string_view kind,
                                std::vector<Row> letters) {
+  // `marks` moves the flags `is_overtaken` and `is_superseded` to the earlier letters that remain
+  // dead letters (mail_order.hpp).
   record::Command command, marks = pass_on_mark(view, kind, letters);
   for (Row& letter : letters) {
     // A dead letter without a method only reports a problem, such as a gap in the change feed. It
@@ -421,8 +446,8 @@ record::Command retry_together(const record::StateReader& view, std::string_view
   return command;
 }
 
-// A discarded call from a client is replaced by a receipt, because the client may still retry the
-// call.
+// A client's call (a row with a `hash`) is replaced by a receipt with the error, because the client
+// may still retry the call. Any other row is deleted.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter) {
   const HlcStamp stamp = view.counters().stamp;
   Row ended = letter;

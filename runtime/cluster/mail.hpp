@@ -39,11 +39,12 @@ struct Row {
   std::string body = {};  // JSON text. A receipt keeps the reply here.
   std::string sender = {};
   std::uint64_t sent_millis = 0;  // For a timer, this is when it is due.
-  // Whether the message delivers a record that existed before the actor kind began to follow its
-  // collection.
+  // Whether the message delivers a record that already existed when the actor kind began to follow
+  // (subscribe to the changes of) the record's collection.
   bool is_initial = false;
   std::string hash = {};  // The call_hash() of a client's request. Empty for other mail.
   std::optional<Error> error = {};
+  // True if the handler failed in all attempts. False if it returned `error` as a rejection.
   bool has_failed = false;
   std::uint64_t attempts = 0;
   record::Version version = 0;  // Only find() sets it.
@@ -55,11 +56,12 @@ struct Row {
   std::uint64_t failed_millis = 0;
   // In a receipt, the hash of the program that failed while handling the call.
   std::string crashed_code = {};
-  bool is_overtaken = false;  // The actor has completed a later turn (one run of a handler).
+  // For a dead letter: the actor has since handled a later message or timer.
+  bool is_overtaken = false;
   std::uint64_t repeats =
-      0;  // For a timer, how many timers in a row have led to it without advancing the due time.
+      0;  // For a timer, how many timers in a row were set without a later due time.
   bool is_superseded = false;  // The actor has handled a later message from this letter's sender.
-  bool is_backdated = false;   // The timer was already overdue when its message arrived.
+  bool is_backdated = false;  // The timer was already overdue when the message that set it arrived.
 
   bool is(Lane lane) const { return queue.starts_with(static_cast<char>(lane)); }
 };
@@ -88,9 +90,12 @@ Address address_of(std::string_view name);
 struct Order {
   std::uint64_t millis = 0, major = 0, minor = 0;
 };
+// These functions build Row::queue for a waiting message and for a timer of the actor `key`.
 std::string message_queue(std::string_view key, const Order& order);
 std::string timer_queue(std::string_view key, std::uint64_t due_millis);
+// Returns the prefix of Row::queue for all rows of one type, or only for those in one slot.
 std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot = {});
+// Returns the time in a Row::queue, in Unix milliseconds.
 std::uint64_t millis_of(std::string_view queue);
 
 // Returns a hash that identifies a client's request. The caller is not included, so that a retry
@@ -103,6 +108,7 @@ std::string caller_for(std::string_view kind);
 // Sets the field `caller` of an object, unless the caller is unknown.
 void add_caller(json::Value& object, std::string_view kind, const Row& row);
 
+// Returns the receipt that replaces a client's call once it is handled.
 Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
 // Turns a message into a dead letter. If the message has not failed before, the letter's ID is
 // derived from `now_millis`.
@@ -147,7 +153,8 @@ Result<Row> find_waiting(const record::StateReader& view, std::string_view kind,
                          const std::string& id);
 // Returns the letter as the API shows it, with the same fields as a service's dead letter.
 json::Value letter_value(const std::string& kind, const Row& letter);
-// These commands are rejected if the letter has changed since it was read.
+// These commands return one or several dead letters to the queue. They are rejected if a letter has
+// changed since it was read.
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter);
 record::Command retry_together(const record::StateReader& view, std::string_view kind,
                                std::vector<Row> letters);

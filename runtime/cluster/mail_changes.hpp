@@ -22,8 +22,10 @@ inline std::string discard_name(std::string_view key, std::string_view sender) {
   return call_name(key, "discarded-" + hex_of(xxh3_128(sender)));
 }
 
-// Like discard(), for an actor that continues to exist. For a followed change it also stores a
-// receipt, because the actor may later receive `deleted` for a record that it has never handled.
+// Builds the command that discards a dead letter of an actor that continues to exist. If the letter
+// is a followed change, the command also stores a receipt of the discarding. The actor may later be
+// told that this record was deleted although it never handled the record, and the receipt lets that
+// case be reported.
 inline record::Command discard_and_note(const record::StateReader& view, std::string_view kind,
                                         const Row& letter) {
   record::Command command = discard(view, kind, letter);

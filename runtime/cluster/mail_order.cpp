@@ -23,8 +23,9 @@ std::string line_of_message(Line line, const Row& row) {
   return fmt::format("{}\n{}\n", address_of(row.name).key, line == Line::sender ? row.sender : "");
 }
 
-// Returns the row's sort key within its line. An actor's line is sorted by time of failure. A
-// retried message keeps the position of its dead letter, and any other message sorts last.
+// Returns the row's sort key within its line. A sender line is sorted by delivery order
+// (`sort_key`). An actor line is sorted by time of failure. There, a retried message keeps the
+// position of its dead letter, and any other message gets "~", which sorts last.
 std::string sort_key_in_line(Line line, const Row& row, const std::string& sort_key) {
   if (line == Line::sender) return sort_key + row.name;
   if (row.is(Lane::dead)) return row.queue;
@@ -36,6 +37,8 @@ std::string sort_key_in_line(Line line, const Row& row, const std::string& sort_
 // corrected key.
 Retry judge_record(const record::StateReader& view, std::string_view kind, const Row& letter) {
   if (is_sent(letter.name)) return Retry::in_order;
+  // The sender of a followed change is COLLECTION/KEY. `current` is that record as it is today, and
+  // `routed` is the letter's own row, which was created when the change was queued for the actor.
   const std::size_t slash = letter.sender.find('/');
   const auto current =
       view.find_record(letter.sender.substr(0, slash), letter.sender.substr(slash + 1));
@@ -43,8 +46,9 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
   if (!current || !routed)
     // The letter may itself report the deletion, whose tombstone has expired.
     return Retry::overtaken;
-  // Release 0.7.0 left no mark if it routed the correction together with the failed change. For its
-  // letters, which have no `former_queue`, the times are compared.
+  // The letter is outdated if the record was written again after the change was queued. Release
+  // 0.7.0 may have queued both writes together without leaving a mark. For its letters, which have
+  // no `former_queue`, the times of the two writes are therefore compared too.
   const bool is_outdated = current->revision > routed->created_revision ||
                            (letter.former_queue.empty() &&
                             record::read_time_state(view).time_of(*current) > letter.sent_millis);
@@ -53,8 +57,9 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
 
 }  // namespace
 
-// The ID of a followed change is a hash of 32 digits. The ID of an actor's message also has a
-// suffix after a '-'.
+// A name that starts with 'c' is a client's call. A name that starts with 'm' is either a followed
+// change, whose ID is a hash of 32 digits, or an actor's message, whose ID continues with a '-'
+// after those digits.
 bool is_sent(std::string_view name) {
   return name.starts_with('c') || (name.starts_with('m') && address_of(name).id.find('-') == 32);
 }
@@ -63,7 +68,8 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
                          const std::string& collection, const std::string& pointer,
                          const json::Value& value) {
   const json::Value* key = json::find(value, pointer);
-  // A ledger stores a dimension only once if both ends of the entry have the same value.
+  // A ledger entry moves a quantity from one account to another. A field that is equal in both
+  // accounts is stored only once, so "/from/item" may have to be read as "/item".
   if (key == nullptr && (pointer.starts_with("/from/") || pointer.starts_with("/to/"))) {
     const auto declared =
         record::find_value(view, record::system_collection::collections, collection);
@@ -83,12 +89,16 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
 
 std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
                                    std::string_view queue, const record::Record& stored) {
+  // The last part of a place is 12 hex digits, which give a change's index within its commit. A
+  // first digit of 'f' sorts after all changes.
   constexpr std::uint64_t after_changes = 0xf000'0000'0000;
-  // These last digits order the messages within one commit.
+  // The other 11 digits come from the message's `queue`, and order the messages within one commit.
   constexpr std::size_t count_digits = 11;
   std::string sort_key =
       message_queue(address_of(name).key, {times.time_of(stored), stored.revision, after_changes});
-  // A retried message has already received its position from its dead letter.
+  // The `queue` is kept for timers and followed changes. It is also kept for a row that was
+  // rewritten after its creation, such as a retried message, which got its position from its dead
+  // letter.
   if (!is_sent(name) || stored.revision != stored.created_revision ||
       queue.size() != sort_key.size())
     return std::string{queue};
@@ -98,6 +108,7 @@ std::string sort_key_among_changes(const record::TimeState& times, std::string_v
 }
 
 record::Revision revision_of_change(std::string_view queue) {
+  // The revision is the 16 hex digits that follow the time in "m/SLOT/TIME-…".
   const std::string_view digits = queue.substr(queue.find('-') + 1, 16);
   record::Revision revision = 0;
   std::from_chars(digits.data(), digits.data() + digits.size(), revision, 16);
@@ -113,6 +124,7 @@ std::string former_sort_key(const Row& letter) {
 
 void LetterLines::update(const record::StateReader& view, std::string_view kind,
                          const Test& is_pending) {
+  // `missing` starts with all indexed letters, and keeps only those that are no longer stored.
   auto missing = std::exchange(sort_keys_, {});
   scan(view, kind, queue_prefix(Lane::dead), [&](std::string_view, std::string_view name) {
     if (auto known = missing.extract(std::string{name}))
@@ -154,6 +166,9 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     if (auto letter = find(view, kind, std::string{name})) letters.push_back(*std::move(letter));
     return true;
   });
+  // Each line is walked from its latest letter to its earliest, because a mark also applies to the
+  // earlier letters. `verdicts` carries the result along the line, and `is_last` is true for the
+  // line's latest letter. A letter gets the worse of the results from its two lines.
   for (const Line line : {Line::actor, Line::sender}) {
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
       return sort_key_in_line(line, one, former_sort_key(one));
@@ -181,6 +196,8 @@ record::Command pass_on_mark(const record::StateReader& view, std::string_view k
   lines.update(view, kind);
   const json::Value yes = json::Value::boolean(true);
   std::map<std::string, json::Value> patches;
+  // In each line, the marks go to the nearest earlier letter that is not itself among `letters`.
+  // The callback returns true to continue the search.
   for (const Row& letter : letters)
     for (const Line line : {Line::actor, Line::sender})
       lines.each_before(line, letter, former_sort_key(letter), [&](const std::string& name) {

@@ -26,9 +26,10 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
                          const std::string& collection, const std::string& pointer,
                          const json::Value& value);
 
-// Returns the position of a sent message relative to followed changes, which is the end of the
-// commit that stored the message. A followed change is queued at its own commit. A sender cannot
-// know its commit in advance, so the stored `queue` of its message refers to an earlier commit.
+// Returns the place of a sent message among the followed changes. A followed change is queued at
+// the commit that made it. A sent message belongs at the end of the commit that stored it
+// (`stored`). Its own `queue` refers to an earlier commit, because a sender cannot know its commit
+// in advance.
 std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
                                    std::string_view queue, const record::Record& stored);
 
@@ -42,12 +43,13 @@ std::string former_sort_key(const Row& letter);
 enum class Line : std::uint8_t { actor, sender };
 
 // An index of the dead letters of one actor kind. It sorts them into sequences called lines. Each
-// actor has one line (Line::actor), and one more for each actor or record that sends to it
-// (Line::sender).
+// actor has one line with all its letters (Line::actor). It also has one line for each actor or
+// record that sends to it, with only that sender's letters (Line::sender).
 //
-// When an actor has handled a message, the last earlier letter in its actor line is marked as
-// overtaken. The last earlier letter in its sender line is marked as superseded. A mark also
-// applies to all earlier letters in the same line.
+// When an actor handles a message, earlier letters can no longer be retried in order. Two flags,
+// called marks, record this. The last earlier letter in the actor line gets Row::is_overtaken, and
+// the last earlier letter in the sender line gets Row::is_superseded. A mark also applies to all
+// earlier letters in the same line, so only one letter per line has to be updated.
 class LetterLines {
  public:
   using Test = std::function<bool(const std::string& name)>;

@@ -36,9 +36,10 @@ class NodePort final : public Port {
         author_{std::move(author)} {}
 
   Result<record::Outcome> commit(record::Command command) override;
-  // Returns the state that this node has applied. This is recent enough for two reasons. A worker
-  // starts only after its placement, and thus every earlier commit, has been applied here. And
-  // commit() returns only after this node has applied the command.
+  // Returns the state that this node has applied, without contacting the leader. That state is
+  // recent enough for two reasons. A worker starts only after this node has applied the commit that
+  // assigned the worker to it, and thus every earlier commit. Also, commit() returns only after
+  // this node has applied the command.
   Result<std::shared_ptr<const record::StateReader>> view() override { return cluster_.view(); }
   Result<record::Revision> wait(record::Revision after, Millis most) override;
   WallTime wall() const override { return clock_.wall(); }

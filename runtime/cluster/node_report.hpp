@@ -17,7 +17,7 @@ namespace mainstay::cluster {
 inline constexpr Millis report_interval{1'000};
 // A report older than this is too stale to describe the node's current state.
 inline constexpr Millis report_age_max{3'000};
-// Changes are measured between two reports that are at least this far apart.
+// Changes in a node's figures are measured between two reports that are at least this far apart.
 inline constexpr Millis report_comparison_span{2'000};
 
 struct NodeReport {

@@ -18,7 +18,8 @@ namespace mainstay::cluster::backups {
 
 namespace {
 
-// The alert on the last restorable time uses the same limit.
+// A service is late if a write stays unsaved for longer than this. The monitoring alert on the last
+// restorable time uses the same limit.
 constexpr Millis unsaved_time_max{60'000};
 // measure_loss() reads at most this many commits. It counts the later ones without reading them.
 constexpr std::uint64_t commits_read_max = 2'000;
@@ -40,6 +41,9 @@ json::Value listed_set_value(const Listing::Set& set) {
   return value;
 }
 
+// Returns the cause of the problem in a service's row. The stored code counts only if it was
+// written for the current problem, which its time shows. An unknown code counts as
+// `repository_error`.
 Cause cause_in(const json::Value& row) {
   const std::string problem = text_of(row, "problem");
   if (problem.empty()) return Cause::none;
@@ -126,6 +130,7 @@ SavedState saved_state_of(const json::Value& row) {
   saved.name = text_of(row, "service");
   saved.state = text_of(row, "state");
   saved.definitions_differ = json::flag_at(row, "definitions_differ");
+  // A row that states `"behind": false` has no unsaved commits.
   if (!json::flag_at(row, "behind", true)) saved.unsaved_commits = 0;
   saved.unsaved_since = time_of(text_of(row, "unsaved_since"));
   return saved;
@@ -141,6 +146,8 @@ void measure_loss(const record::StateReader& view, std::uint64_t commits_max, Sa
   if (!revision || *revision < counters.floor) return;
   const record::TimeState times = record::read_time_state(view);
   std::uint64_t commits = 0, read = 0;
+  // Counts the commits after the backup, except bookkeeping commits, which hold no user data. When
+  // either limit is reached, all remaining commits are counted without being read.
   view.scan_commits(*revision, [&](const record::Commit& commit) {
     const bool is_last = ++read == commits_read_max;
     if (is_bookkeeping(commit) && (!is_last || commit.revision == counters.revision)) return true;
@@ -158,6 +165,7 @@ std::string_view to_string(Exposure::State state) {
   return names.at(static_cast<std::size_t>(state));
 }
 
+// A safe service ranks first, then the later restorable time, and then the better state.
 bool Exposure::is_better_than(const Exposure& other) const {
   if ((state == State::safe) != (other.state == State::safe)) return state == State::safe;
   if (restorable_until != other.restorable_until) return restorable_until > other.restorable_until;
@@ -201,6 +209,7 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   };
   if (saved.at) exposure.report_age = age_of(saved.at);
   const bool runs = saved.state == "running";
+  // A service that is not running reports that as its fault, unless its repository is invalid.
   const Cause fault = runs || is_repository_invalid ? saved.cause : Cause::not_running;
   exposure.reason = fault == Cause::not_running ? "its state is " + saved.state : saved.problem;
   const Millis unsaved =
@@ -208,6 +217,8 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
           ? Millis{}
           : age_of(saved.unsaved_since ? saved.unsaved_since : saved.restorable_until);
   const bool is_late = unsaved > unsaved_time_max;
+  // An operator is needed if the repository is invalid, if writes are late, if there is no backup
+  // and none is running, or if a problem has lasted too long.
   exposure.needs_attention =
       is_repository_invalid || is_late || (!saved.restorable_until && saved.running.empty()) ||
       (saved.cause != Cause::definitions_differ && age_of(saved.problem_since) > unsaved_time_max);
@@ -228,7 +239,9 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
 void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure) {
   if (listing.windows.empty() || listing.sets.empty() || !exposure.restorable_until) return;
   Listing::Window& newest = listing.windows.back();
-  // After a gap, the service continues from a new backup that the listing does not have yet.
+  // The window is extended only if the listing has the service's newest backup, undamaged, and no
+  // hole follows the window. After a gap in the log, the service continues from another backup,
+  // which the listing may not have yet.
   const Listing::Set& base = listing.sets.front();
   if (base.entry != saved.newest_set_entry || !base.damage.empty()) return;
   if (!listing.holes.empty() && listing.holes.back().from >= newest.until) return;

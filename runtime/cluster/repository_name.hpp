@@ -8,6 +8,8 @@ namespace mainstay::cluster::backups {
 
 // Ignores repeated and trailing slashes. The endpoint is compared only for S3 storage.
 inline bool is_same_repository(std::string_view one, std::string_view other) {
+  // Removes the endpoint from a name that is not an S3 URL. It then drops each slash that ends the
+  // name, precedes another slash or precedes " at ".
   const auto plain = [](std::string_view name) {
     if (!name.starts_with("s3://")) name = name.substr(0, name.rfind(" at http"));
     std::string text;

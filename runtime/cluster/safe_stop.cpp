@@ -40,6 +40,8 @@ StopSafety can_stop_voter_safely(NodeId node, std::uint64_t voters,
                                  std::uint64_t others_taking_part, bool space_needed,
                                  std::size_t members) {
   const std::uint64_t quorum = quorum_of(voters);
+  // With one or two voters, the quorum needs all of them. If there are three or more members, this
+  // is temporary, because the learners will be promoted.
   if (voters <= quorum && members > quorum_of(members))
     return {StopSafetyReason::quorum_at_risk,
             fmt::format("stopping node {} would interrupt the cluster, because a new or replaced "
@@ -73,6 +75,7 @@ StopSafety can_stop_non_voter_safely(NodeId node) {
 
 StopSafety can_stop_safely(const ClusterView& view, NodeId node) {
   const bool leads = view.leader == view.self;
+  // `voters` is 0 if no leader has reported the state of the voters.
   if (view.voters == 0 || (!leads && node != view.self)) return unknown_quorum(view, node);
   const MemberView* member = member_in(view, node);
   const bool takes_part =

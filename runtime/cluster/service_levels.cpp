@@ -26,6 +26,7 @@ std::optional<Span> span_of(const Value& row) {
 std::vector<Span> gaps_of(std::vector<Span> served, const Span& whole) {
   std::sort(served.begin(), served.end(),
             [](const Span& a, const Span& b) { return a.from < b.from; });
+  // An empty span at the end makes the loop report a final gap too.
   served.push_back({whole.until, whole.until});
   std::vector<Span> gaps;
   WallTime at = whole.from;

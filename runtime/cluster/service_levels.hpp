@@ -17,8 +17,9 @@ inline constexpr const char* kind = "service-levels";
 // served that node without interruption.
 inline constexpr const char* spans = "hub-service-levels";
 
-// A node records its availability once per `note_every`. A time that lies more than `settled_after`
-// before the newest record has therefore been recorded by every node that was served at that time.
+// A node records its availability once per `note_every`. `settled_after` is a little longer. For
+// any time that is more than `settled_after` before the newest record, all nodes have therefore had
+// the chance to report, and a gap in the spans is a real outage.
 inline constexpr Millis note_every{30'000};
 inline constexpr Millis settled_after{35'000};
 

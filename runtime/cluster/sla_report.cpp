@@ -24,6 +24,7 @@ bool overlaps(const Span& a, const Span& b) {
 // Returns the part of the month from the first recorded span to the last time for which every node
 // has reported.
 Span measured_part(const std::vector<Span>& served, const Span& month) {
+  // `known` starts inverted, and grows to cover all spans.
   Span known{month.until, month.from};
   for (const Span& span : served)
     known = {std::min(known.from, span.from), std::max(known.until, span.until)};
@@ -34,7 +35,8 @@ json::Value seconds_value(WallTime::duration length) {
   return json::Value::number(fmt::format("{:.1f}", std::chrono::duration<double>{length}.count()));
 }
 
-// Rounded down, so that only a month without outages has 100 %.
+// Returns the percentage with four decimal places. It is rounded down, so that only a month without
+// outages has 100 %.
 json::Value percent_value(WallTime::duration part, WallTime::duration whole) {
   const auto share = static_cast<std::int64_t>(part / (whole / 1'000'000.0));
   return json::Value::number(fmt::format("{}.{:04}", share / 10'000, share % 10'000));
@@ -48,6 +50,7 @@ std::optional<Month> month_of(const std::string& name) {
   };
   const auto first = name.size() == 7 ? begin_of(name) : std::nullopt;
   if (!first) return std::nullopt;
+  // 32 days after the first day of a month is always in the next month.
   const auto next = begin_of(time_text(*first + std::chrono::days{32}).substr(0, 7));
   if (!next) return std::nullopt;
   return Month{name, {*first, *next}};
@@ -67,7 +70,9 @@ Clocks clocks_of(const json::Value& status) {
 
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
                          WallTime now) {
-  // Spans from a time when the clocks were ahead would turn the rest of the month into an outage.
+  // A span that was recorded while the clocks were ahead lies in the future, and the time up to it
+  // would count as an outage. The report fails while such a period reaches beyond the present.
+  // Otherwise, spans in the future are dropped.
   for (const Span& period : clocks.uncertain)
     if (overlaps(period, month.span) && period.until > now + clock_error_max)
       return fail(Errc::conflict,

@@ -41,6 +41,7 @@ struct Outage {
 
 struct Report {
   Month month;
+  // The part of the month for which there are measurements.
   Span measured;
   WallTime::duration down{};
   std::vector<Outage> outages;

@@ -18,8 +18,8 @@ class Watches {
   struct Watch {
     std::vector<std::string> collections;
     std::function<void()> wake;  // Runs on the applier's thread, and must not block.
-    // The owner sets this flag before it opens a view. The next change clears the flag and calls
-    // `wake`.
+    // The owner sets this flag before it reads the collections, so that it cannot miss a change
+    // made during the read. The next change clears the flag and calls `wake`.
     std::atomic<bool> is_armed{false};
   };
 

@@ -26,6 +26,8 @@ class Findings {
   std::string text_;
 };
 
+// Sets the option `name` from its text, or adds a finding. `where` names the source for the
+// message.
 void apply(Config& config, const std::string& where, std::string_view name, std::string_view text,
            Findings& findings) {
   const Option* option = find_option(name);

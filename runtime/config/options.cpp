@@ -155,6 +155,8 @@ const Option* find_option(std::string_view name) {
 
 std::string_view nearest_option(std::string_view name) {
   std::string_view nearest;
+  // A suggestion may differ by at most three edits, or by a third of the name's length if that is
+  // more.
   std::size_t best = std::max<std::size_t>(3, name.size() / 3) + 1;
   for (const Option& option : table) {
     // A key that is written without its section also counts as similar.

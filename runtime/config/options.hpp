@@ -15,7 +15,9 @@ struct Option {
   Kind kind;
   std::string_view default_text;
   std::string_view range;
+  // Whether a change requires a restart of the node.
   bool restart;
+  // The description for the help and the documentation.
   std::string_view sentence;
   // Parses `text`, checks its range and stores the value in `config`. Fails with
   // `invalid_argument`. The message does not include the option's name.

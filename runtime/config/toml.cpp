@@ -17,7 +17,8 @@ std::string position(const std::string& file, const toml::source_region& source)
   return file + ":" + std::to_string(source.begin.line) + ":" + std::to_string(source.begin.column);
 }
 
-// Returns the position of the last character of the string that starts at `at`.
+// Returns the position of the last character of the string that starts at `at`. The string has
+// single or triple quotes. Only a double-quoted string has backslash escapes.
 std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
   const char quote = text[at];
   const std::string quotes(text.substr(at, 3) == std::string(3, quote) ? 3 : 1, quote);
@@ -26,8 +27,10 @@ std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(quote, at), text.size()) - 1;
 }
 
-// Rejects deep nesting before parsing. toml++ recurses once for each part of a dotted key, and does
-// not limit the number of parts.
+// Rejects deep nesting before parsing, so that a file cannot overflow the stack. toml++ recurses
+// once for each part of a dotted key, and does not limit the number of parts. Here, each dot and
+// each opening bracket outside strings and comments adds one level. A comma or a line break returns
+// to the level of the enclosing bracket.
 Result<void> check_nesting(const std::string& file_name, std::string_view text) {
   constexpr int depth_max = 512;  // Twice the limit that toml++ has for brackets.
   std::vector<int> open{0};       // The depth inside each open bracket.
@@ -134,6 +137,7 @@ Result<std::vector<FileSetting>> read_toml(const std::string& file_name, const s
   for (auto&& [section, content] : root) {
     const std::string section_name{section.str()};
     const toml::table* table = content.as_table();
+    // A key outside any section is passed on by name, so that the caller reports it as unknown.
     if (table == nullptr) {
       settings.push_back({section_name, "", position(file_name, content.source()), ""});
       continue;
@@ -222,7 +226,8 @@ json::Value value_of(const toml::node& node) {
 Result<json::Value> read_table(const std::string& file_name, const std::string& text) {
   TRY_ASSIGN(const toml::table root, parse(file_name, text));
   json::Value value = value_of(root);
-  // The parser sorts keys, but in an adapter's [units] the first match wins.
+  // toml++ sorts the keys of a table. The rows of an adapter's [units] table are put back into file
+  // order, because the adapter uses the first row that matches.
   if (const toml::table* units = root["units"].as_table())
     std::ranges::sort(value.find("units")->members(), {}, [units](const json::Member& row) {
       const toml::source_position at = units->get(row.first)->source().begin;

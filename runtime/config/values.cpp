@@ -155,6 +155,8 @@ Result<std::vector<Peer>> parse_peers(std::string_view text) {
 }
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
+  // The Wagner-Fischer algorithm with a single row. After round i, row[j] is the distance between
+  // the first i characters of `a` and the first j characters of `b`.
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j < row.size(); ++j) row[j] = j;
   for (std::size_t i = 1; i <= a.size(); ++i) {

@@ -1,5 +1,11 @@
 // Implements the public methods of the Raft core, the dispatch of incoming messages, and the
-// assembly of each Ready.
+// assembly of each Ready (the batch of outputs that the caller must process).
+//
+// A change to the term, the vote or the log passes through three stages. It is "unhanded" while it
+// exists only in memory, "handed" once a Ready has given it to the caller as a Persist, and
+// "stored" once the caller reports that it is durable. Messages in `outgoing` are sent at once.
+// Messages in `waiting` are sent only when all earlier changes are stored. Committed entries are
+// "emitted" when a Ready returns them. `strangers` counts the dropped messages.
 #include "runtime/consensus/core.hpp"
 
 #include <algorithm>
@@ -82,6 +88,7 @@ void Core::Impl::tick() {
   }
   tick_transfer();
   check_quorum();
+  // check_quorum() and tick_handover() can each make this node step down.
   if (role == CoreRole::leader) tick_handover();
   if (role != CoreRole::leader) return;
   tick_promotion();
@@ -105,6 +112,7 @@ void Core::Impl::step(Message message) {
     answer_lower_term(message);
     return;
   }
+  // A leader whose log contradicts this node's is ignored. Only its heartbeats are counted.
   if (conflict && message.from == conflict->leader && message.term == conflict->term)
     return watch_conflicting_leader(message);
   if (is_from_second_leader(message)) {
@@ -212,6 +220,8 @@ void Core::Impl::send_after_stored(Message message) {
   waiting.push_back(std::move(message));
 }
 
+// Drops the append replies that have not been given to a Ready yet. It is called when the entries
+// that they acknowledge are about to be replaced.
 void Core::Impl::forget_waiting_acks() {
   waiting.erase(std::remove_if(waiting.begin(), waiting.end(),
                                [](const Message& message) {
@@ -222,6 +232,8 @@ void Core::Impl::forget_waiting_acks() {
 
 // --- Outputs ---
 
+// Committed entries are held back while a snapshot is being installed, and while the state machine
+// has too many bytes that it has not applied yet.
 bool Core::Impl::can_apply() const {
   return !installing && std::min(commit, log.stored()) > emitted &&
          applying_bytes < 2 * options.apply_bytes_max;
@@ -440,6 +452,7 @@ std::uint32_t Core::ticks_until_due() const {
   };
   if (impl_->role != CoreRole::leader)
     return left(impl_->election_elapsed, impl_->election_timeout);
+  // A leadership transfer and a read round need every tick for their timeouts and retries.
   if (impl_->transfer_target || impl_->rounds.under_way()) return 1;
   return left(impl_->heartbeat_elapsed, impl_->options.heartbeat_ticks);
 }

@@ -49,7 +49,8 @@ struct CoreOptions {
   // A leader transfers the leadership if its own write to disk has been pending for this long.
   std::uint32_t disk_stall_ticks = 40;
   std::uint32_t promote_lag_entries = 1000;
-  // A learner must stay within `promote_lag_entries` for this long before it is promoted.
+  // A learner is promoted to a voter once it has stayed within `promote_lag_entries` of the end of
+  // the leader's log for this many ticks.
   std::uint32_t promote_stable_ticks = 100;
   std::size_t append_bytes_max = 1 << 20;
   std::size_t inflight_appends_max = 256;
@@ -60,12 +61,14 @@ struct CoreOptions {
       // The size limit for durable entries that are cached in memory. With 0, they are always read
       // through LogReader.
       4 << 20;
-  // Further reads are rejected with a ReadState whose index is 0.
+  // The limit on waiting reads. Further reads are rejected with a ReadState whose index is 0.
   std::size_t pending_reads_max = 65536;
-  // False when a recorded run is replayed, because the recording has only the sizes of the
+  // Whether to compare payloads with the leader's, to detect a disk that was rolled back. It is
+  // false when a recorded run is replayed, because the recording has only the sizes of the
   // payloads.
   bool compare_payloads = true;
-  // Whether this node can send and receive a snapshot as a stream of rows. Release 0.5 cannot.
+  // Whether this node can send and receive a snapshot as a stream of database rows instead of a
+  // file. Release 0.5 cannot.
   bool streams_rows = false;
   // Settings for choosing a preferred leader (preference.cpp). The preference does not apply
   // between two nodes that both have the default priority and no zone.
@@ -89,9 +92,9 @@ struct InitialState {
 enum class CoreRole : std::uint8_t { follower, pre_candidate, candidate, leader };
 std::string_view to_string(CoreRole role);
 
-// Identifies one Persist. The core uses `term` and `last_index` to check that a completed write
-// refers to entries that it still holds. The completion for entries that were since overwritten
-// thus cannot acknowledge the entries that replaced them.
+// Identifies one Persist (a write to the log store). `term` and `last_index` name its last entry.
+// If entries are overwritten while their write is in progress, the completion of that write must
+// not count for the entries that replaced them. The mark lets the core tell the writes apart.
 struct PersistMark {
   // Counts from 1 in the order of the Readies. It is 0 for an empty Persist, which needs neither a
   // write nor a call to stored().
@@ -147,6 +150,7 @@ struct MemberStatus {
   // This field and the next two hold the values that the member last reported.
   bool disk_low = false;
   bool draining = false;
+  // How well the member is suited to lead: the voters that it reaches, and its priority.
   Merit merit = {};
 };
 
@@ -191,7 +195,7 @@ struct Status {
   bool installing_snapshot = false;   // A Persist with a snapshot is in progress.
   std::vector<MemberStatus> members;  // Filled only on a leader.
   std::optional<Conflict> conflict;
-  std::uint8_t reach = 0;  // The value that was passed to set_reach().
+  std::uint8_t reach = 0;  // The number of voters that this node can reach (set_reach()).
 };
 
 // The election timer of a node that is not the leader, in ticks. `elapsed` counts from the last
@@ -280,8 +284,8 @@ class Core {
   // has applied.
   void snapshot_lacks_writes(const SnapshotMeta& snapshot);
 
-  // A leader needs no call when a member finishes or fails a snapshot download. The member's
-  // snapshot_reply message resumes the replication.
+  // There is no input that tells a leader about the end of a member's snapshot download. The member
+  // reports it in a snapshot_reply message, which resumes the replication.
 
   // --- Outputs ---
 

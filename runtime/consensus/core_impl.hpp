@@ -43,8 +43,9 @@ inline Fitness fitness_of(bool draining, bool disk_low) {
   return disk_low ? Fitness::short_of_space : Fitness::fit;
 }
 
-// Returns the sort key of a Merit, in which reach counts before priority. The order is total, so
-// the leadership cannot move in a cycle.
+// Returns the sort key of a voter's Merit. The number of voters that it can reach counts first, and
+// its configured priority second. All nodes use this one order, so the leadership cannot move in a
+// cycle.
 inline std::pair<std::uint8_t, std::uint8_t> rank_of(const Merit& merit) {
   return {MUTANT(preference_ignores_reach) ? std::uint8_t{0} : merit.reach, merit.priority};
 }
@@ -77,14 +78,19 @@ struct Core::Impl {
 
   // --- election.cpp ---
   void tick_election();
+  // A `forced` election is ordered by a leadership transfer. It skips the pre-vote, and the voters
+  // take part although their leader is alive.
   void campaign(bool forced);
   void start_candidacy(bool forced);
   void request_votes(MessageType type, Term campaign_term, bool forced);
   void check_election();
   bool may_campaign() const;
+  // Returns true if the whole log, the term and the vote are durable.
   bool nothing_unstored() const;
+  // Returns true if this node lacks committed entries or has a slow disk.
   bool behind() const;
   void reset_election_timer();
+  // Returns the extra ticks that this node waits before it campaigns.
   std::uint32_t election_patience() const;
   void campaign_soon();
   void become_follower(Term new_term, NodeId new_leader);
@@ -100,6 +106,7 @@ struct Core::Impl {
   void on_pre_vote(const Message& message);
   void on_vote_reply(const Message& message);
   void on_pre_vote_reply(const Message& message);
+  // Abandons this node's pre-vote in favor of a better candidate.
   void yield_to_rival(const Message& message);
   void own_vote_stored(const HardState& durable);
   void check_quorum();
@@ -164,8 +171,11 @@ struct Core::Impl {
   void try_timeout_now(NodeId id, const Progress& progress);
   void on_timeout_now(const Message& message);
   enum class Ranking : std::uint8_t { by_log, by_merit };
+  // Returns the best active voter whose fitness is at least `least`. With `must_be_near`, the voter
+  // must be close to the end of the log.
   NodeId best_successor(Fitness least = Fitness::draining, bool must_be_near = false,
                         Ranking ranking = Ranking::by_log) const;
+  // Starts a transfer to the best successor. Returns true if a transfer is in progress afterwards.
   bool hand_over(Fitness least, bool must_be_near = false);
   bool majority_disk_low() const;
 
@@ -244,8 +254,9 @@ struct Core::Impl {
   std::uint32_t leader_silence = 0;  // Ticks since the last message from a leader.
   std::uint32_t heartbeat_elapsed = 0;
   std::uint32_t quorum_elapsed = 0;
-  // While the leader's disk is slow, another voter proves that its own disk works by storing this
-  // entry.
+  // The next three fields tell a stall of the leader's own disk from a stall of all disks. While
+  // the leader's disk is slow, another voter proves that its disk works by storing the entry
+  // `stall_mark`.
   Index stall_mark = 0;
   std::uint64_t outpaced_until = 0;  // The tick at which the last such proof expires.
   std::uint32_t outpaced_ticks = 0;  // How long such a proof has been valid without interruption.
@@ -262,6 +273,7 @@ struct Core::Impl {
   // --- Leader state, which is empty on other nodes ---
   std::map<NodeId, Progress> progress;  // One for every member, including this node.
   Index term_start = 0;                 // The index of this term's no-op entry.
+  // The index and the size in bytes of each entry that this leader has appended but not committed.
   std::deque<std::pair<Index, std::size_t>> uncommitted;
   std::size_t uncommitted_bytes = 0;
   NodeId transfer_target;
@@ -280,9 +292,11 @@ struct Core::Impl {
   // The caller first downloads a snapshot (`pulling`), and a Persist then installs it
   // (`installing`). The old state stays valid until that Persist is stored.
   std::optional<SnapshotMeta> pulling;
-  NodeId pull_source;        // The leader that made the offer.
-  NodeId pull_from;          // The node that sends the data.
-  Index offered_commit = 0;  // The leader's commit index in its latest offer of a row stream.
+  NodeId pull_source;  // The leader that made the offer.
+  NodeId pull_from;    // The node that sends the data.
+  // A "row stream" is a snapshot that is sent as database rows instead of a file. This is the
+  // leader's commit index in its latest offer of one.
+  Index offered_commit = 0;
   // The row stream in `pulling` has been received, but is installed only after the next offer.
   bool rows_staged = false;
   std::optional<SnapshotMeta> installing;
@@ -294,7 +308,9 @@ struct Core::Impl {
   std::uint64_t conflict_began = 0;       // The tick at which the conflict was found.
   std::uint32_t conflict_heartbeats = 0;  // Heartbeats received from the ignored leader since then.
 
-  Index read_floor = 0;  // The value of `commit` when this node began to follow its current leader.
+  // The value of `commit` when this node began to follow its current leader. A lower read index
+  // from that leader is rejected.
+  Index read_floor = 0;
 
   // --- Set by the owner of the core ---
   bool draining = false;
@@ -308,6 +324,7 @@ struct Core::Impl {
   // Messages that may be sent only after the pending writes are durable.
   std::vector<Message> waiting;
   std::vector<ReadState> read_states;
+  // The next Ready must ask the caller to download the snapshot in `pulling`.
   bool offer_pull = false;
   // The number of dropped messages (see Core::strangers_dropped()).
   std::uint64_t strangers = 0;

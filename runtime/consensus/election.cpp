@@ -1,5 +1,9 @@
 // Implements Raft elections, with randomized timers, pre-vote, voting, check-quorum and role
 // changes. See Ongaro's thesis, section 9.6 for pre-vote and section 6.2 for check-quorum.
+//
+// There are two shortcuts. A follower whose connection to the leader closes makes up to three
+// "quick" campaigns, with a timeout of only a few ticks. A "forced" election, which a leadership
+// transfer orders, skips the pre-vote and is allowed although the leader is alive.
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
@@ -41,6 +45,8 @@ void Core::Impl::campaign_soon() {
   election_timeout = static_cast<std::uint32_t>(random.between(1, 3));
 }
 
+// Returns true if this node would be a poor leader, because it lacks committed entries, is
+// receiving a snapshot or has a slow disk.
 bool Core::Impl::behind() const {
   const bool disk_is_slow = persists.oldest_age(now) > options.heartbeat_ticks;
   return commit_heard > log.last() || pulling || installing || disk_is_slow;
@@ -55,6 +61,8 @@ bool Core::Impl::nothing_unstored() const {
 bool Core::Impl::may_campaign() const {
   if (role == CoreRole::leader || quarantined || !may_be_voter()) return false;
   if (MUTANT(priority_blocks_election) && options.priority == 0) return false;
+  // A node must not lead if it has lost acknowledged entries, or if a quorum is known to contradict
+  // its log (rollback.cpp).
   if (conflict && (conflict->confirmed || conflict->kind == Conflict::Kind::rolled_back))
     return false;
   return nothing_unstored() || MUTANT(S6_campaign_with_unstored);
@@ -143,6 +151,7 @@ void Core::Impl::check_election() {
     else
       become_leader();
   } else if (result == VoteResult::lost) {
+    // A lost quick pre-vote keeps its short timeout, which become_follower() would otherwise reset.
     const bool again_soon = role == CoreRole::pre_candidate && timer_is_quick;
     const auto timeout = election_timeout;
     become_follower(term, NodeId{});
@@ -185,6 +194,7 @@ void Core::Impl::on_vote(const Message& message) {
   bool free_to_vote = vote == message.from || (!vote && !leader);
   if (MUTANT(S3_transfer_second_vote) && message.forced) free_to_vote = true;
   bool up_to_date = log.not_ahead_of(message.index, message.log_term);
+  // A snapshot that is being installed counts as part of this node's log.
   if (installing && !MUTANT(S6_campaign_with_unstored))
     up_to_date = up_to_date && std::pair{message.log_term, message.index} >=
                                    std::pair{installing->term, installing->index};
@@ -303,8 +313,9 @@ void Core::Impl::forget_leader() {
   leader = NodeId{};
 }
 
-// A term gets two leaders if a voter was rolled back and voted twice. A follower keeps the leader
-// that it has. A leader steps down, so that an election in a later term decides.
+// Returns true if the message comes from a second leader of the current term. That can happen if a
+// voter's disk was rolled back and it voted twice. In step(), a follower then keeps the leader that
+// it has, and a leader steps down, so that an election in a later term decides.
 bool Core::Impl::is_from_second_leader(const Message& message) const {
   const bool only_leaders_send =
       message.type == MessageType::append || message.type == MessageType::heartbeat ||
@@ -336,7 +347,8 @@ void Core::Impl::become_leader() {
   heartbeat_elapsed = 0;
   quorum_elapsed = 0;
   quick_campaigns = 0;
-  // Delay automatic transfers until the others have reported their fitness.
+  // Delays automatic leadership transfers until the other members have reported whether they are
+  // draining or low on disk space.
   handover_rest = options.election_ticks_max;
   handovers_failed = 0;
   pulling.reset();  // A leader never installs a snapshot.
@@ -345,7 +357,8 @@ void Core::Impl::become_leader() {
   sync_progress();
   progress.at(options.id).acknowledge(log.stored());
   if (MUTANT(S2_commit_old_term)) {
-    // The real implementation that this mutant imitates also appended no no-op entry.
+    // This mutant imitates a bug in another Raft implementation, which also omitted the no-op
+    // entry.
     term_start = log.last();
     return;
   }

@@ -52,6 +52,7 @@ std::optional<Formed> Formation::on_hello(NodeId from, Incarnation incarnation, 
   }
   if (done_ || formed_peer_seen_ || from == self_.id) return std::nullopt;
   empty_peers_[from] = incarnation;
+  // Only the coordinator, which is the listed node with the lowest ID, forms the cluster.
   if (listed_.empty() || listed_.front().id != self_.id) return std::nullopt;
   Formed result;
   for (const Member& listed : listed_) {

@@ -27,8 +27,8 @@ struct Formed {
 };
 
 // Forms a new cluster for a node that starts with restored records. `self` is the only voter. The
-// other nodes in `listed` become learners with random incarnations that no node has. Empty nodes
-// with these IDs are thus admitted when they ask to join, and are promoted to voters automatically.
+// other nodes in `listed` become learners, with random incarnations as placeholders. When an empty
+// node with such an ID asks to join, it replaces its placeholder and is later promoted to a voter.
 Formed form_restored(const Member& self, std::vector<Member> listed, Random& random);
 
 class Formation {

@@ -73,6 +73,7 @@ struct Checkpoint {
 struct Recording {
   Checkpoint start;
   std::vector<Input> inputs;
+  // The random numbers that the core drew, in order.
   std::vector<std::uint64_t> draws;
 };
 

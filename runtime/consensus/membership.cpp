@@ -34,6 +34,7 @@ bool Core::Impl::sender_may_be_newer(const Message& message) const {
       return true;
     case MessageType::vote:
     case MessageType::pre_vote:
+      // The candidate's log must be at least as up to date as this node's, and not equal to it.
       return log.not_ahead_of(message.index, message.log_term) &&
              (message.index != log.last() || message.log_term != log.last_term());
     default:
@@ -108,6 +109,8 @@ void Core::Impl::sync_progress() {
   progress.try_emplace(options.id, next, window);
   for (const Member& member : current.members) {
     const auto [at, added] = progress.try_emplace(member.id, next, window);
+    // A member with another incarnation has lost its disk, so its recorded progress no longer
+    // holds.
     if (!added && at->second.incarnation != member.incarnation && member.id != options.id) {
       at->second = Progress{next, window};
     }

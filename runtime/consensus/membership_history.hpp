@@ -33,6 +33,7 @@ class MembershipHistory {
   bool truncate(Index from);
   // Records that the entries up to `index` can no longer be truncated.
   void committed(Index index);
+  // Replaces the whole history with the membership of a snapshot at `index`.
   void restart_after(Index index, const Membership& membership);
 
  private:

@@ -1,6 +1,12 @@
 // The messages that the Raft cores of a group exchange. All types use one struct, because they
 // share most fields. The enclosing frame checks the cluster and the group. The core checks the node
-// IDs and incarnations. Each type uses the fields as follows.
+// IDs and incarnations.
+//
+// A "read round" is a numbered round of heartbeats with which the leader confirms its leadership
+// for linearizable reads. A "probe" is an append that searches for the point at which two logs
+// match. A "row stream" is a snapshot that is sent as database rows instead of a file.
+//
+// Each type uses the fields as follows. Some types reuse a field for an unrelated purpose.
 //
 //   pre_vote          `index` and `log_term` describe the sender's last entry. `term` is the
 //                     term in which the sender would campaign.
@@ -10,17 +16,19 @@
 //   vote_reply        `reject` is the result.
 //   append            `index` and `log_term` describe the entry before `entries`. `commit` is
 //                     the leader's commit index, and `context` is its newest read round. A probe
-//                     may have no entries. In a probe, `hint_index` and `hint_term` identify the
-//                     last write up to `index` (rollback.cpp). If `reject` is set, the message
-//                     only announces the commit index, and gets a reply only if it is rejected.
+//                     may have no entries. In a probe, `hint_index` is the last entry with a
+//                     write up to `index`, and `hint_term` is a hash of that write
+//                     (rollback.cpp). If `reject` is set, the message only announces the commit
+//                     index, and gets a reply only if it is rejected.
 //   append_reply      `index` is the match index. In a rejection, it is the `index` of the
 //                     append, and `hint_index` and `hint_term` suggest where to retry.
 //                     `context` is echoed. `applied` is the follower's applied index.
 //   heartbeat         `commit` is min(match index, commit index). `log_term` is the term of that
-//                     entry, or 0 if unknown. `context` is the newest read round.
+//                     entry, or 0 if unknown. `context` is the newest read round. `index` is the
+//                     leader's last index if the follower has applied more, and otherwise 0.
 //   heartbeat_reply   `context` and `applied` are as in append_reply. `disk_low`, `draining` and
-//                     `merit` show how well the follower could lead. `forced` is set if it can
-//                     stream rows.
+//                     `merit` show how well the follower could lead. `forced` is set if it
+//                     supports row streams.
 //   snapshot          `snapshot` is offered for download from `from`. For a row stream,
 //                     `hint_index` is the source node and `commit` is the leader's commit index.
 //   snapshot_reply    `index` is the match index. `reject` means that the download failed, and

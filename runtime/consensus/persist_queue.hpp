@@ -12,9 +12,9 @@ namespace mainstay::consensus {
 
 struct PendingPersist {
   PersistMark mark;
-  // When this write completes, the log is durable up to this index. Later truncations lower the
-  // index. The completion for overwritten entries thus cannot acknowledge the entries that replaced
-  // them, even if those have the same index and term.
+  // When this write completes, the log is durable up to this index. A later truncation lowers it.
+  // For example, if the write holds entries 5 to 8 and the log is then truncated from 7, it becomes
+  // 6. The completed write thus never counts for the entries that replaced 7 and 8.
   Index stores_to = 0;
   std::optional<HardState> hard_state;
   std::optional<SnapshotMeta> snapshot;

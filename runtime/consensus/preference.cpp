@@ -19,13 +19,15 @@ Merit Core::Impl::own_merit() const {
           options.has_zone || options.priority != limits::node_priority_default};
 }
 
+// Returns true if any member has a zone or a priority other than the default ("is labelled").
 bool Core::Impl::has_labelled_member() const {
   return own_merit().labelled ||
          std::ranges::any_of(progress, [](const auto& one) { return one.second.merit.labelled; });
 }
 
-// A member that is less fit than the leader (see Fitness) is excluded, because it would transfer
-// the leadership back at once.
+// Returns true if the member may be considered as a better leader. Either it or the leader must be
+// labelled. A member that is draining, or that is low on disk space while the leader is healthy, is
+// excluded, because it would transfer the leadership back at once.
 bool Core::Impl::may_be_preferred(NodeId id, const Progress& member) const {
   if (id == options.id || member.merit.reach == 0) return false;
   if (!member.merit.labelled && !own_merit().labelled) return false;
@@ -33,12 +35,17 @@ bool Core::Impl::may_be_preferred(NodeId id, const Progress& member) const {
          fitness_of(false, member.disk_low) >= fitness_of(draining, disk_low);
 }
 
+// Returns true if the member has stored and applied nearly the whole log.
 bool Core::Impl::is_ready_to_lead(const Progress& member) const {
   return member.state() == ProgressState::replicate &&
          log.last() - member.match() <= options.promote_lag_entries &&
          member.applied + options.promote_lag_entries >= commit;
 }
 
+// Counts for how many ticks each voter has had a higher merit than the leader. A voter is due after
+// `reach_delay_ticks` if it reaches more voters, and otherwise after `failback_ticks`. Among the
+// due voters, the highest merit wins. Ties prefer a voter that was not the target of the last
+// failed transfer, and then the longest log.
 void Core::Impl::tick_preference() {
   const auto own = rank_of({reach, options.priority});
   const auto order = [this](NodeId id) {

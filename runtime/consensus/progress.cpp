@@ -48,8 +48,12 @@ bool Progress::acknowledge(Index index) {
 }
 
 bool Progress::reject(Index rejected, Index retry) {
+  // A rejection is stale if that index has since been acknowledged, or if it is not the reply to
+  // the current probe.
   if (state_ == ProgressState::snapshot || rejected <= match_) return false;
   if (state_ == ProgressState::probe && rejected != next_ - 1) return false;
+  // The next probe starts after `retry`. It always moves back by at least one entry, but never to
+  // an entry that is known to match.
   become_probe(std::max(match_ + 1, std::min(rejected, retry + 1)));
   return true;
 }

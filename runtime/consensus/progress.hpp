@@ -59,27 +59,31 @@ class Progress {
   bool recently_active = true;  // The member has replied since the last quorum check.
   // The consecutive quorum checks at which the member had not replied.
   std::uint32_t silent_checks = 0;
+  // Returns true if the member has replied in the current or the previous period between quorum
+  // checks.
   bool active() const { return recently_active || silent_checks == 0; }
   Index applied = 0;      // The member's last reported applied index.
   bool disk_low = false;  // As last reported by the member.
   bool draining = false;  // As last reported by the member.
   Index commit_sent = 0;  // The newest commit index that was sent to the member.
-  // How long the member has been within the lag that allows promotion.
+  // For a learner, how many ticks it has stayed close enough to the end of the log to be promoted.
   std::uint32_t close_ticks = 0;
   std::uint32_t offer_ticks = 0;  // Ticks since the snapshot was last offered.
-  // The bytes of committed entries sent in this tick, minus the bytes of newly proposed entries. It
-  // limits the rate of catching up.
+  // The bytes of already committed entries that were sent in this tick, minus the bytes of entries
+  // proposed in this tick. The leader pauses when this reaches a limit, which bounds the rate at
+  // which a lagging member catches up.
   std::int64_t catch_up_bytes = 0;
   // Check for lost appends when the member next replies to a heartbeat.
   bool check_for_loss = false;
   bool snapshot_wanted = false;  // The member needs a snapshot that does not exist yet.
-  // Whether the member can stream a snapshot as rows. Unknown until it replies to a heartbeat.
+  // Whether the member can send and receive a snapshot as a stream of database rows instead of a
+  // file. Unknown until it replies to a heartbeat.
   std::optional<bool> streams_rows;
   // Failed snapshot downloads. After each failure, the leader names another source for the row
   // stream.
   std::uint32_t failed_pulls = 0;
-  Merit merit;  // As last reported by the member.
-  // How long the member has reached more voters than the leader.
+  Merit merit;  // The member's suitability as a leader, as it last reported it.
+  // For how many ticks the member has been able to reach more voters than the leader can.
   std::uint32_t reaches_more_ticks = 0;
   std::uint32_t preferred_ticks = 0;  // How long the member's merit has exceeded the leader's.
 

@@ -41,6 +41,7 @@ class ReadRounds {
   // Returns the number of the newest round. The number keeps growing across terms until the process
   // ends.
   std::uint64_t newest() const { return newest_; }
+  // Records that `voter` has replied to round `number`, which also confirms the earlier rounds.
   void confirm(NodeId voter, std::uint64_t number);
   // Removes and returns the rounds that a quorum has confirmed, oldest first.
   std::vector<ReadRound> take_confirmed(const VoterSets& voters);

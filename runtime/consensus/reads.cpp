@@ -22,10 +22,11 @@ void Core::Impl::read_index(std::uint64_t context) {
   send(std::move(question));
 }
 
-// A follower's request also confirms the leadership, but only for the reads in that request. The
-// follower sent it after these reads arrived, and was still in this term at that time. If the
-// leader and the follower form a quorum, no later leader can have been elected before the reads, so
-// no heartbeat round is needed.
+// Handles a follower's request for a read index. The request itself shows that the follower was
+// still in this term after its reads arrived. If the leader and that follower form a quorum, as
+// they do with three voters, no later leader can have been elected before those reads. The leader
+// then replies at once, without a round of heartbeats. This holds only for the reads in this
+// request.
 void Core::Impl::on_read_index(const Message& message) {
   const ReadRequest request{message.from, message.from_incarnation, message.context};
   if (MUTANT(question_vouches_for_others)) {
@@ -44,7 +45,8 @@ void Core::Impl::on_read_index(const Message& message) {
 
 void Core::Impl::on_read_index_reply(const Message& message) {
   if (forwarded_reads.erase(message.context) == 0) return;
-  // A leader that has committed less than this node has a different history.
+  // `read_floor` is this node's commit index from when it began to follow this leader. A leader
+  // that reports less has lost committed entries, so the read is rejected.
   const bool refused = message.reject || message.index < read_floor;
   read_states.push_back({message.context, refused ? 0 : message.index});
 }
@@ -59,6 +61,8 @@ bool Core::Impl::can_begin_read_round() const {
 void Core::Impl::begin_read_round() {
   if (!can_begin_read_round()) return;
   rounds.begin(commit, options.id);
+  // If the quorum that confirmed the previous round (`quickest`) is still a quorum, only it is
+  // asked.
   const auto is_quick = [this](NodeId id) { return rounds.quickest().contains(id); };
   const bool asks_all = !has_quorum(voter_sets(), is_quick);
   for (const auto& [id, member] : progress)

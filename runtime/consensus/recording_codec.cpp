@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::string_view magic = "mainstay-inputs-6\n";
 
+// Matches `U` with or without const, so that one visit() serves both writing and reading.
 template <class T, class U>
 concept Any = std::same_as<std::remove_const_t<T>, U>;
 
@@ -101,7 +102,9 @@ class Writer {
 
  private:
   void byte(std::uint64_t value) {
-    // After a random draw has used the ring's reserve, `at_` starts beyond `end_`.
+    // `at_` may even start beyond `end_`. InputRing::add() passes an `end` that leaves out the
+    // space reserved for random numbers, and earlier random numbers may have used some of that
+    // space.
     good_ = good_ && at_ < end_;
     if (good_) *at_++ = static_cast<char>(value);
   }
@@ -124,6 +127,7 @@ class Writer {
     one(values.size());
     for (const T& value : values) one(value);
   }
+  // Writes a struct through its visit(). A type without one is an ID that wraps a number.
   void one(const auto& value) {
     if constexpr (requires { visit(*this, value); })
       visit(*this, value);
@@ -198,6 +202,8 @@ class Reader {
   bool good_ = true;
 };
 
+// Appends one half of the ring to `recording`. The replay starts from the checkpoint of the first
+// half that has inputs. Consecutive ticks are merged into one input with a count.
 void read_half(std::string_view bytes, bool& good, Recording& recording) {
   Reader reader{bytes};
   Checkpoint start;

@@ -1,5 +1,11 @@
 // Implements log replication: proposals, appends, their replies, and the commit index (Raft paper,
 // sections 5.3 and 5.4).
+//
+// The leader keeps a Progress for each member. It "probes" a member with single appends until it
+// knows where their logs match, and then replicates without waiting. An append without entries is
+// either such a probe or a "notice", which only announces the commit index. Setting `dirty` makes
+// the next Ready call send_appends(). Appends and heartbeats also carry the number of the newest
+// read round in `context`, so that each reply confirms the leadership for waiting reads.
 #include <algorithm>
 #include <utility>
 
@@ -36,6 +42,8 @@ Index Core::Impl::append_own(Entry entry) {
   const MembershipPtr membership = entry.membership;
   uncommitted.emplace_back(entry.index, bytes);
   uncommitted_bytes += bytes;
+  // Newly proposed bytes do not count against the catch-up limit below, so that a lagging member
+  // can always gain on the end of the log.
   for (auto& [id, member] : progress) member.catch_up_bytes -= static_cast<std::int64_t>(bytes);
   log.append(std::move(entry));
   if (membership) {
@@ -81,6 +89,8 @@ void Core::Impl::send_appends_to(NodeId id, Progress& member) {
   }
 }
 
+// Sends one append. Returns false if the member needs compacted entries, and gets a snapshot
+// instead.
 bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   const bool with_entries = kind == Append::entries;
   const Index previous = member.next() - 1;
@@ -103,6 +113,7 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   append.log_term = *previous_term;
   append.commit = commit;
   append.context = rounds.newest();
+  // In an append, the field `reject` marks a notice, which needs no acknowledgement.
   append.reject = kind == Append::notice;
   append.entries = std::move(entries);
   if (member.state() == ProgressState::probe) describe_last_write(append);
@@ -126,7 +137,9 @@ void Core::Impl::send_heartbeat(NodeId id, const Progress& member) {
   heartbeat.commit = std::min(member.match(), commit);
   if (MUTANT(follower_commit_unclamped)) heartbeat.commit = commit;
   heartbeat.log_term = log.term(heartbeat.commit).value_or(0);
-  if (member.applied > log.last()) heartbeat.index = log.last();  // See check_heartbeat().
+  // The member has applied more entries than this log holds, which suggests a rolled-back disk. The
+  // last index lets the member check whether this leader lacks any of its writes.
+  if (member.applied > log.last()) heartbeat.index = log.last();
   heartbeat.context = rounds.newest();
   send(std::move(heartbeat));
 }
@@ -231,6 +244,8 @@ void Core::Impl::on_heartbeat(const Message& message) {
   reply.disk_low = disk_low;
   reply.draining = draining;
   reply.merit = own_merit();
+  // In a heartbeat reply, the field `forced` says that this node supports snapshots as streams of
+  // rows.
   reply.forced = options.streams_rows;
   send(std::move(reply));
 }
@@ -328,6 +343,7 @@ void Core::Impl::commit_to(Index index) {
   commit = index;
   memberships.committed(index);
   note_commit();
+  // A snapshot download is no longer needed once the log has been committed that far.
   if (pulling && pulling->index <= commit) pulling.reset();
 }
 

@@ -10,8 +10,9 @@ namespace mainstay::consensus {
 
 namespace {
 
-// A placeholder is a voter with `auto_promote`. A real voter rarely has that flag, and never shares
-// its incarnation with all other members.
+// A placeholder is marked as a voter with `auto_promote`, a flag that has a meaning only for
+// learners. A real voter could have it too, so restored_fingerprint() also requires that all
+// members share one incarnation.
 bool is_placeholder(const Member& member) {
   return member.role == MemberRole::voter && member.auto_promote;
 }
@@ -25,6 +26,7 @@ Membership restored_placeholders(std::vector<Member> nodes, Index entry,
   std::string facts = hex_of(state_hash) + " " + std::to_string(entry);
   for (const Member& node : nodes) facts += " " + to_string(node.id);
   for (Member& node : nodes) {
+    // The lowest bit is set, because an incarnation of 0 means "none".
     node.incarnation.value = xxh3_128(facts)[0] | 1;
     node.role = MemberRole::voter;
     node.auto_promote = true;

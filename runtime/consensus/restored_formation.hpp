@@ -1,9 +1,8 @@
-// Forms one cluster from nodes that were restored with the same plan. The code does no I/O.
-//
-// Every restore generates a new incarnation, so no plan can bring back a member that has already
-// voted. The log of a restored node starts with placeholders instead of members. All placeholders
-// have the same incarnation, which is a fingerprint of the restored data. No real node is a voter
-// yet.
+// Every restore generates a new incarnation (the ID of a data directory), so a plan cannot recreate
+// a member that has already voted. The nodes therefore do not know each other's incarnations yet.
+// The log of a restored node starts with placeholders instead of members. In place of an
+// incarnation, each placeholder holds the same fingerprint of the restored data. No real node is a
+// voter yet.
 //
 // The nodes announce their fingerprints to each other. When all fingerprints match, the node with
 // the lowest ID appends the real membership as the first entry, and signals the others to start.

@@ -5,8 +5,14 @@
 //   - A majority that includes the rolled-back node elects a leader without some committed entries.
 //     That leader may even reuse a term, so equal terms no longer prove that entries are equal.
 //
-// A single node cannot tell which side is the majority. It therefore ignores the leader, and
-// watches whether the leader stays in office (see Conflict in core.hpp).
+// A single node cannot tell which side is the majority. It therefore records a "conflict" and
+// ignores the leader. If that leader stays in office, it has a quorum, and the conflict is
+// confirmed.
+//
+// A "write" is an entry with user data (EntryKind::batch), as opposed to a no-op or a check. A
+// "probe" is an append with which the leader searches for the point where the logs match. The
+// compare functions return the index of an entry at which the logs differ, or 0. The check
+// functions return false if they found a contradiction, and have then handled the message.
 #include <algorithm>
 #include <utility>
 
@@ -19,7 +25,8 @@ namespace {
 // per minute that holds no write.
 constexpr Index write_search_entries_max = 256;
 
-// Releases before 0.6.0 send 0 instead of a fingerprint. Real fingerprints are 2 or more.
+// The value of a fingerprint (the hash of a write) if no write was found. Releases before 0.6.0
+// send 0. Real fingerprints are 2 or more, because find_last_write() sets that bit.
 constexpr std::uint64_t write_not_found = 1;
 
 // The result of a backward search for the last entry that holds a write. No entry after `index`
@@ -73,11 +80,17 @@ void Core::Impl::describe_last_write(Message& probe) const {
 // committed entry, and terms never decrease along a log.
 Index Core::Impl::compare_term(Index index, Term leaders_term) const {
   if (MUTANT(committed_terms_not_compared)) return 0;
+  // Beyond the commit index, the leader's term must not be below that of this node's last committed
+  // entry. Up to the commit index, the terms must be equal. For a compacted entry, the leader's
+  // term must not be above that of the last compacted entry.
   if (index > commit) return leaders_term < log.term(commit).value_or(0) ? commit : 0;
   if (const auto own = log.term(index)) return *own != leaders_term ? index : 0;
   return leaders_term > log.term(log.first() - 1).value_or(leaders_term) ? index : 0;
 }
 
+// Compares this node's last write up to the probed index with the leader's. They differ if they
+// have the same index but different fingerprints, or if one log has a write after the other's last
+// write.
 Index Core::Impl::compare_last_write(const Message& probe) const {
   if (probe.hint_term == 0 || probe.hint_index > probe.index || !options.compare_payloads ||
       !log.matches(probe.index, probe.log_term) || MUTANT(last_write_not_compared))
@@ -111,6 +124,9 @@ bool Core::Impl::check_append(const Message& append) {
   const bool may_differ_earlier = differs != 0;
   if (differs == 0) differs = compare_entries(append);
   if (differs == 0) return true;
+  // The logs differ. If this node has a write at or after that point, or cannot rule one out, the
+  // leader may lack a write. Otherwise the logs might still differ at an earlier write, unless the
+  // difference was found in the appended entries themselves.
   const LastWrite write = find_last_write(log, log.last());
   const bool may_be_lost = write.index >= differs || is_compacted(write, log, append);
   if (may_be_lost && !MUTANT(lost_writes_start_over))
@@ -134,6 +150,8 @@ bool Core::Impl::check_heartbeat(const Message& heartbeat) {
   const bool other_term = heartbeat.log_term != 0 && own && *own != heartbeat.log_term;
   if (heartbeat.commit <= log.last() && !other_term) return true;
   if (MUTANT(rolled_back_node_stays)) return false;
+  // If this node has not committed that entry, it has lost an entry that it acknowledged. If it
+  // has, the leader holds a different entry at a committed index.
   begin_conflict(
       heartbeat.commit > commit ? Conflict::Kind::rolled_back : Conflict::Kind::missing_writes,
       heartbeat.commit);
@@ -179,8 +197,9 @@ void Core::Impl::watch_conflicting_leader(const Message& message) {
       now - conflict_began >= ticks && conflict_heartbeats * options.heartbeat_ticks >= ticks;
 }
 
-// A rolled-back node votes as if it still had the entries that it lost. Any other node refuses to
-// elect the conflicting leader again, until that node has accepted entries from a later leader.
+// A rolled-back node votes as if it still had the entries that it lost. A node with any other
+// conflict refuses to elect the conflicting leader again, until that candidate's log has entries
+// from a later term.
 bool Core::Impl::conflict_allows_vote(const Message& request) const {
   if (!conflict) return true;
   if (request.term <= conflict->term) return false;
@@ -189,7 +208,8 @@ bool Core::Impl::conflict_allows_vote(const Message& request) const {
   return request.from != conflict->leader || request.log_term > conflict->term;
 }
 
-// A conflict ends when a later leader, whose log agrees with this one, has committed past it.
+// Ends an unconfirmed conflict when the commit index advances under a later leader, whose log thus
+// agrees with this one. A rolled-back node must first have regained the entries that it lost.
 void Core::Impl::note_commit() {
   if (!conflict || conflict->confirmed) return;
   if (conflict->kind != Conflict::Kind::rolled_back || commit >= conflict->index) conflict.reset();

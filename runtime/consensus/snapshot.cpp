@@ -1,7 +1,11 @@
 // Implements snapshot transfer in the Raft core (Ongaro's thesis, chapter 5). The core handles only
-// metadata. The leader offers a snapshot, the follower's caller downloads the data outside the
-// core, and one Persist then switches the node over. The old log and state stay valid until that
-// Persist is stored.
+// metadata. The leader offers a snapshot, the follower's caller downloads the data outside the core
+// (`pulling`), and one disk write (a Persist) then switches the node over (`installing`). The old
+// log and state stay valid until that write is durable.
+//
+// There are two kinds of snapshot. A snapshot file comes from the leader, and has a fixed index. A
+// "row stream" is read directly from the database of the leader or of another follower. Its offer
+// names only the oldest acceptable index, and the state that arrives may be newer.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -16,14 +20,14 @@ namespace mainstay::consensus {
 // Offers a snapshot to a member that needs compacted entries. If no snapshot covers these entries,
 // Status::snapshot_wanted asks the caller to create one.
 //
-// After a restart, the snapshot may be ahead of `commit`. Offering it is safe, because it holds
-// only applied, and thus committed, entries. Without it, the member could never help the leader to
-// commit that far again.
+// After a restart, the snapshot may be ahead of the leader's `commit`. Offering it is safe, because
+// it holds only applied, and thus committed, entries. It is also necessary, because the leader may
+// need this member in its quorum to advance `commit` that far again.
 void Core::Impl::offer_snapshot(NodeId id, Progress& member) {
   if (options.streams_rows) {
     member.snapshot_wanted = false;
-    // A snapshot file is a copy of the whole store, so it is created only for a member that is
-    // known to need it.
+    // A snapshot file is a copy of the whole store, so it is created only for an active member that
+    // has reported that it does not support row streams.
     if (!member.streams_rows.has_value() || !member.active()) return;
     if (*member.streams_rows) return offer_rows(id, member);
   }
@@ -117,6 +121,7 @@ void Core::Impl::on_snapshot(const Message& message) {
   hear_leader(message);
   const SnapshotMeta& snapshot = message.snapshot;
   if (installing || !check_snapshot(snapshot)) return;
+  // If this node's log already has the snapshot's last entry, no download is needed.
   if (log.matches(snapshot.index, snapshot.term)) commit_to(snapshot.index);
   if (snapshot.index <= commit) {
     Message reply = reply_to(message, MessageType::snapshot_reply);
@@ -127,9 +132,11 @@ void Core::Impl::on_snapshot(const Message& message) {
   const bool is_rows = is_row_stream(snapshot.id);
   if (is_rows) offered_commit = message.commit;
   if (is_rows && pulling && is_row_stream(pulling->id)) {
-    // A running row stream continues even if the leader changes. If the received rows are ahead of
-    // the leader's commit index, the leader may be unable to commit that far without this node. The
-    // node then reports a failure, and fetches older rows from another source.
+    // A running row stream continues even if the leader changes. `rows_staged` means that the rows
+    // have arrived, but were ahead of the leader's commit index. If this offer shows that the
+    // leader has caught up, they are installed. Otherwise the leader may be unable to commit that
+    // far without this node, so the node reports a failure and fetches older rows from another
+    // source.
     if (rows_staged) snapshot_received(SnapshotMeta{*pulling}, pulling->index <= offered_commit);
     return;
   }
@@ -169,6 +176,7 @@ void Core::Impl::snapshot_received(const SnapshotMeta& snapshot, bool ok) {
   reply.to_incarnation = leader_incarnation;
   reply.reject = !ok;
   reply.index = ok ? commit : 0;
+  // A failure is reported only to the leader that made the offer.
   if (ok || leader == source) send_after_stored(std::move(reply));
 }
 

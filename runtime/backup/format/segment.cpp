@@ -52,6 +52,7 @@ std::string content_of(const Segment& segment) {
   return content;
 }
 
+// Decodes the decrypted and decompressed `content` of a segment file, and checks it against `name`.
 Result<Segment> segment_of(const SegmentName& name, const Bytes& content) {
   std::string_view rest = content.view();
   if (rest.size() < segment_header_bytes) return fail(Errc::corrupt, "the file is truncated");
@@ -67,6 +68,7 @@ Result<Segment> segment_of(const SegmentName& name, const Bytes& content) {
   if (hash != Hash128{}) segment.state_hash = hash;
   rest.remove_prefix(segment_header_bytes);
   while (!rest.empty()) {
+    // If even the 8-byte length is cut off, UINT64_MAX makes the next check fail.
     const std::uint64_t bytes =
         rest.size() < 8 ? UINT64_MAX : store::get_little<std::uint64_t>(rest.data());
     if (bytes > rest.size() - std::min<std::size_t>(8, rest.size()))
@@ -90,6 +92,8 @@ std::string SegmentName::text() const {
 }
 
 std::optional<SegmentName> SegmentName::parse(ClusterId cluster, std::string_view text) {
+  // The name is FIRST-LAST-TERM-TIME. FIRST and LAST have 16 hex digits each and start at offsets 0
+  // and 17. TERM starts at offset 34 and has a variable length.
   const std::size_t dash = text.rfind('-');
   if (text.size() < 36 || dash < 34 || dash == std::string_view::npos) return std::nullopt;
   SegmentName name;
@@ -110,12 +114,14 @@ std::string SegmentName::path() const {
 }
 
 Result<WallTime> time_behind(const Entry& entry, WallTime before) {
+  // Only batch entries, which hold writes, have a timestamp.
   if (entry.kind != consensus::EntryKind::batch) return before;
   TRY_ASSIGN(const record::LogBatch batch, wire::decode_log_batch(entry.payload));
   // A time beyond the range of WallTime comes from a broken clock, and is ignored.
   const auto proposed = Millis{static_cast<Millis::rep>(batch.wall_millis)};
   if (proposed > std::chrono::floor<Millis>(WallTime::max()).time_since_epoch()) return before;
   const auto stored = std::chrono::floor<Millis>(before).time_since_epoch().count();
+  // The cluster time goes backwards only for an entry that resets it after the clocks were wrong.
   if (record::sets_time_back(batch, static_cast<std::uint64_t>(stored))) return WallTime{proposed};
   return std::max(before, WallTime{proposed});
 }

@@ -71,8 +71,8 @@ Result<WallTime> time_behind(const consensus::Entry& entry, WallTime before);
 // file already existed. Errors: too_large, and those of Storage::put().
 Result<std::optional<FileEntry>> write_segment(Storage& storage, const Segment& segment,
                                                const std::vector<Recipient>& recipients);
-// Errors: unauthorized if none of the keys decrypts the file, corrupt, wrong_version, and those of
-// Storage::get().
+// Reads, decrypts and checks a segment. Errors: unauthorized if none of the keys decrypts the file,
+// corrupt, wrong_version, and those of Storage::get().
 Result<Segment> read_segment(Storage& storage, const SegmentName& name,
                              const std::vector<SecretKey>& keys);
 

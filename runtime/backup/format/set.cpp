@@ -1,3 +1,12 @@
+// A backup is a folder with three kinds of files, which are written in this order:
+//
+//   row files      the rows, sorted by table and key, compressed and encrypted ("sealed")
+//   contents.json  the unencrypted sizes and checksums of the other files (the "catalogue")
+//   manifest       the encrypted description of the backup, which marks it as complete
+//
+// A node cannot decrypt its own backups. A full backup therefore leaves a "digest" on the local
+// disk, with the key and a hash of each row. A differential backup reads that digest in step with
+// the current rows, and writes only the rows that were added, changed or removed.
 #include "runtime/backup/format/set.hpp"
 
 #include <algorithm>
@@ -34,6 +43,8 @@ struct OpenedManifest {
   bool may_be_reencrypted = false;
 };
 
+// Returns true if the backup has no contents.json, or if that file records another size or checksum
+// for the manifest (its last entry). Returns false if contents.json cannot be read.
 bool differs_from_catalogue(Storage& storage, const SetName& name, const FileEntry& manifest) {
   const auto contents = read_contents(storage, name);
   if (!contents) return false;
@@ -125,6 +136,7 @@ SetWriter::~SetWriter() {
   uploads_->discard();
 }
 
+// Finishes the current row file and hands it over for upload.
 Result<void> SetWriter::end_file() {
   std::string sealed = file_.finish();
   const FileEntry entry = FileEntry::of(sealed);
@@ -133,6 +145,7 @@ Result<void> SetWriter::end_file() {
   return {};
 }
 
+// Appends a row or a deletion to the current row file, and starts another file if it does not fit.
 Result<void> SetWriter::put(const FiledRow& row) {
   row_.clear();
   append_row(row_, row);
@@ -151,6 +164,8 @@ Result<void> SetWriter::put(const FiledRow& row) {
   return {};
 }
 
+// Moves to the next row of the full backup's digest. An unreadable digest is deleted, so that the
+// next backup is a full one.
 Result<void> SetWriter::advance_full() {
   auto advanced = full_->advance();
   std::error_code ignored;
@@ -227,6 +242,7 @@ Result<void> SetWriter::put_contents(const std::string& sealed_manifest) {
 }
 
 Result<Manifest> SetWriter::finish() {
+  // Rows that remain in the digest were not added again, so they are written as deletions.
   if (full_) TRY(put_gone({std::numeric_limits<std::uint8_t>::max(), {}}));
   if (const auto ended = end_file(); !ended && !MUTANT(manifest_without_rows))
     return Failure{ended.error()};
@@ -280,9 +296,11 @@ Result<std::optional<Row>> SetReader::next() {
     const FiledRow* own = own_.row() ? &*own_.row() : nullptr;
     const FiledRow* full = full_ && full_->row() ? &*full_->row() : nullptr;
     if (own == nullptr && full == nullptr) break;
+    // The reader with the smaller key is consumed. If the keys are equal, both are consumed.
     own_is_done_ = own != nullptr && (full == nullptr || own->position() <= full->position());
     full_is_done_ = full != nullptr && (own == nullptr || full->position() <= own->position());
     const FiledRow& row = own_is_done_ ? *own : *full;
+    // A row without a value is a deletion. It cancels the matching row of the full backup.
     if (!row.value && own_is_done_ && full_is_done_) continue;
     if (!row.value)
       return damaged(

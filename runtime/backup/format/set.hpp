@@ -29,7 +29,7 @@ struct Row {
 // The options for queuing row files in memory, if the repository stores them more slowly than they
 // are produced.
 struct Spool {
-  // The upload thread calls it before each file. Returning false aborts the backup.
+  // The upload thread calls this function before each file. Returning false aborts the backup.
   std::function<bool()> go_on;
   std::size_t memory_bytes = 32 * limits::mib;  // The writer blocks while the queue has this size.
 };
@@ -55,10 +55,13 @@ class SetWriter {
                                                              std::vector<Recipient> recipients,
                                                              const sys::Path& digest);
 
-  // find_full() and begin() do the same in two steps, and accept these Options.
+  // Calling find_full() and then begin() is equivalent to create_increment(), but also allows the
+  // option `spool`. With `full` unset, begin() starts a full backup.
   struct Options {
     sys::Path digest;
-    std::optional<DigestReader> full;  // The result of find_full(). It is unset for a full backup.
+    // The digest of the full backup on which a differential backup is based. Unset for a full
+    // backup.
+    std::optional<DigestReader> full;
     std::optional<Spool> spool;
   };
   // Opens the digest. Returns nullopt unless its full backup is complete in the repository.
@@ -75,13 +78,13 @@ class SetWriter {
   // Storage::put(), and corrupt if the row is out of order or the digest is damaged. A damaged
   // digest is deleted, so the next backup is a full one.
   Result<void> add(const Row& row);
-  // These two replace add() if the caller has the differences from the full backup. First call
-  // expect_changes() with the totals of all rows, as in Manifest. Then call add_change() for each
-  // changed or removed row, in order.
+  // The next two functions replace add() if the caller already knows the differences from the full
+  // backup. First call expect_changes() with the row counts and the size of the whole record store.
+  // Then call add_change() for each changed or removed row, in order.
   void expect_changes(const std::array<std::uint64_t, table_names.size()>& rows,
                       std::uint64_t row_bytes);
   Result<void> add_change(const FiledRow& row) { return put(row); }
-  // Records in the catalogue that the rows come from a stopped node.
+  // Marks the backup as a rescue, which is a backup taken from the disk of a stopped node.
   void mark_as_rescue() { is_rescue_ = true; }
   // Completes the backup. On success, it is durably stored in the repository.
   Result<Manifest> finish();

@@ -12,6 +12,7 @@ namespace mainstay::backup {
 
 namespace {
 
+// The name is "full-ENTRY-TERM-TIME-HASH". parse() reads these fields at offsets 5, 22, 39 and 56.
 constexpr std::size_t full_name_bytes = 5 + 16 + 1 + 16 + 1 + 16 + 1 + 8;
 constexpr std::size_t increment_name_bytes = full_name_bytes + 1 + 16;
 

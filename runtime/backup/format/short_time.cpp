@@ -17,6 +17,8 @@ std::string short_time(WallTime time) {
 }
 
 std::optional<WallTime> time_of_short(std::string_view text) {
+  // "20261221T002500Z" has 16 characters, and the form with milliseconds has 20. Both are rewritten
+  // as "2026-12-21T00:25:00.000Z" for time_of().
   if (text.size() != 16 && text.size() != 20) return std::nullopt;
   const std::string_view behind = text.size() == 16 ? ".000Z" : text.substr(15);
   const auto time =

@@ -29,11 +29,13 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
   const auto add = [&all](std::vector<record::Action> more) {
     std::move(more.begin(), more.end(), std::back_inserter(all));
   };
-  // The records may predate the first adapter or service, so the collections may have to be
-  // declared.
+  // The restored records may predate the first adapter or service. `provide` therefore declares a
+  // collection if the records lack it.
   const auto provide = [&view, &add](const std::string& name, const std::string& declaration) {
     if (!view.find_collection(name)) add(record::declare_rows(name, declaration).actions);
   };
+  // Adds the adapters and services that the restored records know to those that are defined on the
+  // host.
   defined.adapters.merge(placement::defined_in(view, placement::adapters));
   defined.services.merge(placement::defined_in(view, placement::services));
   if (!defined.adapters.empty())
@@ -48,9 +50,12 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
 
 std::vector<record::Action> rest_known_kinds(const record::StateReader& view,
                                              DefinedNames defined) {
+  // The `placed` collection records which node runs each adapter or service. If it is missing, none
+  // of them has ever run.
   if (!view.find_collection(placement::adapters.placed)) defined.adapters.clear();
   if (!view.find_collection(placement::services.placed)) defined.services.clear();
   std::vector<record::Action> all = rest_everything(view, std::move(defined));
+  // A plan of format 1 creates no collections, and writes only to those that exist.
   std::erase_if(all, [&view](const record::Action& action) {
     return action.kind == record::ActionKind::declare || !view.find_collection(action.collection);
   });
@@ -61,6 +66,7 @@ std::vector<record::Action> note_restore_point(const record::StateReader& view, 
                                                const record::Counters& restored,
                                                const Position& offered) {
   Ancestry ancestry = ancestry_in(view, source);
+  // `offered` is how far the source's archive reached, and `inherited` is how far it was restored.
   ancestry.offered[source] = offered;
   ancestry.inherited[source] = {restored.applied_index, restored.revision};
   std::vector<record::Action> actions;
@@ -82,7 +88,8 @@ Ancestry ancestry_in(const record::StateReader& view, ClusterId own) {
                       add_positions(row, "offered", ancestry.offered);
                       return true;
                     });
-  // A cluster that was lost before it was resumed has not written a row of its own.
+  // An ancestor that was lost before `restore resume` never wrote its own ID into these rows, so it
+  // appears only in `inherited`.
   for (const auto& [id, position] : ancestry.inherited)
     if (std::ranges::count(ancestry.clusters, id) == 0) ancestry.clusters.push_back(id);
   return ancestry;

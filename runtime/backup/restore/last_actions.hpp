@@ -27,13 +27,15 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
 // 0.6.0. It skips the adapters if no adapter ever ran, and likewise the services.
 std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined);
 
-// Returns the actions that record the origin of the data in the rows of the backup services. The
-// records come from cluster `source` in the state `restored`, and the archive of that cluster ended
-// at `offered`.
+// Returns the actions that record the origin of the restored data in the state row of each backup
+// service. The data comes from cluster `source`, and `restored` holds its counters at the restore
+// point. `offered` is the position at which the archive of `source` ended at the time of the
+// restore.
 std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
                                                const record::Counters& restored,
                                                const Position& offered);
-// Reads the origin of the cluster `own` from the rows of the backup services.
+// Returns the clusters from whose backups the cluster `own` descends, and how far each was
+// restored. It reads them from the state rows of the backup services.
 Ancestry ancestry_in(const record::StateReader& view, ClusterId own);
 
 // Returns the actions for a cluster that is restored to join a peer as a second region. They pause

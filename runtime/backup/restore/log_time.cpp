@@ -37,8 +37,9 @@ consensus::Index last_entry_by(const Archive& archive, WallTime at) {
       if (one.end.at <= at &&
           std::tie(one.end.term, one.end.entry) > std::tie(last.term, last.entry))
         last = one.end;
-  // A segment may end with uncommitted entries that a later leader replaced. Its time says nothing
-  // about the entries of that leader.
+  // A segment may end with uncommitted entries that a later leader replaced. That shows as another
+  // segment with a higher term at the same or a lower index. The time in `last` says nothing about
+  // the later leader's entries, so the result is moved to before the end of that other segment.
   for (const SegmentName& one : archive.segments)
     if (one.end.term > last.term && one.end.entry <= last.entry) last.entry = one.end.entry - 1;
   return last.entry;
@@ -49,6 +50,9 @@ Result<std::size_t> first_entry_after(const Archive& archive, const Segment& seg
   const WallTime wanted = *moment.at;
   const std::size_t count = segment.entries.size();
   if (segment.name.end.at <= wanted) return count;
+  // The cluster time may have been set back inside the segment, so the first late timestamp is not
+  // enough. `first` becomes the position after the last entry that is known not to be later than
+  // `wanted`. `before_first` is the cluster time just before that position.
   const consensus::Index earlier = last_entry_by(archive, wanted);
   std::size_t first = from;
   WallTime before_first = before;
@@ -61,6 +65,8 @@ Result<std::size_t> first_entry_after(const Archive& archive, const Segment& seg
   if (first == count) return count;
   const consensus::Entry& entry = segment.entries[first];
   TRY_ASSIGN(const WallTime stamped, time_behind(entry, before_first));
+  // The entry's timestamp is not trusted if it is impossibly late, if the clocks jumped just before
+  // it, or if it is misdated (no majority confirmed it, or the cluster time was already later).
   if (stamped > latest_possible(archive, segment.name, moment)) return time_is_uncertain(wanted);
   if (entry.kind != consensus::EntryKind::batch) return first;
   TRY_ASSIGN(const record::LogBatch batch, wire::decode_log_batch(entry.payload));

@@ -8,8 +8,9 @@
 
 namespace mainstay::backup {
 
-// Returns the last entry that is no later than `at` according to the segment file names, or 0 if
-// there is none. All entries before it also count as earlier, regardless of their timestamps.
+// Returns the index of the last entry that is no later than `at`, judging by the end times in the
+// segment file names. Returns 0 if there is none. All entries before that entry also count as no
+// later than `at`, even if a wrong clock gave them later timestamps.
 consensus::Index last_entry_by(const Archive& archive, WallTime at);
 
 // Returns the position of the first entry in `segment` that is later than `*moment.at`, or the

@@ -40,6 +40,7 @@ std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
   row.paused_by = placement::by_restore;
   record::Command command =
       record::guarded_put(view, tables.placed, adapter, to_value(tables, row));
+  // begin_verification() returns actions for all known adapters. Only this adapter's are kept.
   for (record::Action& action : integration::begin_verification(view, {adapter}))
     if (action.key.starts_with(adapter + "/")) command.actions.push_back(std::move(action));
   return command;

@@ -9,8 +9,10 @@
 
 namespace mainstay::backup {
 
-// A restore sees only the definitions on its own host. If the restored cluster is not resumed yet,
-// this returns the command that pauses an adapter which is about to be placed for the first time.
+// Returns the command that pauses `adapter` and starts its verification, or nullopt if none is
+// needed. A restore pauses only the adapters that it finds in the records or on its own host. The
+// command is needed if another adapter is about to be assigned to a node for the first time, and
+// the restored cluster has not been resumed yet.
 std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
                                                 const std::string& adapter);
 

@@ -1,6 +1,7 @@
-// The plan file of a restore on all nodes at once. It fixes everything that the restored data
-// depends on, so that the nodes reach the same state although the repository may be growing. It
-// holds no secret and no incarnation (runtime/consensus/restored_formation.hpp).
+// The plan file for restoring all nodes of a cluster, each from the same repository. The plan fixes
+// every input that the restored data depends on, so that the nodes reach the same state although
+// the repository may be growing. It holds no secrets and no incarnations (the IDs of data
+// directories).
 #pragma once
 
 #include <cstdint>
@@ -25,10 +26,14 @@ struct RestorePlan {
   // `before` is an idempotency key.
   std::uint64_t entry = 0;
   std::string at, before;
+  // If the archived log has forked, the last term of the history to restore (--history). Otherwise
+  // 0.
   std::uint64_t history = 0;
   std::uint64_t archive_end = 0;  // The last log entry in the files that lead to the restore point.
-  bool is_latest = false;         // The user asked for all writes up to `archive_end` or beyond.
-  std::string loss;               // A description of the data loss that the user accepted.
+  // Whether the user asked for the newest state rather than for an earlier point.
+  bool is_latest = false;
+  std::string loss;  // A description of the data loss that the user accepted.
+  // The adapters and services that have definition files, which the restore pauses.
   DefinedNames defined;
   // The region name under which the new cluster joins its peer. Empty for an independent cluster.
   std::string region;

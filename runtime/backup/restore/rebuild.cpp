@@ -1,3 +1,10 @@
+// A rebuild has two phases. choose() makes a plan, which is one backup and the log segments after
+// it. run() then imports the backup's rows and replays the segments up to the restore point
+// (`moment_`). A file that proves unusable is dropped from `archive_`, and choose() plans again
+// without it.
+//
+// The archived log has one folder per day, and the folders are listed only as far as a plan needs
+// them. An "operation" is a client's write, identified by its idempotency key.
 #include "runtime/backup/restore/rebuild.hpp"
 
 #include <algorithm>
@@ -38,8 +45,8 @@ bool is_part_of(std::string_view id, std::string_view operation) {
                           rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
 }
 
-// Returns true if the command merges the operation from the other region. A merged write keeps its
-// idempotency key.
+// Returns true if the command applies a page (a batch of writes replicated from the other region)
+// that contains the operation. A replicated write keeps its idempotency key.
 bool merges_operation(const record::Command& command, const std::string& operation) {
   if (command.kind != record::CommandKind::region) return false;
   const auto page = record::page_of(command);
@@ -48,8 +55,8 @@ bool merges_operation(const record::Command& command, const std::string& operati
          });
 }
 
-// Returns true if a command in the entry belongs to the operation, or has the operation as one of
-// its steps.
+// Returns true if a command in the entry belongs to the operation. This includes a command KEY that
+// consists of several steps, if `operation` names one of those steps, such as KEY/2.
 Result<bool> contains_operation(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
   // A quick text search rules out most entries without decoding them. Entries with writes from the
@@ -114,8 +121,9 @@ Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
     rebuild.moment_.entry = found - 1;
   }
   TRY(rebuild.choose());
-  // If the newest backup is encrypted for other keys, the end of the log is too. Drop the
-  // unreadable segments here, so that a dry run shows the real restore point.
+  // If the newest backup is encrypted for other keys, the end of the log is too. A binary search
+  // finds the first segment that our keys cannot decrypt. That segment is dropped here, so that a
+  // dry run shows the real restore point.
   while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;
@@ -152,6 +160,8 @@ Result<void> Rebuild::list_days() {
   auto newer = std::upper_bound(days_.begin(), days_.end(), log_day_of(until));
   // The first entry after the restore point may be in the next day.
   if (newer != days_.end()) ++newer;
+  // Days are taken from the back of `days_`. If the days are 1 to 5 and the restore point is on day
+  // 2, the order of listing becomes 3, 2, 1, 4, 5.
   std::reverse(newer, days_.end());
   std::rotate(days_.begin(), newer, days_.end());
   // List two days, because wrong clocks may have put earlier entries into the day after the restore
@@ -176,6 +186,8 @@ Result<Plan> Rebuild::plan_anew() {
     auto plan = make_plan(archive_, moment_);
     const bool is_whole = plan && !plan->hole && !archive_.segments.empty();
     const bool is_forked = !plan && plan.error().code == Errc::conflict;
+    // A fork in the log also ends the search, unless the restore point is a time. An older day may
+    // then show that the time lies before the fork.
     if (is_whole || days_.empty() || (is_forked && !moment_.at && !archive_.segments.empty()))
       return plan;
     TRY(list_next_day());
@@ -200,10 +212,14 @@ Result<void> Rebuild::choose() {
     if (set) {
       TRY(check_data_format(set->manifest()));
       set_ = *std::move(set);
+      // A rescue is a backup of a stopped node's disk. It may have been taken long after the last
+      // write, so the time in its name is not the time of its data.
       if (ends_with_rescue(*storage_, plan_))
         plan_.end.at = std::min(plan_.end.at, last_write_of(set_->manifest().counters));
       if (!moment_.at || last_write_of(set_->manifest().counters) <= *moment_.at) return {};
-      // The backup has a wrong timestamp. The log shows that it is early enough.
+      // The backup's last write is stamped later than the requested time. If the archived log shows
+      // that the backup's entry is early enough, that timestamp is wrong and the backup is used.
+      // Otherwise the next plan must start from an earlier backup.
       if (plan_.set.entry <= last_entry_by(archive_, *moment_.at)) return {};
       moment_.later = plan_.set.entry;
     } else {
@@ -289,8 +305,9 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
     if (!row && is_damaged_file(row.error().code)) return refused(row.error());
     if (!row) return Failure{row.error()};
     if (!*row) break;
-    // This backup already contains the operation, so the entry found in the log is a retry. An
-    // older backup is needed.
+    // The table of idempotency keys shows that this backup already contains the write that the
+    // restore must exclude. The log entry that was found is thus only a retry, and an older backup
+    // is needed.
     if (!moment_.before.empty() && (*row)->table == operations_table &&
         is_part_of((*row)->key, moment_.before)) {
       drop(plan_.set);
@@ -323,6 +340,8 @@ Result<bool> Rebuild::replay(store::RowImport& import) {
     if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
     report_damage(segment.error());
     drop(name);
+    // If the next plan starts from the same backup, the imported rows stay valid. The replay then
+    // restarts with that plan's segments, and skips those that are already applied.
     const SetName set = plan_.set;
     TRY(choose());
     if (plan_.set != set) return false;
@@ -341,6 +360,8 @@ Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
     drop(segment.name);
     return false;
   };
+  // `from` is the position in the segment of the first entry that is not applied yet. `term` is the
+  // term of the entry before it, according to the segment.
   const std::size_t from = counters_.applied_index + 1 - segment.name.first;
   const consensus::Term term = from == 0 ? segment.term_before : segment.entries[from - 1].term;
   if (counters_.applied_index == plan_.set.entry &&
@@ -364,6 +385,8 @@ Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
   if (!counters && counters.error().code == Errc::corrupt) return refused(counters.error().message);
   if (!counters) return Failure{counters.error()};
   counters_ = *counters;
+  // The segment's state hash describes the state after its last entry. It is therefore compared
+  // only if the whole segment was applied.
   if (ended_ || !segment.state_hash || *segment.state_hash == counters_.hash ||
       MUTANT(state_hash_not_compared))
     return true;

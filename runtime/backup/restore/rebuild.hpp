@@ -63,8 +63,11 @@ class Rebuild {
   Result<void> list_next_day();
   Result<Plan> plan_anew();
   Result<void> choose();
-  // Returns the last log entry with a command of the operation that `moment_.before` names.
+  // Returns the index of the last log entry that contains the write with the idempotency key
+  // `moment_.before`.
   Result<consensus::Index> find_operation();
+  // Searches `segments` backwards for that write, among the entries below the index `before`. It
+  // lowers `before` after each file that it has searched.
   Result<std::optional<consensus::Index>> find_operation_in(std::vector<SegmentName> segments,
                                                             consensus::Index& before);
 
@@ -74,7 +77,7 @@ class Rebuild {
   Result<bool> replay(store::RowImport& import);
   Result<bool> apply(store::RowImport& import, const Segment& segment);
   // Returns how many entries of the segment lie at or before the restore point. The first `from`
-  // entries are assumed to do so.
+  // entries are already applied, and count without being checked.
   Result<std::size_t> count_wanted(const Segment& segment, std::size_t from) const;
 
   void drop(const SetName& set) { std::erase(archive_.sets, set); }

@@ -26,6 +26,9 @@ std::string text_of(const LogPoint& point) {
   return fmt::format("entry {} at {}", point.entry, time_text(point.at));
 }
 
+// Chooses a backup and segments within one history of the log. It first merges the segments into
+// stretches, which are ranges of entries without a gap. The "reach" of a backup is the end of the
+// stretch that continues directly after it.
 class Planner {
  public:
   explicit Planner(Archive archive)
@@ -96,6 +99,8 @@ class Planner {
 // Prefers the backup that leads to the most up-to-date log, compared by term and then by index as
 // in a Raft election. Among backups that lead to the same log end, it prefers the latest.
 Result<Plan> Planner::plan(const Moment& moment) const {
+  // `to` is the last entry that the files must cover. For a time, it is the first entry known to be
+  // too late, so a usable backup must end before it.
   const Index to = moment.at ? first_later(moment) : moment.entry.value_or(no_end);
   const auto is_before = [&](const SetName& set) {
     return moment.at ? set.entry < to : set.entry <= to;
@@ -122,6 +127,7 @@ Result<Plan> Planner::plan(const Moment& moment) const {
     if (plan.segments.empty()) plan.end = point_of(*best);
     return plan;
   }
+  // The log ends before `to`. If later entries are known to exist, the log has a gap here.
   if (const auto next = next_known(plan.end)) plan.hole = Hole{plan.end, *next};
   if (plan.hole && (moment.at || moment.entry)) return fail(Errc::not_found, plan.hole->text());
   if (moment.entry)
@@ -162,6 +168,7 @@ std::string Fork::text() const {
 }
 
 std::optional<Fork> find_fork(const Archive& archive, const std::vector<LogPoint>& points) {
+  // The lowest and the highest entry that are known to belong to one term.
   struct Span {
     Index first = no_end;
     LogPoint last;
@@ -174,6 +181,9 @@ std::optional<Fork> find_fork(const Archive& archive, const std::vector<LogPoint
   };
   for (const SegmentName& one : archive.segments) add(one.end);
   for (const LogPoint& point : points) add(point);
+  // The terms are visited from the latest to the earliest. A term diverges if it reaches an index
+  // that a later term already holds. For example, entry 90 in term 4 and entry 80 in term 5 cannot
+  // be in the same log.
   Fork fork{archive.fork.value_or(no_end), {}};
   Index later_terms_begin = no_end;
   for (auto term = terms.rbegin(); term != terms.rend(); ++term) {
@@ -210,6 +220,8 @@ Result<Plan> make_plan(const Archive& archive, const Moment& moment) {
   auto plan = Planner{archive}.plan(moment);
   const auto fork = find_fork(archive);
   if (!fork) return plan;
+  // The restore point is unambiguous only if it lies in the part that all histories share. For a
+  // time, the planned files must extend beyond that time and still end within the shared part.
   const bool is_common = moment.entry ? *moment.entry <= fork->common
                                       : plan && moment.at && plan->end.at > *moment.at &&
                                             plan->end.entry <= fork->common;
@@ -224,6 +236,8 @@ void sort(std::vector<SegmentName>& segments) {
 }
 
 std::vector<SegmentName> fewest(const std::vector<SegmentName>& segments, Index behind, Index to) {
+  // `behind` is the last entry covered so far. Each round takes the segment that reaches furthest
+  // among those that start no later than the next entry.
   std::vector<SegmentName> chosen;
   for (auto one = segments.begin(); behind < to;) {
     const SegmentName* best = nullptr;

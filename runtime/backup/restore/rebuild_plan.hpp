@@ -33,8 +33,9 @@ struct Moment {
   // ignores this field, because file names do not show operations.
   std::string before;
 
-  // Used with `at`: the first entry that is known to be later than `at`. The name of a backup shows
-  // its entry and when the backup was taken, but not the time of that entry.
+  // Used with `at`: the first entry that is known to be later than `at`. A backup's name does not
+  // show the time of its last write. The caller sets this field after it has opened a backup and
+  // found it too late, so that the next plan uses an earlier backup.
   std::optional<consensus::Index> later = {};
   // Selects one history of a forked archive by the last term of that history.
   std::optional<consensus::Term> history = {};
@@ -69,8 +70,9 @@ struct Fork {
   std::vector<LogPoint> histories;  // The end of each history that the archive holds.
   std::string text() const;
 };
-// Detects a fork from the rule that terms never decrease within one history. `points` are
-// additional entries that the files are known to hold.
+// Returns the fork in the archive, if there is one. Within one history, terms never decrease. The
+// log has therefore forked if an entry of an earlier term has an index at or beyond that of an
+// entry of a later term. `points` are additional entries that the files are known to hold.
 std::optional<Fork> find_fork(const Archive& archive, const std::vector<LogPoint>& points = {});
 
 // Chooses the files for a restore to `moment`. If the restore point is a time, the chosen backup

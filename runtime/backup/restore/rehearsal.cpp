@@ -77,8 +77,9 @@ Result<Rehearsed> Rehearsal::any() {
   return rebuild(sets, std::move(moment));
 }
 
-// After a key rotation or a downgrade, the older backups need another key or release. They are not
-// damaged, so the drill leaves them out.
+// Returns the backups made since the last key rotation or downgrade, or all backups if there are
+// none. The older backups need another key or release. They are not damaged, so the drill (the test
+// restore) leaves them out.
 Result<std::vector<SetName>> Rehearsal::current_sets() const {
   TRY_ASSIGN(const Index from, sets_required_from(*parts_.storage, parts_.cluster));
   std::vector<SetName> sets = sets_;
@@ -88,7 +89,8 @@ Result<std::vector<SetName>> Rehearsal::current_sets() const {
 
 Result<Rehearsed> Rehearsal::along(const Plan& plan) {
   std::vector<SetName> sets = sets_;
-  // Exclude later backups. They would reach the same state hash, but would skip the restore point.
+  // Excludes later backups. A restore from one of them would reach the same final state without
+  // reading the files that are to be tested.
   std::erase_if(sets, [&plan](const SetName& set) { return set.entry > plan.set.entry; });
   Moment moment;
   moment.entry = plan.end.entry;

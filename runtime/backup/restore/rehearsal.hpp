@@ -48,8 +48,9 @@ class Rehearsal {
   Result<Rehearsed> newest() { return rebuild(sets_, {}); }
   // Restores a randomly chosen restore point.
   Result<Rehearsed> any();
-  // Restores the files of `plan`. It continues past the plan's restore point to the next state
-  // hash.
+  // Restores from the backup of `plan` up to the end of its last segment. This may go past the
+  // plan's restore point, because a state hash for comparison is stored only at the end of a
+  // segment.
   Result<Rehearsed> along(const Plan& plan);
 
  private:

@@ -1,3 +1,6 @@
+// The check uses "landmarks", which are points in the repository's history (entry, term and time)
+// that file names reveal. The disk must agree with the last landmark that its log reaches
+// (compare_at()). It must also not be ahead of the next landmark in term or time (overtakes()).
 #include "runtime/backup/restore/rescue.hpp"
 
 #include <algorithm>
@@ -63,14 +66,22 @@ Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_uniqu
   TRY_ASSIGN(const auto logged, disk.find_entry(point.entry));
   if (logged && logged->term != point.term) return Kind::diverged;
   if (MUTANT(rescue_compares_terms_only)) return Kind::proven;
+  // `written` is the time of the disk's last write up to the landmark's entry, or 0 if its log no
+  // longer shows that write. The same time as the landmark's proves that it is the same write.
   const store::LoggedEntry entry = logged.value_or(store::LoggedEntry{});
   const WallTime written{Millis{static_cast<Millis::rep>(entry.write_millis)}};
   if (logged && written == point.at) return Kind::proven;
+  // The node has itself archived this entry in the repository, so the repository's entry is its
+  // own.
   if (disk.archived >= point.entry) return Kind::proven;
+  // An inexact landmark gives only an upper bound for the time, which cannot prove a divergence.
   if (!landmark.is_exact)
     return entry.write_term == point.term && written <= landmark.latest_write() ? Kind::proven
                                                                                 : Kind::unproven;
+  // Either the disk has a later write at this entry, or it has no write as late as the landmark's.
   if (written > point.at || last_write_of(disk.counters) < point.at) return Kind::diverged;
+  // The disk's log no longer shows the write. The remaining evidence is a commit with the same
+  // time.
   return time_is_unique && disk.has_commit_at(point.at) ? Kind::proven : Kind::unproven;
 }
 
@@ -105,8 +116,8 @@ consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
 Result<Archive> read_committed_history(Storage& storage, ClusterId cluster) {
   Archive history;
   TRY_ASSIGN(history.segments, list_segments(storage, cluster));
-  // The last segment file may be missing. The head marker that was written for it still gives its
-  // name.
+  // The last segment file may be missing. The head marker, a small file that records the end of the
+  // archived log, still gives that segment's name.
   TRY_ASSIGN(const auto head, read_head(storage, cluster));
   if (head) history.segments.push_back(*head);
   TRY_ASSIGN(const SetListing listing, list_sets_of(storage, cluster));

@@ -1,7 +1,7 @@
 // Checks that the disk of a stopped node continues the history in a repository. The check precedes
 // a rescue, which is a backup taken from such a disk. A restore prefers a rescue to older backups
-// and to the archived log. If the node was started from an old disk image, its rescue would
-// therefore hide the writes that the image lacked.
+// and to the archived log. If the node was started from an old disk image, a restore of its rescue
+// would silently lose the archived writes that the image lacked.
 //
 // A rescue runs without the private key, so the check uses only file names. The name of a log file
 // has the index and the term of its last entry, and the time of its last write in milliseconds. If
@@ -25,7 +25,9 @@ struct RescuedDisk {
   // The last entry that the disk records as archived in this repository by its backup services, or
   // 0.
   consensus::Index archived = 0;
+  // Looks up an entry in the disk's log. Returns nullopt if the log does not hold it.
   std::function<Result<std::optional<store::LoggedEntry>>(consensus::Index)> find_entry;
+  // Returns true if the disk's records retain a commit with exactly this time.
   std::function<bool(WallTime)> has_commit_at;
 };
 

@@ -20,6 +20,8 @@ namespace {
 constexpr std::size_t undone_operations_max = 200'000;
 
 // Finds the other region's writes that were made before the restore point, but arrived after it.
+// The two regions form a pairing, and send each other their commits in batches called pages.
+// `pairing_.position` is the last revision of the other region that this region has received.
 class LateArrivals {
  public:
   LateArrivals(const record::StateReader& restored, const Moment& moment)
@@ -33,15 +35,19 @@ class LateArrivals {
       until_ = restored.counters().stamp.millis;
   }
 
-  // If the restore point is given as an operation, its time is taken from the first entry after the
-  // restore point, which contains that operation.
+  // Sets the time of the restore point if it was given as an idempotency key. The first entry after
+  // the restore point contains the write with that key, so its time is used.
   void add_entry(const record::LogBatch& entry) {
     if (until_ == 0) until_ = entry.wall_millis;
   }
 
   void add_page(const record::Page& page) {
+    // Skips a page of another pairing, and a page that would leave a gap after the received
+    // revisions.
     if (page.pairing != pairing_.id || page.after > pairing_.position) return;
     for (const record::PageCommit& commit : page.commits) {
+      // The restore excludes the write with the key `operation_` on purpose. That write and all
+      // later commits therefore do not count as missing.
       has_met_operation_ =
           has_met_operation_ ||
           (!operation_.empty() &&
@@ -52,6 +58,8 @@ class LateArrivals {
         ++count_;
         collections_.insert(change.collection);
         first_ = std::min(first_, change.stamp.millis);
+        // A write counts as delayed by an outage if it was sent more than one lease period after it
+        // was made.
         was_delayed_ =
             was_delayed_ || page.clock_millis > change.stamp.millis + pairing_.times.lease_ms;
       }
@@ -77,16 +85,21 @@ class LateArrivals {
   }
 
  private:
-  // Its position advances with each page, so that a page which the log repeats is counted only
-  // once.
+  // `pairing_.position` advances with each page, so that a page which the log repeats is counted
+  // only once.
   record::Pairing pairing_;
   bool is_standby_;
   std::string operation_;
+  // `until_` is the time of the restore point, and `first_` is the time of the earliest late write,
+  // both in Unix milliseconds. `count_` is the number of late writes.
   std::uint64_t until_ = 0, count_ = 0, first_ = UINT64_MAX;
   std::set<std::string> collections_;
   bool has_met_operation_ = false, was_delayed_ = false;
 };
 
+// Adds to `log` the token revocations, text erasures and outbound operations (`effects`) in one
+// command. This includes the writes in a page from the other region. A write with an empty value is
+// a deletion.
 void add_undone_command(const record::StateReader& restored, const record::Command& command,
                         LateArrivals& late, UndoneLog& log) {
   const auto add = [&](const auto& write) {
@@ -118,6 +131,8 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
                           consensus::Index last, const Clusters& successors) {
   UndoneLog log;
   LateArrivals late{restored, moment};
+  // Reads the log of cluster `id` after the entry `after` and up to `end`. Without `after`, it
+  // starts at the oldest archived entry. In its error messages, "it" is the archived log.
   const auto read = [&](ClusterId id, std::optional<consensus::Index> after,
                         consensus::Index end) -> Result<void> {
     if (after >= end) return {};
@@ -144,6 +159,8 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
   if (const auto ended = read(cluster, restored.counters().applied_index, last); !ended)
     log.error = ended.error();
   for (const ClusterSeen& later : successors) {
+    // A successor may have been a test with its own external systems. Where its log replaces an
+    // operation that was already listed, that operation is marked as disputed.
     const auto earlier = log.operations;
     if (const auto ended = read(later.cluster, std::nullopt, later.end); !ended)
       log.error = ended.error();

@@ -14,7 +14,8 @@
 namespace mainstay::backup {
 
 struct UndoneLog {
-  // The outbound operations after the restore point. See hub/outbound/undone.hpp.
+  // The outbound operations that were completed or discarded after the restore point, as actions
+  // that store them in the restored cluster.
   std::map<std::string, record::Action> operations;
   std::set<std::string> tokens;  // The IDs of restored tokens that were revoked later.
   // Whether text was erased after the restore point.
@@ -28,9 +29,10 @@ struct UndoneLog {
   std::optional<Error> error;  // If set, the other fields are incomplete for this reason.
 };
 
-// Reads the entries of `cluster` after the state `restored` and up to `last`, and then the entries
-// of each of the `successors` in order. `moment` is the restore point that was requested for
-// `restored`.
+// Reads the archived log of `cluster` from the restore point up to the entry `last`. It then reads
+// the whole log of each of the `successors`, which are clusters that were restored from it earlier.
+// `restored` is the state at the restore point, and `moment` is the restore point as the user
+// requested it.
 UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
                           consensus::Index last, const Clusters& successors);

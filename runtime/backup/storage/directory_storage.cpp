@@ -12,6 +12,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// Converts a file system error to the codes that Storage documents. An I/O error becomes
+// `unavailable`, because a retry may succeed.
 Failure failure(std::string_view action, const sys::Path& path, const std::error_code& error) {
   Error described = sys::system_error(action, path, error.value());
   if (described.code == Errc::io_error) described.code = Errc::unavailable;
@@ -82,6 +84,8 @@ Result<std::string> DirectoryStorage::get(const std::string& name, std::size_t b
   return file.read_at(0, bytes);
 }
 
+// Creates the missing directories of `folder` one by one, and syncs the parent of each so that it
+// survives a crash.
 Result<void> DirectoryStorage::make_folder(const sys::Path& folder) const {
   std::error_code error;
   if (fs::is_directory(root_ / folder, error)) return {};

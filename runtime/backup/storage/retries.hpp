@@ -36,8 +36,8 @@ class Retries {
   // Records that the server has responded. Until then, a request gets only a few attempts, because
   // a wrong address is more likely than an outage.
   void server_answered() { has_answered_ = true; }
-  // Makes the next pause last at least `time`, within the remaining retry time. It is for the
-  // header Retry-After.
+  // Makes the next pause last at least `time`, within the remaining retry time. Callers pass the
+  // value of a Retry-After header.
   void pause_at_least(Millis time) { requested_pause_ = time; }
 
  private:
@@ -59,9 +59,10 @@ class Retries {
 
 bool is_temporary(const Error& error);
 
-// Decides the result of a retried write that found its file already there, after an attempt with an
-// unknown outcome. If the `stored` file equals `content`, that attempt succeeded. Otherwise, the
-// result is the error `exists`.
+// Decides the result of a write that failed with the error `exists` because its file was already
+// there. An earlier attempt whose response was lost may have written the file. If the `stored` file
+// equals `content`, the write counts as successful. If reading the file failed temporarily, that
+// error is returned. Otherwise the result is `exists`.
 Result<void> settle_repeated_write(const Result<std::string>& stored, std::string_view content,
                                    const Error& exists);
 

@@ -90,9 +90,12 @@ Result<S3Address> S3Address::of(const StorageOptions& options) {
                     std::string{trimmed(rest.substr(bucket.size()), "/")},
                     options.region.empty() ? "us-east-1" : options.region};
   if (!address.prefix.empty()) address.prefix += '/';
+  // Path-style addressing puts the bucket in the path (host/bucket/key), and is the default.
+  // Virtual-hosted addressing puts it in the host name (bucket.host/key).
   const bool is_required = requires_virtual_host(address.host);
   if (options.addressing == "path" || (options.addressing != "virtual" && !is_required))
     return address;
+  // A leading '[' marks an IPv6 address, and only digits, dots and a port mark an IPv4 address.
   if (address.host.starts_with('[') || address.host.find_first_not_of("0123456789.:") == rest.npos)
     return wrong_s3_setting(
         "virtual-hosted addressing needs a host name in 's3_endpoint' (--s3-endpoint), not an IP "

@@ -54,8 +54,10 @@ Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request
   if (!request.query.empty()) url += "?" + request.query_text();
   TRY_ASSIGN(S3Response response,
              transfer(url, request, body_bytes_max + s3_error_bytes_max, *credentials));
+  // Throttling or a server error proves that the address is right, so the full retry time applies.
   if (response.status == 429 || response.status >= 500) retries_.server_answered();
   const std::string seconds = curl_.header("retry-after");
+  // Retry-After is honoured only as a number of seconds with at most five digits, not as a date.
   if (is_whole_number(seconds) && seconds.size() < 6)
     retries_.pause_at_least(std::chrono::seconds{digits_at(seconds, 0, seconds.size())});
   return response;
@@ -76,7 +78,9 @@ Result<S3Response> S3Client::transfer(const std::string& url, const S3Request& r
   curl_.set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
   for (const auto& [name, value] : request.headers)
     curl_.add(std::string{name}.append(": ").append(value));
-  curl_.add("Expect:");  // This removes the header, which would cost a round trip for each file.
+  // An empty value stops libcurl from sending "Expect: 100-continue", which would cost a round trip
+  // for each file.
+  curl_.add("Expect:");
   curl_.set(CURLOPT_HTTPHEADER, curl_.lines());
   curl_.receive(response_bytes_max);
   const remote::CurlHandle::Done done = curl_.perform();

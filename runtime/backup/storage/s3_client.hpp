@@ -18,8 +18,8 @@ class S3Client {
   S3Client(const StorageOptions& options, S3Address address, const sys::Clock& clock);
 
   const std::string& prefix() const { return address_.prefix; }
-  // Returns the retry policy, with which the caller repeats send() and its own check of the
-  // response.
+  // Returns the retry policy. send() makes only one attempt, so callers wrap it, together with
+  // their own checks of the response, in retries().run().
   Retries& retries() { return retries_; }
 
   // Makes one attempt at `request` for the file `name`, or for the bucket if `name` is empty.
@@ -28,8 +28,10 @@ class S3Client {
                           std::size_t body_bytes_max, const std::string& what);
 
  private:
+  // Signs the request for `address` and sends it, without following a redirect.
   Result<S3Response> send_to(const S3Address& address, S3Request request, const std::string& name,
                              std::size_t body_bytes_max);
+  // Performs the HTTP exchange with libcurl.
   Result<S3Response> transfer(const std::string& url, const S3Request& request,
                               std::size_t response_bytes_max, const S3Credentials& credentials);
 

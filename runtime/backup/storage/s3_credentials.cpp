@@ -51,6 +51,7 @@ std::string credential_value(std::string_view text) {
 std::string* credential_field(S3Credentials& credentials, std::string_view written) {
   std::string name = lower(written);
   std::erase_if(name, [](char c) { return !is_alphanumeric(c); });
+  // Strips the prefixes of `export AWS_…` (sh), `set AWS_…` (cmd) and `$Env:AWS_…` (PowerShell).
   for (const std::string_view prefix : {"export", "set", "env", "aws"})
     if (name.starts_with(prefix)) name.erase(0, prefix.size());
   if (name == "accesskeyid" || name == "secretid") return &credentials.key_id;
@@ -79,9 +80,11 @@ std::vector<S3Profile> s3_profiles_of(std::string_view text) {
     return line.empty() || line.starts_with('#') || line.starts_with(';');
   });
   std::vector<S3Profile> profiles{{""}};
+  // A first line without an assignment or a [section] is the heading of a CSV file.
   if (lines.size() >= 2 && lines[0].find_first_of("=[:") == std::string_view::npos)
     profiles.back().credentials = credentials_of_csv(lines[0], lines[1]);
   for (const std::string_view line : lines) {
+    // In a PowerShell line such as `$Env:NAME = value`, the colon is part of the name.
     const std::size_t separator = line.find_first_of(line.starts_with('$') ? "=" : "=:");
     if (line.starts_with('[')) {
       std::string_view name = trimmed(line.substr(1, line.find(']') - 1));

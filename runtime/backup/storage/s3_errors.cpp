@@ -63,6 +63,7 @@ bool is_redirect(int status) {
   return status >= 300 && status < 400;
 }
 
+// Classifies a response whose S3 error `code` has no rule in s3_error_rules.
 Errc kind_of_status(const S3Response& response, std::string_view code) {
   const int status = response.status;
   if (code.find("StorageFull") != code.npos || code.find("Quota") != code.npos || status == 507)
@@ -71,16 +72,20 @@ Errc kind_of_status(const S3Response& response, std::string_view code) {
   // does not prove that the object is missing.
   if (status == 404)
     return code.empty() && !response.body.empty() ? Errc::unavailable : Errc::not_found;
+  // Status 412 is the answer to a PUT with If-None-Match for an object that exists.
   if (status == 412) return Errc::already_exists;
   if (status == 416) return Errc::corrupt;  // The object ends before the requested range.
   if (status == 501) return Errc::unsupported;
   if (is_redirect(status)) return Errc::invalid_argument;
-  // Status 409 means that another client is writing the same object at this moment.
+  // These responses are worth a retry: an error document with a success status, a timeout (408), a
+  // concurrent write of the same object (409), throttling (429) and server errors.
   if (status < 300 || status == 408 || status == 409 || status == 429 || status >= 500)
     return Errc::unavailable;
   return Errc::unauthorized;
 }
 
+// Returns advice for a proxy that needs a login, or for a bucket that is in another region or at
+// another endpoint. Returns "" for any other error.
 std::string location_advice(const S3Response& response, const pugi::xml_node& error) {
   if (response.status == 407)
     return "The proxy requires a login. Set proxy_user and proxy_password in the credentials file "

@@ -35,6 +35,7 @@ bool is_truncated(const pugi::xml_node& page, std::size_t entries, std::string_v
          entries >= std::max(1U, page.child("MaxKeys").text().as_uint(s3_page_keys_default));
 }
 
+// Returns the object key without `prefix`. Fails if the key lies outside the prefix.
 Result<std::string> name_after(const std::string& prefix, std::string_view key) {
   if (!key.empty() && key.starts_with(prefix)) return std::string{key.substr(prefix.size())};
   return invalid_listing("'" + std::string{key} + "' is not below '" + prefix + "'");
@@ -50,6 +51,7 @@ Result<std::uint64_t> size_of_object(const pugi::xml_node& object) {
 Result<WallTime> time_of_object(const pugi::xml_node& object) {
   const std::string text = object.child_value("LastModified");
   if (text.size() >= 20 && text.ends_with('Z')) {
+    // The text is "2026-12-21T00:25:00[.fraction]Z". The fraction is padded or cut to three digits.
     const std::string places = text.size() > 21 ? text.substr(20, text.size() - 21) : "";
     if (const auto time = time_of(text.substr(0, 19) + "." + (places + "000").substr(0, 3) + "Z"))
       return *time;
@@ -116,6 +118,8 @@ Result<void> S3FolderListing::add_page(std::string_view xml) {
   if (!is_truncated(page, entries, token + marker) ||
       (token.empty() && MUTANT(s3_listing_needs_token)))
     return continue_with(std::nullopt);
+  // ListObjectsV2 continues with a token. Without a token, the listing falls back to ListObjects,
+  // which continues after a marker. The last key of this page serves if the server names no marker.
   S3Query next{{"delimiter", "/"}, {"prefix", prefix_}};
   if (marker.empty()) marker = last_key;
   if (!token.empty())
@@ -167,15 +171,19 @@ Result<void> S3VersionListing::add_page(std::string_view xml) {
 void S3VersionListing::consider(const std::string& name, Version version, bool is_latest) {
   const auto before = chosen_.find(name);
   const bool is_first = before == chosen_.end();
+  // A delete marker or a second version shows that the object was deleted or overwritten.
   if (version.is_delete_marker || !is_first) {
     const WallTime at =
         is_first ? version.written_at : std::max(version.written_at, before->second.written_at);
     last_replaced_at_ = std::max(last_replaced_at_.value_or(at), at);
   }
+  // With `as_of_`, versions written after that time are ignored. Without it, delete markers are
+  // ignored.
   if (as_of_ ? version.written_at > *as_of_ : version.is_delete_marker) return;
   if (!is_first) {
     const WallTime other = before->second.written_at;
     const bool is_newer = version.written_at > other || (version.written_at == other && is_latest);
+    // With `as_of_`, the newer of the two versions wins. Without it, the older one wins.
     if (is_newer != as_of_.has_value() || MUTANT(s3_first_listed_version_wins)) return;
   }
   chosen_[name] = std::move(version);

@@ -16,6 +16,7 @@ namespace {
 
 // The size limit for one page of a listing.
 constexpr std::size_t page_bytes_max = 16 * limits::mib;
+// recovery_hint() reads at most this many pages of the version listing.
 constexpr int hint_pages_max = 10;
 
 S3Request s3_request(const char* method, S3Query query = {}) {
@@ -116,6 +117,7 @@ Result<std::string> S3Storage::get(const std::string& name, std::size_t bytes_ma
                                    std::to_string(bytes_max) + " bytes");
 }
 
+// Makes one attempt to create the object without overwriting an existing one.
 Result<void> S3Storage::put_once(const std::string& name, S3Request request) {
   const std::string what = "cannot write '" + name + "' to '" + url_ + "'";
   if (has_conditions_) {
@@ -126,8 +128,8 @@ Result<void> S3Storage::put_once(const std::string& name, S3Request request) {
     has_conditions_ = false;
     request.headers.erase("if-none-match");
   }
-  // Alibaba OSS and older servers do not support conditional writes, so check first whether the
-  // object exists.
+  // Alibaba OSS and older servers do not support conditional writes, so a GET first checks whether
+  // the object exists. The GET has a size limit of 0, so `too_large` also means that it exists.
   const auto present = client_->send(s3_request("GET"), name, 0, what);
   if (present || present.error().code == Errc::too_large)
     return fail(Errc::already_exists, what + ": the object already exists");
@@ -140,7 +142,8 @@ Result<void> S3Storage::put(const std::string& name, std::string_view content) {
   TRY(check_writable());
   S3Request request = s3_request("PUT");
   request.body = content;
-  // Buckets with Object Lock reject uploads that have no Content-MD5 header.
+  // Buckets with Object Lock reject uploads that have no Content-MD5 header. This base64() omits
+  // the padding, which is always "==" for the 16 bytes of an MD5 hash.
   if (const std::string sum = crypto::md5(content); !sum.empty())
     request.headers["content-md5"] = base64(sum) + "==";
   auto done = client_->retries().run([&] { return put_once(name, request); });
@@ -150,8 +153,8 @@ Result<void> S3Storage::put(const std::string& name, std::string_view content) {
   return settle_repeated_write(get(name, content.size()), content, done.error());
 }
 
-// Requests the range that starts at the last expected byte. This needs only the same permission as
-// get().
+// Requests everything from the last expected byte on, so an object of the right size returns
+// exactly one byte (status 206). Unlike a listing, this needs only the permission that get() needs.
 Result<bool> S3Storage::has_size(const std::string& name, std::size_t bytes) {
   if (reads_versions_) return Storage::has_size(name, bytes);
   const std::string what = "cannot read '" + name + "' in '" + url_ + "'";
@@ -162,6 +165,7 @@ Result<bool> S3Storage::has_size(const std::string& name, std::size_t bytes) {
   // A server may ignore the range and send the whole object.
   if (response) return response->body.size() == (response->status == 206 ? 1 : bytes);
   const Errc code = response.error().code;
+  // `corrupt` means that the object ends before the range, and `too_large` that it is much longer.
   if (code == Errc::corrupt || code == Errc::too_large) return false;
   return Failure{response.error()};
 }

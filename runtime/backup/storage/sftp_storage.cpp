@@ -99,6 +99,7 @@ Result<void> SftpStorage::put(const std::string& name, std::string_view content)
     abandoned_parts_.push_back(part);
   if (error.code == Errc::already_exists)
     return settle_repeated_write(get(name, content.size()), content, error);
+  // `not_found` means that either the repository or the file's folder is missing.
   if (error.code != Errc::not_found) return done;
   TRY(list(""));  // Fails if the repository itself is missing.
   return fail(Errc::unauthorized,
@@ -115,6 +116,7 @@ Result<void> SftpStorage::remove(const std::string& name) {
   TRY(ask([&]() -> Result<void> {
     auto removed = sftp_.remove(name);
     if (removed || is_temporary(removed.error())) return removed;
+    // A failed removal counts as a success if the file does not exist.
     TRY_ASSIGN(const bool is_there, sftp_.exists(name));
     return is_there ? removed : Result<void>{};
   }));

@@ -34,6 +34,7 @@ class SftpStorage final : public Storage {
   // documents.
   template <class Call>
   auto ask(Call call);
+  // Makes one attempt to upload `content` to the temporary file `part` and rename it to `name`.
   Result<void> put_once(const std::string& name, std::string_view content, const std::string& part);
 
   const std::string url_;

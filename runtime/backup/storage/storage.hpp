@@ -1,7 +1,7 @@
-// A Place is the storage that holds a backup repository, such as a directory, an SFTP server or an
-// S3 bucket. Each file is written once and atomically, and is never changed. A folder exists as
-// long as it contains a file. Names are relative paths with '/' as the separator. A Place is not
-// thread-safe.
+// Storage is the interface to the location of a backup repository, such as a directory, an SFTP
+// server or an S3 bucket. Each file is written once and atomically, and is never changed. A folder
+// exists as long as it contains a file. Names are relative paths with '/' as the separator. A
+// Storage is not thread-safe.
 //
 // All functions can fail with these errors:
 // - not_found, if the repository itself is missing.

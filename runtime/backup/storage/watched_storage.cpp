@@ -37,6 +37,7 @@ class WatchedStorage final : public Storage {
   }
 
  private:
+  // Increments the counter when a call begins and again when it ends.
   struct Call {
     explicit Call(std::atomic<std::uint64_t>& counter) : steps{counter} { ++steps; }
     ~Call() { ++steps; }
@@ -60,6 +61,7 @@ CallWatch::Wrap CallWatch::wrapper() const {
 
 Millis CallWatch::waiting(MonotonicTime now) {
   const std::uint64_t steps = *steps_;
+  // A counter value that differs from the last check means that a call began or ended since then.
   if (std::exchange(seen_, steps) != steps) seen_since_ = now;
   return steps % 2 == 0 ? Millis{} : std::chrono::floor<Millis>(now - seen_since_);
 }
