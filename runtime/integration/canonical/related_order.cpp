@@ -1,3 +1,16 @@
+// One order can have several records, each with its own number. For example, a customer sends order
+// 4711 by EDI, and the hub creates it in the ERP as S001 with the `customer_reference` 4711. The
+// first record is the original, and the ERP's record is the copy. RelatedOrder keeps up to four
+// records:
+//
+//   named_     the order whose number the document states
+//   own_       the receiver's record of the same order, which may be named_ itself
+//   namesake_  an order of the receiver with the right number but another customer code
+//   request_   the shipping request, if a shipment refers to no sales order
+//
+// A record belongs to the receiver if its key starts with `system_`, which is "<receiver>/". A line
+// of the document is first matched to a line of named_, and that line is then matched to a line of
+// own_.
 #include "runtime/integration/canonical/related_order.hpp"
 
 #include <algorithm>
@@ -47,6 +60,7 @@ OrderLines lines_with_item(const Value& order, const std::string& item) {
   return lines;
 }
 
+// Returns the lines of `order` whose item does not occur in `other`.
 OrderLines lines_unknown_to(const Value& other, const Value& order) {
   std::set<std::string> items;
   for (const Value& line : items_at(other, "lines")) items.insert(text_of(line, "item"));
@@ -70,8 +84,10 @@ bool has_same_quantity(const Value& first, const Value& second) {
 }
 
 struct LineInCopy {
+  // Null if no matching line was found.
   const Value* line = nullptr;
   bool is_guess = false;
+  // False if the copy has no line that could match. True if it has, even if none was chosen.
   bool has_candidates = true;
 };
 
@@ -80,15 +96,21 @@ struct LineInCopy {
 // then by date. A match without the item, or by position, is marked as a guess.
 LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy) {
   const std::string item = text_of(line, "item");
+  // `from` holds the lines of `order` that cannot yet be told apart from `line`, and `to` holds the
+  // candidates in `copy`. Both lists are narrowed, and are then paired by position.
   OrderLines from = lines_with_item(order, item), to = lines_with_item(copy, item);
   if (to.size() == 1) return {to.front()};
   const bool has_item = !to.empty();
+  // The copy may use another code for the item, so compare the lines that are unmatched in each
+  // record.
   if (!has_item) {
     from = lines_unknown_to(copy, order);
     to = lines_unknown_to(order, copy);
   }
   if (to.empty()) return {nullptr, false, false};
   const bool shares_no_code = !has_item && from.size() == items_at(order, "lines").size();
+  // Keeps only the lines that satisfy `agrees`, but only if both lists have equally many such
+  // lines. Returns whether the filter was applied.
   const auto narrow = [&](const std::function<bool(const Value*)>& agrees) {
     if (std::ranges::count_if(from, agrees) != std::ranges::count_if(to, agrees)) return false;
     std::erase_if(from, std::not_fn(agrees));
@@ -98,6 +120,8 @@ LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy
   const bool has_quantity = narrow([&](const Value* one) { return has_same_quantity(*one, line); });
   narrow(
       [&](const Value* one) { return text_of(*one, "requested") == text_of(line, "requested"); });
+  // A match by position needs some evidence: the same item, the same quantity, or two records that
+  // have no item code in common.
   if (from.size() != to.size() || !(has_item || has_quantity || shares_no_code)) return {};
   return {*(to.begin() + (std::ranges::find(from, &line) - from.begin())),
           to.size() > 1 || !has_item};
@@ -140,12 +164,16 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
     own_ = named_;
   else if (!is_purchase)
     find_own(view);
+  // Lines are matched against the order that the document names, or else against the receiver's
+  // record.
   if (const Fact* matched = named_ ? &*named_ : order())
     matcher_.emplace(matched->value, document.value, ItemUnits{view, matched->key});
   else if (collection == "shipments")
     find_request(view, document);
 }
 
+// Sets `named_` if the party and the customer's reference narrow the candidates to one order.
+// Otherwise sets `absence_` to the reason.
 void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
   prefer_orders(candidates, [this](const Fact& one) {
     return !stated_party_.empty() && text_of(one.value, party_field_) == stated_party_;
@@ -153,8 +181,8 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
   prefer_orders(candidates, [this](const Fact& one) {
     return !reference_.empty() && text_of(one.value, "customer_reference") == reference_;
   });
-  // If the hub has copied an order to another system, the warehouse refers to it only by the number
-  // of the copy.
+  // If the hub has copied an order to another system, the warehouse knows it only by the number of
+  // the copy. An order that has been copied is therefore the less likely candidate.
   prefer_orders(candidates,
                 [&view](const Fact& one) { return !copy_of_order(view, one.key, one.value); });
   if (candidates.size() == 1)
@@ -169,6 +197,9 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
     absence_ = fmt::format("several orders have the number '{}'", number_);
 }
 
+// Looks for a second record of the same order, `other`, and makes it `own_` if it belongs to the
+// receiver. It tries the original of `named_`, then the copy of `named_`, and then an order whose
+// number is the customer's reference.
 void RelatedOrder::find_own(const record::StateReader& view) {
   auto other = named_ ? original_of(view, "orders", named_->key, named_->value) : std::nullopt;
   if (other) customer_number_ = text_of(other->value, "order");
@@ -197,7 +228,9 @@ void RelatedOrder::adopt_namesake() {
 }
 
 // Finds the shipping request for a shipment that has no order. A customer who owns the stored goods
-// sends a shipping order instead of a sales order.
+// (a depositor) sends a shipping request instead of a sales order. The request is a record in
+// `shipments` with the field `extension.depositor_order`. If the candidates belong to different
+// customers, none is chosen.
 void RelatedOrder::find_request(const record::StateReader& view, const Fact& document) {
   Facts requests = records_of_order(view, "shipments", number_);
   std::erase_if(requests, [&document](const Fact& one) {
@@ -233,9 +266,10 @@ bool RelatedOrder::is_guess(const Value& line) const {
   const Value& found = items_at(matched.value, "lines")[index];
   const std::string item = text_of(found, "item"), stated = text_of(line, "item");
   if (text_of(line, "order_line").empty()) {
+    // The line names no order line, and the order has its item on several lines.
     if (lines_with_item(matched.value, item).size() > 1) return true;
-    // Without a record of the item, a different code could be either the sender's own code or a
-    // wrongly picked item.
+    // The line states another item code than the order line. Unless the item has a record, that
+    // code could be either the sender's own code or a wrongly picked item.
     if (!stated.empty() && !item.empty() && stated != item &&
         !ItemUnits{view_, matched.key}.is_own_item(item, {item}))
       return true;
@@ -259,6 +293,8 @@ bool RelatedOrder::is_extra(const Value& document, const Value& line) const {
   return is_extra_line(matched.value, document, line, ItemUnits{view_, matched.key});
 }
 
+// Fails if the document states a customer or supplier, and neither record of the order agrees with
+// it. A record without a party agrees with any party.
 Result<void> RelatedOrder::check_party() const {
   const auto agrees = [this](const std::optional<Fact>& one) {
     return one && (one->value.find(party_field_) == nullptr ||
@@ -291,7 +327,9 @@ bool is_extra_line(const Value& order, const Value& document, const Value& line,
   if (item.empty() || !text_of(line, "order_line").empty() ||
       !lines_with_item(order, item).empty() || !units.is_own_item(item, {item}))
     return false;
-  // If the sender never sets `order_line`, its field `line` holds the number of the order line.
+  // If the sender never sets `order_line`, its field `line` holds the number of the order line. A
+  // line whose number occurs in the order is therefore extra only if `other` shows that the sender
+  // does set `order_line`.
   const bool has_ordered_number =
       std::ranges::any_of(items_at(order, "lines"), [&line](const Value& one) {
         return is_same_line_number(text_of(one, "line"), text_of(line, "line"));
@@ -318,6 +356,7 @@ Result<void> check_requested_lines(const record::StateReader& view, const Value&
         record::find_value(view, "shipments", receiver + "/" + key_part(unpadded_line(number)));
   if (!request) return {};
   std::set<std::string> items, numbers;
+  // Maps each line number of the shipment to its item.
   std::map<std::string, std::string> reported;
   for (const Value& line : items_at(*request, "lines")) {
     items.insert(text_of(line, "item"));
@@ -327,6 +366,8 @@ Result<void> check_requested_lines(const record::StateReader& view, const Value&
     reported.emplace(unpadded_line(text_of(line, "line")), text_of(line, "item"));
   for (const Value& line : items_at(*request, "lines")) {
     const auto found = reported.find(unpadded_line(text_of(line, "line")));
+    // A requested line counts as not reported if its number is missing, or if that number carries
+    // the item of another requested line.
     if (found == reported.end() ||
         (found->second != text_of(line, "item") && items.contains(found->second)))
       return fail(Errc::not_found, fmt::format("it does not report line '{}' of the delivery '{}'",

@@ -11,6 +11,7 @@ namespace mainstay::integration {
 
 namespace {
 
+// Returns the name of the collection's standard index on the field `pointer`, or "".
 std::string index_at(const std::string& collection, const std::string& pointer) {
   static const auto all = [] {
     std::map<std::string, std::vector<record::IndexDeclaration>> indexes;
@@ -31,6 +32,8 @@ NameField name_field_at(std::string collection, std::string pointer) {
   return {std::move(collection), std::move(pointer), std::move(index)};
 }
 
+// Appends the distinct strings at `pointer`. For "/lines/*/lot", it finds "/lines" and then
+// recurses into each item with "/lot".
 void add_texts(const json::Value& value, std::string_view pointer, std::vector<std::string>& out) {
   const std::size_t star = pointer.find("/*");
   const json::Value* found = json::find(value, pointer.substr(0, star));
@@ -51,6 +54,7 @@ const std::vector<Relation>& canonical_relations() {
     for (const DeclaredCollection& one : canonical_collections()) {
       const auto declared = json::parse(one.relations);
       ASSERT_MSG(declared.has_value(), "the build writes them as JSON");
+      // The declaration maps each kind of relation to an object of the form {pointer: target}.
       for (const auto& [kind, members] : declared->members())
         for (const auto& [pointer, to] : members.members()) {
           // "orders/order" means the field /order of the collection `orders`.

@@ -1,6 +1,6 @@
-// Lists the references between canonical records, so that one order can be traced through all
-// collections. The files schemas/records/*.json declare them under "relations". Nothing here does
-// I/O.
+// Lists the references between canonical records, which are the hub's system-independent records
+// such as orders and shipments. With this list, one order can be traced through all collections.
+// The files schemas/records/*.json declare the references under "relations". Nothing here does I/O.
 #pragma once
 
 #include <compare>

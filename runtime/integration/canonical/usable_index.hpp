@@ -1,5 +1,6 @@
-// Checks that a standard index can be used for a lookup. The check is needed because an operator
-// can drop the index, or reuse its name for another JSON pointer.
+// Checks that a standard index, which is an index that Mainstay declares for one of its
+// collections, can be used for a lookup. The check is needed because an operator can drop the
+// index, or reuse its name for another JSON pointer.
 #pragma once
 
 #include <algorithm>
@@ -11,8 +12,8 @@
 
 namespace mainstay::integration {
 
-// Returns the index of this name in `row` if it is ready and has this pointer. Otherwise returns
-// null.
+// Returns the index called `name` if it is ready and covers the field `pointer`. Otherwise returns
+// null. `row` is the stored metadata of `collection`.
 inline const record::IndexState* usable_index(const record::StateReader& view,
                                               std::string_view collection,
                                               const record::Collection& row,
@@ -21,7 +22,9 @@ inline const record::IndexState* usable_index(const record::StateReader& view,
     return one.name == name && one.ready;
   });
   if (index == row.indexes.end()) return nullptr;
+  // Only Mainstay writes the "hub-" collections, so their pointers are not checked.
   if (collection.starts_with(hub_prefix)) return &*index;
+  // `row` does not contain the pointers, so they are read from the collection's JSON declaration.
   const auto declared = view.find_record(record::system_collection::collections, collection);
   if (!declared) return nullptr;
   // Searching for the usual JSON spelling first avoids parsing the whole declaration.

@@ -16,6 +16,7 @@ bool fails_by_sign(const record::Schema& schema, json::Value record, const std::
   if (!value.is(json::Type::string) || !value.text().starts_with('-') ||
       !json::is_number(value.text()))
     return false;
+  // Remove the minus sign in this copy of the record, and test whether the field then passes.
   value = json::Value::string(value.text().substr(1));
   const auto next = schema.check(record);
   return !next || next->pointer != pointer;

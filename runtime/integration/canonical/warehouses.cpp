@@ -21,6 +21,8 @@ struct LocationLink {
   }
 };
 
+// Follows the parents of the location `code`, and returns the first warehouse. Returns "" if there
+// is none, or if `code` is itself a warehouse.
 std::string climb_to_warehouse(std::string code,
                                const std::function<LocationLink(const std::string&)>& link_of) {
   constexpr int levels_max = 16;  // The limit is needed because parents can form a loop.

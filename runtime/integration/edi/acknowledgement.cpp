@@ -17,7 +17,13 @@ json::Member text(std::string name, std::string value) {
   return {std::move(name), Value::string(std::move(value))};
 }
 
-// Returns the error code for the X12 element AK502, or "" if the transaction is accepted.
+// Returns the error code for the X12 element AK502, or "" if the transaction is accepted. EDIFACT
+// messages get the same codes, which syntax_error_of() then translates.
+//
+//   1     the transaction set is not supported
+//   3, 4  the trailer has a wrong control number (3) or segment count (4)
+//   5     a segment violates the guide
+//   6, 7  the header lacks the set identifier (6) or the control number (7)
 std::string fault_code(const Transaction& transaction, const std::vector<Guide>& guides,
                        Standard standard) {
   if (!transaction.fault.message.empty()) return transaction.fault.code;
@@ -57,6 +63,8 @@ Value type_of(const Transaction& transaction) {
   return value;
 }
 
+// Returns a CONTRL entry for each rejected message of the group. A message without a control number
+// is left out, because the entry could not refer to it.
 json::Array rejected_of(const Group& group, const std::vector<Guide>& guides) {
   json::Array messages;
   for (const Transaction& transaction : group.transactions) {
@@ -85,6 +93,7 @@ Value acknowledgement_of(const Group& group, const std::vector<Guide>& guides) {
   for (const Transaction& transaction : group.transactions) {
     const std::string code = fault_code(transaction, guides, Standard::x12);
     accepted += code.empty() ? 1 : 0;
+    // A means accepted, and R means rejected.
     Value status = object_of({text("code", code.empty() ? "A" : "R")});
     if (!code.empty()) status.set("error", Value::string(code));
     const auto or_unknown = [](const std::string& value, const char* otherwise) {
@@ -96,6 +105,7 @@ Value acknowledgement_of(const Group& group, const std::vector<Guide>& guides) {
   }
   const std::size_t all = group.transactions.size();
   const std::string count = std::to_string(all);
+  // P means that the group is partially accepted.
   const char* result = accepted == all ? "A" : accepted == 0 ? "R" : "P";
   return object_of(
       {{"group", object_of({text("id", group.id), text("control", group.control)})},
@@ -122,7 +132,8 @@ Value report_of(const Interchange& interchange, const std::vector<Guide>& guides
   json::Array groups;
   for (const Group& group : interchange.groups) {
     json::Array messages = rejected_of(group, guides);
-    if (group.end == group.begin) {  // The messages are not in a functional group.
+    // The group has no header (UNG), so its messages are listed at the top level.
+    if (group.end == group.begin) {
       if (!messages.empty()) document.set("messages", Value::array(std::move(messages)));
       continue;
     }

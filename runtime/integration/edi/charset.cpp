@@ -1,3 +1,10 @@
+// This file inspects the first header of an interchange before the text is parsed. The headers are:
+//
+//   ISA  X12. It has 106 characters, with the delimiters at fixed offsets.
+//   UNA  EDIFACT, optional. It has 9 characters and declares the delimiters, as in UNA:+.? '
+//   UNB  EDIFACT. It starts with the character set, as in UNB+UNOC:3.
+//
+// A "record" in this file is one line of a file that was wrapped at a fixed width.
 #include "runtime/integration/edi/charset.hpp"
 
 #include <algorithm>
@@ -19,7 +26,7 @@ constexpr std::string_view line_ends = "\r\n";
 // The character set of UNOA (upper case only) and UNOB.
 constexpr std::string_view basic_set = "us-ascii";
 
-// ISO 9735, data element 0001.
+// The syntax identifiers and their character sets, from ISO 9735, data element 0001.
 constexpr std::pair<std::string_view, std::string_view> sets[] = {
     {"UNOA", "us-ascii"},    {"UNOB", "us-ascii"},   {"UNOC", "iso-8859-1"}, {"UNOD", "iso-8859-2"},
     {"UNOE", "iso-8859-5"},  {"UNOF", "iso-8859-7"}, {"UNOG", "iso-8859-3"}, {"UNOH", "iso-8859-4"},
@@ -45,6 +52,8 @@ char terminator_of(std::string_view text) {
   if (text.starts_with("UNA"))
     return text.size() >= una_characters ? text[una_characters - 1] : '\0';
   if (!text.starts_with("ISA")) return '\0';
+  // The terminator is the last character of ISA. It can itself be a line break. Any earlier line
+  // breaks come from wrapping and are not counted.
   const std::size_t first = text.find_first_of(line_ends);
   if (first == isa_characters - 1) return text[first];
   for (std::size_t at = 0, characters = 0; at < text.size(); ++at)
@@ -73,10 +82,14 @@ std::string without_records(std::string_view text) {
   std::string_view first = begin.substr(0, begin.find_first_of(line_ends));
   const std::size_t size = first.size();
   while (first.ends_with(' ')) first.remove_suffix(1);
+  // The text counts as wrapped if its first line ends in the middle of a segment. That cannot be
+  // detected if the terminator is itself a line break.
   const bool is_cut = terminator != '\0' && line_ends.find(terminator) == std::string_view::npos &&
                       size < begin.size() && !first.ends_with(terminator);
   if (!is_cut) return std::string{text};
   const std::vector<std::string_view> lines = records_in(begin);
+  // Pad only if the width is evidently fixed: at least half of the lines are as long as the first,
+  // and none is longer.
   const auto whole = static_cast<std::size_t>(
       std::count_if(lines.begin(), lines.end(), [&](auto line) { return line.size() == size; }));
   const bool one_size =
@@ -95,15 +108,19 @@ std::string without_records(std::string_view text) {
 std::vector<std::pair<std::string, char>> declared_delimiters(std::string_view text) {
   constexpr std::size_t header_bytes_max = 4 * isa_characters;
   text = without_space(text).substr(0, header_bytes_max);
+  // One entry per character, which may take several bytes. Line breaks are skipped.
   std::vector<std::string> header;
   for (std::size_t at = 0, bytes = 0; at < text.size(); at += bytes) {
     bytes = std::max<std::size_t>(code_point_at(text, at).bytes, 1);
     if (line_ends.find(text[at]) == std::string_view::npos)
       header.emplace_back(text.substr(at, bytes));
   }
+  // The offsets in UNA are: 3 component, 4 element, 6 escape, 7 repetition, 8 segment.
   if (text.starts_with("UNA") && header.size() >= una_characters)
     return {
         {header[3], ':'}, {header[4], '+'}, {header[6], '?'}, {header[7], '*'}, {header[8], '\''}};
+  // The offsets in ISA are: 3 element, 82 repetition, 104 component, 105 segment. A well-formed ISA
+  // has another element separator at 103.
   if (!text.starts_with("ISA") || header.size() < isa_characters || header[103] != header[3])
     return {};
   return {{header[3], '*'}, {header[82], '^'}, {header[104], '>'}, {header[105], '~'}};
@@ -147,12 +164,14 @@ Result<std::string> text_of(std::string_view file, const std::string& encoding) 
   const std::string bytes = without_records(with_ascii_delimiters(std::string{file}));
   const std::string_view identifier = syntax_identifier_of(bytes);
   text::EncodingHints hints{encoding_of(identifier), encoding};
-  // Many senders declare UNOA or UNOB but use non-ASCII letters, so the declaration is ignored.
+  // Many senders declare UNOA or UNOB but use non-ASCII letters, so such a declaration is ignored.
+  // A declaration of UTF-8 is not needed, because valid UTF-8 is recognized anyway.
   if (hints.declared == basic_set || hints.declared == "utf-8") hints.declared.clear();
+  // `hints.set` is the configured encoding.
   if (hints.set.empty()) hints.set = "iso-8859-1";
   TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, hints));
   // In a two-byte encoding such as UTF-16, records and delimiters can be recognized only after
-  // decoding.
+  // decoding. Both steps are therefore repeated if decoding has changed the size.
   return decoded.text.size() == bytes.size()
              ? std::move(decoded.text)
              : without_records(with_ascii_delimiters(std::move(decoded.text)));

@@ -1,5 +1,8 @@
 // Converts EDI interchanges between their character sets and UTF-8. It also rejoins files that a
 // mainframe has split into fixed-length records. All functions are pure.
+//
+// An EDIFACT interchange declares its character set in its header segment UNB, with a syntax
+// identifier such as UNOA or UNOC.
 #pragma once
 
 #include <string>

@@ -8,7 +8,8 @@ namespace mainstay::edi {
 
 namespace {
 
-// The unit and the qualifier are followed by up to ten pairs of a location and a quantity.
+// An SDQ segment has a unit, a qualifier that gives the type of the location codes, and up to ten
+// pairs of a location and a quantity. An example is SDQ*EA*92*STORE1*5*STORE2*7.
 constexpr std::size_t destination_elements_max = 22;
 
 json::Array destinations_of(const json::Value& line) {

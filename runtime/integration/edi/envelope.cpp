@@ -24,6 +24,7 @@ bool is_count(const std::string& text, std::size_t count) {
   return same_number(text, std::to_string(count));
 }
 
+// Returns one component of an element, or "". Elements count from 1, and components from 0.
 std::string part(const Segment& segment, std::size_t element, std::size_t component) {
   const Element* found = segment.at(element);
   if (found == nullptr || found->repeats.empty() || found->repeats[0].size() <= component)
@@ -38,6 +39,10 @@ struct EnvelopeTags {
 constexpr EnvelopeTags x12_words{"ISA", "IEA", "GS", "GE", "ST", "SE"};
 constexpr EnvelopeTags edifact_words{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
 
+// Parses one interchange by recursive descent. header(), group(), transaction() and trailer() each
+// consume their segments, starting at the index `at_`. Every trailer has a count as its first
+// element, and repeats the control number of its header as its second. The numeric arguments of
+// text() and part() are the element positions that the standards define.
 class InterchangeReader {
  public:
   explicit InterchangeReader(const Segments& segments)
@@ -54,9 +59,13 @@ class InterchangeReader {
       if (all_[at_].tag == words_.group) {
         TRY(group());
       } else if (x12_ && all_[at_].tag == "TA1") {
+        // TA1 acknowledges an earlier interchange. Its elements 1, 4 and 5 are the control number,
+        // the result and the reason.
         const Segment& s = all_[at_++];
         out_.answers.push_back({s.text(1), s.text(4), s.text(5)});
       } else if (!x12_ && all_[at_].tag == words_.transaction) {
+        // EDIFACT messages outside any group are collected in a Group that has no header, which
+        // means that its byte range is empty.
         if (out_.groups.empty() || out_.groups.back().end != out_.groups.back().begin)
           out_.groups.emplace_back();
         TRY(transaction(out_.groups.back()));
@@ -111,6 +120,7 @@ class InterchangeReader {
       messages += each.transactions.size();
       grouped = grouped || each.end != each.begin;
     }
+    // The trailer counts the groups, or the messages if an EDIFACT interchange has no groups.
     const std::size_t expected = x12_ || grouped ? out_.groups.size() : messages;
     if (!is_count(s.text(1), expected))
       return wrong(s, "declares a count of " + s.text(1) + ", but the number of " +
@@ -159,6 +169,8 @@ class InterchangeReader {
     } else {
       made.control = s.text(1);
       made.set = part(s, 2, 0);
+      // Element 2 of UNH is, for example, ORDERS:D:96A:UN. The parts after the set form the
+      // version.
       for (std::size_t i = 1; i < 4 && !part(s, 2, i).empty(); ++i)
         made.version += (i > 1 ? ":" : "") + part(s, 2, i);
     }
@@ -180,8 +192,10 @@ class InterchangeReader {
     return {};
   }
 
-  // Validates a transaction's header `s` and trailer `end`, and sets its fault with the AK502 code.
+  // Validates a transaction's header `s` and trailer `end`. An error is stored in `made.fault`,
+  // with the code that the X12 acknowledgement (997) uses for it.
   static void check_transaction(Transaction& made, const Segment& s, const Segment& end) {
+    // The count includes the header and the trailer.
     const std::size_t count = made.segments.size() + 2;
     if (made.set.empty())
       made.fault = {"6", location_of(s) + ": the transaction set identifier is missing"};
@@ -260,9 +274,13 @@ Result<std::string> isa(const Envelope& e) {
     return fail(Errc::invalid_argument,
                 "cannot write the ISA segment: the date must have 8 digits (CCYYMMDD) and the time "
                 "must have 4 digits (HHMM)");
+  // From version 004020, element 11 holds the repetition separator. Before that, it holds 'U'.
   const bool repeats = e.delimiters.repetition != '\0' && e.version >= "004020";
   const std::string version = e.version >= "004010" ? e.version.substr(0, 5) : "00401";
   std::string out = "ISA";
+  // The 16 elements are: authorization (two, unused), security (two, unused), sender (two),
+  // receiver (two), date, time, repetition separator, version, control number, acknowledgement
+  // request, test or production, and component separator.
   for (const std::string& each :
        {std::string{"00"}, std::string(10, ' '), std::string{"00"}, std::string(10, ' '),
         from_qualifier, from, to_qualifier, to, e.date.substr(2), e.time,
@@ -278,6 +296,7 @@ Result<std::string> write_x12(const Envelope& e, const std::string& set,
   Lines lines{e};
   TRY_ASSIGN(const std::string head, isa(e));
   lines.raw(head);
+  // The group reuses the control number of the interchange, without leading zeros.
   const std::string group = std::to_string(std::stoul(e.control));
   TRY(lines.add(segment_of("GS", {group_id, e.group_sender.empty() ? e.sender.id : e.group_sender,
                                   e.group_receiver.empty() ? e.receiver.id : e.group_receiver,
@@ -297,6 +316,8 @@ Result<std::string> write_edifact(const Envelope& e, const std::string& set,
   lines.raw(una_of(d));
   Segment unb;
   unb.tag = "UNB";
+  // A repetition separator requires syntax version 4, whose dates include the century. Otherwise
+  // version 3 is written, with dates in the form YYMMDD.
   unb.elements = {composite({e.charset, d.repetition == '\0' ? "3" : "4"}),
                   composite({e.sender.id, e.sender.qualifier}),
                   composite({e.receiver.id, e.receiver.qualifier}),
@@ -343,6 +364,7 @@ std::string alone(std::string_view text, const Interchange& interchange, const G
   const auto piece = [&](std::size_t begin, std::size_t end) {
     out.append(text.substr(begin, end - begin)) += '\n';
   };
+  // Appends a trailer with the count 1. Delimiters in the control number are escaped.
   const auto trailer = [&](std::string_view tag, const std::string& control) {
     out.append(tag) += d.element;
     (out += '1') += d.element;

@@ -1,6 +1,13 @@
-// Reads and writes EDI envelopes, which carry the sender, the receiver and the control numbers. The
-// envelope segments are ISA, GS and ST in X12, and UNB, UNG and UNH in EDIFACT. All functions are
-// pure.
+// Reads and writes EDI envelopes, which carry the sender, the receiver and the control (serial)
+// numbers. All functions are pure. Envelopes nest on three levels, each with a header and a trailer
+// segment:
+//
+//   level                          X12        EDIFACT
+//   interchange (a transmission)   ISA, IEA   UNB, UNZ
+//   group (documents of one type)  GS, GE     UNG, UNE (optional)
+//   transaction (one document)     ST, SE     UNH, UNT
+//
+// A name such as ST02 means the second element of the segment ST.
 #pragma once
 
 #include <string>
@@ -13,14 +20,15 @@
 namespace mainstay::edi {
 
 struct Party {
+  // The type of `id`, such as "ZZ" for a mutually agreed ID in X12.
   std::string qualifier;
   std::string id;
 
   bool operator==(const Party&) const = default;
 };
 
-// An error that affects only one transaction of an interchange. `code` is a value for the element
-// AK502 of a 997.
+// An error that affects only one transaction of an interchange. `code` is the error code that the
+// X12 acknowledgement (997) reports to the sender in its element AK502.
 struct Fault {
   std::string code;
   std::string message;  // Empty if there is no error.
@@ -64,9 +72,10 @@ struct Interchange {
   std::string date;
   std::string time;
   std::string control;
-  bool test = false;                   // Whether the sender marked it as test data.
-  bool wants_acknowledgement = false;  // Whether the sender requests a CONTRL (EDIFACT only).
-  std::size_t begin = 0;               // The byte range of the header segments.
+  bool test = false;  // Whether the sender marked it as test data.
+  // Whether the sender requests an acknowledgement message (CONTRL). It is set only for EDIFACT.
+  bool wants_acknowledgement = false;
+  std::size_t begin = 0;  // The byte range of the header segments.
   std::size_t end = 0;
   std::vector<InterchangeAnswer> answers;
   std::vector<Group> groups;
@@ -77,8 +86,9 @@ struct Interchange {
 // Errors: invalid_argument, naming the segment.
 Result<std::vector<Interchange>> read_interchanges(std::string_view text);
 
-// Returns an interchange that contains only this transaction, inside its original envelope, so that
-// it can be parsed on its own. `text` is the whole file.
+// Returns an interchange that contains only one transaction, inside its original envelope, so that
+// it can be parsed on its own. `text` is the whole file. `transaction` is the text of the
+// transaction, including its header and trailer.
 std::string alone(std::string_view text, const Interchange& interchange, const Group& group,
                   std::string_view transaction);
 inline std::string alone(std::string_view text, const Interchange& interchange, const Group& group,
@@ -106,8 +116,9 @@ struct Envelope {
   bool wants_acknowledgement = false;
 };
 
-// Writes an interchange that contains one transaction. Errors: invalid_argument, if a value cannot
-// be represented or a party's ID is too long.
+// Writes an interchange that contains one transaction. `set` is the document type, such as "850".
+// `group_id` is the X12 functional identifier, such as "PO". Errors: invalid_argument, if a value
+// cannot be represented or a party's ID is too long.
 Result<std::string> write_interchange(const Envelope& envelope, const std::string& set,
                                       const std::string& group_id,
                                       const std::vector<Segment>& segments);

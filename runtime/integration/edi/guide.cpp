@@ -1,4 +1,14 @@
 // Converts between EDI segments and JSON documents according to a guide.
+//
+// Each segment becomes a JSON object. A "loop" is the list of segments that may follow a segment
+// and belong to it, such as the descriptions of an order line. They become fields of that segment's
+// object. Data without a name in the guide is represented as follows:
+//
+//   "element_7"            the seventh element of a segment
+//   "part_3"               the third component of a composite element
+//   {"components": [...]}  an element with several components that is not declared as composite
+//
+// An element that is repeated becomes an array.
 #include "runtime/integration/edi/guide.hpp"
 
 #include <algorithm>
@@ -57,6 +67,8 @@ class Texts {
   const char decimal_;
 };
 
+// Converts each repetition of an element with `make`. Returns an array only if there are several
+// repetitions.
 template <class Make>
 Value repeated(const Element& element, const Make& make) {
   if (element.repeats.size() == 1) return make(element.repeats[0]);
@@ -73,8 +85,9 @@ std::string extra_name(std::size_t position) {
   return "element_" + std::to_string(position);
 }
 
-// Reads a repeating group of elements into an array. Returns the position of the first element
-// after the groups.
+// Reads a repeating group of elements into an array. With the rule ids[qualifier,value], the
+// elements VN*A1*UP*123 become two {qualifier, value} objects. Returns the position of the first
+// element after the groups.
 std::size_t read_groups(const Segment& segment, std::size_t position, const ElementRule& rule,
                         Value& object) {
   json::Array groups;
@@ -124,6 +137,7 @@ Result<Value> read_segment(const SegmentRule& rule, const Segment& segment, char
         const Value inner = texts.of_parts(found->repeats[0]);
         for (const auto& [name, value] : inner.members()) object.set(name, value);
       } else {
+        // The guide marks the element as unused, or the element does not fit its inlined composite.
         object.set(extra_name(position), plain_value(*found));
       }
     }
@@ -147,6 +161,7 @@ class DocumentReader {
     while (at_ < segments_.size()) {
       const Segment& segment = segments_[at_];
       const SegmentRule* rule = find(rules, segment.tag);
+      // `full` means that the segment may occur only once, and this loop already has it.
       const bool full = rule != nullptr && !rule->many && object.find(rule->name) != nullptr;
       if (rule == nullptr || full) {
         if (belongs_outside(segment.tag)) break;
@@ -175,10 +190,12 @@ class DocumentReader {
                                  [&tag](const SegmentRule& rule) { return rule.tag == tag; });
     return at == rules.end() ? nullptr : &*at;
   }
+  // Returns whether an enclosing loop has a rule for `tag`.
   bool belongs_outside(const std::string& tag) const {
     return std::any_of(outer_.begin(), outer_.end() - 1,
                        [&tag](const auto* rules) { return find(*rules, tag) != nullptr; });
   }
+  // Stores a segment that the guide does not define in the array "unexpected".
   static void keep(const Segment& segment, Value& object) {
     if (object.find("unexpected") == nullptr) object.set("unexpected", Value::array());
     json::Array elements;
@@ -200,6 +217,7 @@ class DocumentReader {
   const std::vector<Segment>& segments_;
   const char decimal_;
   std::size_t at_ = 0;
+  // The rules of all open loops, from the outermost to the current one.
   std::vector<const std::vector<SegmentRule>*> outer_;
 };
 
@@ -213,6 +231,8 @@ std::string below(std::string where, std::string_view member) {
 
 class DocumentWriter {
  public:
+  // Appends the segments for `object`, in the order of `rules`. `where` is the JSON pointer of
+  // `object`, for error messages.
   Result<void> loop(const std::vector<SegmentRule>& rules, const Value& object,
                     const std::string& where) {
     for (const SegmentRule& rule : rules) {
@@ -256,6 +276,8 @@ class DocumentWriter {
                         " is missing in " + rule.tag);
       made.elements.push_back(std::move(one));
     }
+    // A field such as "element_7" sets the element at that position. check_members() has already
+    // validated the number.
     for (const auto& [name, extra] : value.members()) {
       if (!name.starts_with("element_")) continue;
       TRY_ASSIGN(Element one, element_of(extra, below(where, name)));
@@ -291,6 +313,7 @@ class DocumentWriter {
     }
     return {};
   }
+  // Returns whether `name` is "element_<n>" with a position from 1 to `elements_max`.
   static bool is_extra(const std::string& name) {
     if (!name.starts_with("element_") || name.size() < 9 || name.size() > 11) return false;
     std::size_t position = 0;
@@ -307,6 +330,7 @@ class DocumentWriter {
     return fail(Errc::invalid_argument, where + ": expected a string or a number");
   }
 
+  // Converts a value that has no named parts. It is either a scalar or {"components": [...]}.
   static Result<Components> components_of(const Value& value, const std::string& where) {
     Components components;
     const Value* parts = value.is(Type::object) ? value.find("components") : nullptr;
@@ -321,6 +345,7 @@ class DocumentWriter {
     return components;
   }
 
+  // Converts an object to a composite element whose components are called `names`.
   static Result<Components> components_of(const Value& value, const std::vector<std::string>& names,
                                           const std::string& where) {
     if (!value.is(Type::object))
@@ -335,6 +360,7 @@ class DocumentWriter {
       TRY_ASSIGN(std::string text, text_of(value.find(name), below(where, name)));
       components.push_back(std::move(text));
     }
+    // Up to ten more components may follow the named ones, as "part_<n>".
     for (std::size_t i = names.size(); i < names.size() + 10; ++i) {
       TRY_ASSIGN(std::string text, text_of(value.find(part_name(i)), where));
       components.push_back(std::move(text));
@@ -356,6 +382,7 @@ class DocumentWriter {
     return element;
   }
 
+  // Builds the element for `rule` from `value`, which is the object of the whole segment.
   static Result<Element> make(const ElementRule& rule, const Value& value,
                               const std::string& where) {
     Element element;
@@ -380,6 +407,8 @@ class DocumentWriter {
     return element;
   }
 
+  // Appends a repeating group of elements. A group with a maximum count is padded to its full
+  // length, so that the following elements keep their positions.
   static Result<void> write_groups(const ElementRule& rule, const Value& value,
                                    const std::string& where, Segment& made) {
     const std::size_t end = made.elements.size() + rule.groups_max * rule.parts.size();

@@ -1,11 +1,16 @@
-// A guide describes the segments of one EDI transaction set. It is used to convert a document to
-// JSON with named fields, and back. Guides are written as text:
+// A guide describes the segments of one EDI transaction set, which is a document type such as the
+// X12 purchase order 850. It is used to convert a document to JSON with named fields, and back.
+// Guides are written as text:
 //
 //   set x12 850 PO /header/number
 //   BEG! header purpose! type! number! -
 //   PO1+ lines line quantity unit ids[qualifier,value]
 //     PID* descriptions type - - - text
 //   DTM* dates (qualifier,value,format)
+//
+// With this guide, the segment BEG*00*SA*4711 becomes
+//
+//   "header": {"purpose": "00", "type": "SA", "number": "4711"}
 //
 // The `set` line gives the standard, the transaction set, the functional group and a JSON pointer
 // to the document number. An optional last word names a list at which a large report may be split,
@@ -18,11 +23,11 @@
 //
 //   name       a simple element
 //   name!      a required element
-//   name#      a number, whose decimal comma (if UNA declares one) is read as a point
+//   name#      a number; a decimal comma, if the interchange declares it, is read as a point
 //   -          an unused element
 //   name(a,b)  a composite, which becomes an object; a part may also end in `#`
-//   (a,b)      a composite whose parts become fields of the segment
-//   ids[a,b]   all remaining elements, as an array of groups
+//   (a,b)      an inlined composite, whose parts become fields of the segment
+//   ids[a,b]   all remaining elements, as an array of groups {a, b}
 //   ids[a,b]2  at most two groups, after which other elements may follow
 //
 // All JSON values are strings. Data that the guide does not describe is kept: elements as
@@ -57,6 +62,7 @@ struct SegmentRule {
   bool required = false;
   bool many = false;
   std::vector<ElementRule> elements;
+  // The segments of the loop that this segment starts.
   std::vector<SegmentRule> inner;
 };
 

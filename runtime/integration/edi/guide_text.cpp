@@ -12,6 +12,7 @@ constexpr std::size_t depth_max = 8;  // The deepest allowed nesting of loops.
 
 struct Line {
   std::size_t number = 0;
+  // The indentation, in steps of two spaces.
   std::size_t depth = 0;
   std::vector<std::string> words;
 };
@@ -20,6 +21,8 @@ Failure wrong(const Line& line, const std::string& what) {
   return fail(Errc::invalid_argument, "line " + std::to_string(line.number) + ": " + what);
 }
 
+// Splits the text into lines of words. Blank lines and '#' comments are skipped, and a line that
+// ends with a backslash is joined with the next one.
 std::vector<Line> lines_of(std::string_view text) {
   std::vector<Line> lines;
   for (std::size_t number = 1; !text.empty(); ++number) {
@@ -57,6 +60,7 @@ std::string take_number(std::string name, ElementRule& rule) {
   return name;
 }
 
+// Parses the comma-separated names between the brackets of an element into `rule.parts`.
 Result<void> take_parts(const Line& line, std::string_view text, ElementRule& rule) {
   while (true) {
     const std::string_view word = text.substr(0, text.find(','));
@@ -69,6 +73,8 @@ Result<void> take_parts(const Line& line, std::string_view text, ElementRule& ru
   }
 }
 
+// Parses one element, such as "quantity#!", "name(a,b)" or "ids[a,b]2". The suffixes are removed
+// from right to left.
 Result<ElementRule> element_of(const Line& line, std::string word) {
   ElementRule rule;
   if (word == "-") {
@@ -77,6 +83,7 @@ Result<ElementRule> element_of(const Line& line, std::string word) {
   }
   rule.required = word.ends_with('!');
   if (rule.required) word.pop_back();
+  // A digit after ']' is the maximum number of groups.
   if (word.size() > 2 && word[word.size() - 2] == ']' && word.back() >= '1' && word.back() <= '9') {
     rule.groups_max = static_cast<std::size_t>(word.back() - '0');
     word.pop_back();
@@ -126,6 +133,7 @@ Result<SegmentRule> segment_of(const Line& line) {
 // Checks that the field names of a segment are unique, and that the tags in its loop are unique.
 Result<void> check_names(const Line& line, const SegmentRule& rule) {
   std::set<std::string> names;
+  // Returns false if the name is taken. The names "unexpected" and "envelope" are reserved.
   const auto add = [&](const std::string& name) {
     return name == "-" || (names.insert(name).second && name != "unexpected" && name != "envelope");
   };
@@ -146,6 +154,8 @@ Result<void> check_names(const Line& line, const SegmentRule& rule) {
   return {};
 }
 
+// Parses consecutive segment lines of the indentation `depth`, together with their nested loops.
+// `at` is the index of the first line, and is advanced past the block.
 Result<std::vector<SegmentRule>> block(const std::vector<Line>& lines, std::size_t& at,
                                        std::size_t depth) {
   std::vector<SegmentRule> rules;
@@ -197,6 +207,7 @@ Result<std::vector<Guide>> parse_guides(std::string_view text) {
                                "(marked with * or +)");
       guide.list = list->tag;
     }
+    // Wrap the top-level segments in a dummy rule, so that they are checked like a loop.
     SegmentRule whole;
     whole.inner = guide.segments;
     TRY(check_names(line, whole));

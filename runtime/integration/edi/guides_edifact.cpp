@@ -1,12 +1,17 @@
-// Defines the built-in EDIFACT guides, in the text format that guide.hpp describes. They cover
-// directory D.96A and its EANCOM subset. The CONTRL guide is for syntax version 3.
+// Defines the built-in EDIFACT guides, which give JSON names to the segments and elements of each
+// message type. They cover the EDIFACT release D.96A and its retail subset EANCOM. The CONTRL guide
+// is for syntax version 3.
+//
+// A `set` line starts a guide. Each other line has a segment tag, its cardinality (! once, ?
+// optional, * any number, + at least once), its JSON name and the names of its elements. Indented
+// segments belong to the segment above them. guide.hpp describes the full format.
 #include "runtime/integration/edi/guide.hpp"
 
 namespace mainstay::edi {
 
 namespace {
 
-// ORDERS, ORDCHG and ORDRSP share these segments.
+// The order (ORDERS), its change (ORDCHG) and its response (ORDRSP) share these segments.
 constexpr std::string_view order = R"(
 BGM! header (type,type_list,type_agency,type_name) number! purpose response
 DTM+ dates (qualifier,value,format)
@@ -66,6 +71,7 @@ UNS! summary section!
   CNT* counts (qualifier,value#,unit)
 )";
 
+// The receiving advice (RECADV) and the inventory report (INVRPT) share these segments.
 constexpr std::string_view edifact_party =
     R"(NAD* parties qualifier! (id,id_list,id_agency) address(line1,line2) name(name,name2) street(street,street2) \
     city region postal_code country

@@ -1,5 +1,10 @@
-// Defines the built-in X12 guides, in the text format that guide.hpp describes. They cover version
-// 004010, and later versions in which these segments are the same.
+// Defines the built-in X12 guides, which give JSON names to the segments and elements of each
+// transaction set. They cover version 004010, and later versions in which these segments are the
+// same.
+//
+// A `set` line starts a guide. Each other line has a segment tag, its cardinality (! once, ?
+// optional, * any number, + at least once), its JSON name and the names of its elements. Indented
+// segments belong to the segment above them. guide.hpp describes the full format.
 #include "runtime/integration/edi/guide.hpp"
 
 namespace mainstay::edi {

@@ -36,9 +36,11 @@ std::string word_of(const Value& object, std::string_view name) {
   return text ? found->text() : std::string{};
 }
 
-// Finds the parent of each level. of() must be called for the levels in order. If the sender omits
-// the parent number, a level becomes the sibling of the nearest open level with the same code, or
-// otherwise the child of the previous level.
+// Finds the index of each level's parent. of() must be called for the levels in order.
+//
+// If the sender omits the parent number, the level code decides. If the previous level or one of
+// its ancestors has the same code, the level becomes its sibling. Otherwise it becomes the child of
+// the previous level. For the codes S, O, I, O, the second O is thus a sibling of the first.
 class Parents {
  public:
   explicit Parents(const json::Array& levels) : levels_{levels} {}
@@ -55,9 +57,11 @@ class Parents {
     parents_.push_back(found);
     return found;
   }
+  // Returns the parent of a level for which of() has already been called.
   std::optional<std::size_t> known(std::size_t at) const { return parents_[at]; }
 
  private:
+  // Infers the parent of a level that has `code` and follows the level `last`.
   std::optional<std::size_t> by_code(const std::string& code, std::size_t last) const {
     std::optional<std::size_t> at = last;
     for (std::size_t depth = 0; at && depth < levels_deep_max; ++depth, at = parents_[*at])
@@ -79,10 +83,12 @@ bool has_numbers(const Value& levels) {
          });
 }
 
+// Flattens nested levels depth-first, and gives each level an `id` and a `parent`.
 class Numbering {
  public:
   explicit Numbering(const SegmentRule& rule) : rule_{rule} {}
 
+  // Adds one level or an array of sibling levels. `parent` is the ID of their parent, or "".
   Result<void> add(const Value& levels, const std::string& parent, std::size_t depth) {
     if (depth > levels_deep_max)
       return fail(Errc::invalid_argument,
@@ -102,6 +108,9 @@ class Numbering {
   json::Array take() { return std::move(out_); }
 
  private:
+  // Appends `level` to `merged`. If an earlier sibling differs only in its children, that sibling
+  // gets the children instead. `known` maps the JSON of a level without its children to its index
+  // in `merged`.
   static void merge(const Value& level, json::Array& merged,
                     std::map<std::string, std::size_t>& known) {
     const bool holds = level.find(inner_levels) != nullptr || level.find(inner_lines) != nullptr;
@@ -117,6 +126,7 @@ class Numbering {
     }
     merged.push_back(level);
   }
+  // Appends the children in the field `name` of `from` to those of `to`.
   static void join(const Value& from, const char* name, Value& to) {
     const Value* more = from.find(name);
     if (more == nullptr) return;
@@ -129,6 +139,7 @@ class Numbering {
     to.set(name, Value::array(std::move(all)));
   }
 
+  // Appends one level with its numbers to the output, followed by its descendants.
   Result<void> number(Value level, const std::string& parent, std::size_t depth) {
     Value inner;
     if (const Value* found = level.find(inner_levels)) inner = *found;
@@ -160,6 +171,8 @@ void add_parent_levels(const Guide& guide, Value& document) {
   for (std::size_t i = 0; i < plain.size(); ++i) {
     Value above = Value::object();
     std::size_t depth = 0;
+    // Walk up the ancestors. The walk stops before the root, which is the shipment and has no
+    // parent.
     for (auto at = parents.of(i); at && parents.known(*at) && depth < levels_deep_max;
          at = parents.known(*at), ++depth) {
       const std::string code = word_of(plain[*at], "level");

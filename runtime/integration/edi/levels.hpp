@@ -1,10 +1,11 @@
 // Handles the hierarchical levels of shipment notices: a shipment contains orders, an order
 // contains packages, and a package contains items. The segments HL (X12) and CPS (EDIFACT) express
-// this as a flat list with ID and parent numbers. These pure functions save mappings from resolving
-// the numbers.
+// this as a flat list with ID and parent numbers. These pure functions resolve the numbers, so that
+// a mapping (the user's rules for converting a document) does not have to.
 //
 // An incoming document keeps its flat list. Each X12 level gets the field `above`, which holds its
-// ancestors below the shipment, keyed by level code:
+// ancestors below the shipment, keyed by level code. For an item in a package (P) of an order (O),
+// `above` is:
 //
 //   {"O": {"order": …}, "P": {"marks": …}}
 //

@@ -13,6 +13,7 @@ const SegmentRule* rule_of(const std::vector<SegmentRule>& rules, std::string_vi
   return at == rules.end() ? nullptr : &*at;
 }
 
+// Returns whether `tag` may occur anywhere within the loop of `rule`.
 bool holds(const SegmentRule& rule, std::string_view tag) {
   return std::any_of(rule.inner.begin(), rule.inner.end(), [tag](const SegmentRule& inner) {
     return inner.tag == tag || holds(inner, tag);
@@ -27,11 +28,13 @@ struct Item {
   std::size_t weight = 1;
 };
 
-// Returns the segment range and weight of each item. The segments after the last item belong to
-// every part.
+// Returns the segment range and weight of each item. An item starts at each segment with the tag of
+// `list`. Its weight is the highest number of repetitions of any of its inner loops, and at least
+// 1.
 std::vector<Item> items_of(const Guide& guide, const SegmentRule& list,
                            const std::vector<Segment>& segments) {
   std::vector<Item> items;
+  // Counts the repetitions of each inner loop in the current item, by tag.
   std::map<std::string_view, std::size_t> loops;
   for (std::size_t at = 0; at < segments.size(); ++at) {
     const std::string& tag = segments[at].tag;
@@ -41,6 +44,7 @@ std::vector<Item> items_of(const Guide& guide, const SegmentRule& list,
       continue;
     }
     if (items.empty()) continue;
+    // A top-level segment that cannot be part of an item, such as the totals, ends the list.
     if (!holds(list, tag) && rule_of(guide.segments, tag) != nullptr) break;
     Item& item = items.back();
     item.end = at + 1;
@@ -65,6 +69,7 @@ class PartWriter {
   std::string write(const std::vector<Item>& items, std::size_t first, std::size_t last) const {
     const std::vector<Segment>& all = transaction_.segments;
     std::string out{text_.substr(transaction_.begin, all.front().begin - transaction_.begin)};
+    // The segment count includes the header and the trailer.
     std::size_t count = 2;
     const auto add = [&](std::size_t begin, std::size_t end) {
       if (begin == end) return;
@@ -82,6 +87,7 @@ class PartWriter {
   std::string trailer(std::size_t count) const {
     const std::size_t from = transaction_.segments.back().end;
     std::string_view end = text_.substr(from, transaction_.end - from);
+    // Skip the tag and the old count. The control number and the terminator remain.
     end.remove_prefix(std::min(end.find(delimiters_.element), end.size()));
     end.remove_prefix(std::min(end.find(delimiters_.element, 1), end.size()));
     return tag_ + std::string(1, delimiters_.element) + std::to_string(count) + std::string{end};

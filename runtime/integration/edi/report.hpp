@@ -24,7 +24,7 @@ std::vector<Part> parts_of(const Guide& guide, std::string_view text, const Deli
                            const Transaction& transaction, std::size_t items_max);
 
 // Gives each item without a line number its position in the whole report, so that no two parts use
-// the same number.
+// the same number. `document` is one part as JSON, and `first` is its Part::first.
 void number_items(const Guide& guide, json::Value& document, std::size_t first);
 
 }  // namespace mainstay::edi

@@ -27,6 +27,7 @@ std::size_t skip_space(std::string_view text, std::size_t at) {
   return at;
 }
 
+// Returns whether the delimiters differ from each other, and none is a letter or a digit.
 bool are_distinct(const Delimiters& d) {
   std::string all{d.element, d.component, d.segment};
   if (d.repetition != '\0') all += d.repetition;
@@ -40,6 +41,8 @@ Result<Delimiters> delimiters_of_isa(std::string_view text, std::size_t at) {
   if (text.size() - at < isa_bytes)
     return wrong(at, "the input is truncated. It contains only a part of the " +
                          std::to_string(isa_bytes) + "-byte ISA segment that starts");
+  // ISA has a fixed layout. The offsets are: 3 element separator, 104 component separator, 82
+  // repetition separator (element 11, or ISA11), and 105 segment terminator.
   Delimiters d{text[at + 3], text[at + 104], text[at + 82], '\0', text[at + 105]};
   // Before version 00402, ISA11 holds the standards identifier 'U' instead of a repetition
   // separator.
@@ -54,6 +57,9 @@ Result<Delimiters> delimiters_of_isa(std::string_view text, std::size_t at) {
 
 Result<Delimiters> delimiters_of_una(std::string_view text, std::size_t at) {
   if (text.size() - at < una_bytes) return wrong(at, "the UNA segment is truncated");
+  // "UNA" is followed by the component separator, the element separator, the decimal mark, the
+  // escape character, the repetition separator and the segment terminator. A space means that the
+  // character is not used.
   Delimiters d{text[at + 4], text[at + 3], text[at + 7], text[at + 6], text[at + 8]};
   if (text[at + 5] == ',') d.decimal = ',';
   if (d.release == ' ') d.release = '\0';
@@ -75,6 +81,7 @@ class Reader {
     std::string current;
     Components components;
     Element element;
+    // `tag` is true until the first element, which is the segment's tag, has ended.
     bool tag = true;
     const auto end_component = [&] {
       components.push_back(std::move(current));
@@ -136,6 +143,8 @@ class Reader {
   const Delimiters d_;
 };
 
+// Appends `text` to `out`, and escapes delimiters with the release character. X12 has no such
+// character, so a delimiter in the text is an error there.
 Result<std::size_t> append(std::string& out, std::string_view text, const Delimiters& d) {
   for (const char c : text) {
     const bool special = c == d.element || c == d.component || c == d.segment ||

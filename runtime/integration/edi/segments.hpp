@@ -1,5 +1,9 @@
 // Reads and writes the basic syntax of X12 and EDIFACT. A text consists of segments, a segment of
-// elements, and an element of components. All functions are pure.
+// elements, and an element of components. For example, QTY+21:5' is an EDIFACT segment with the tag
+// QTY and one element, whose components are 21 and 5. All functions are pure.
+//
+// An interchange is one transmission. It begins with the header segment ISA in X12, or UNB in
+// EDIFACT. The optional segment UNA before UNB declares the delimiters.
 #pragma once
 
 #include <cstdint>
@@ -59,6 +63,7 @@ std::string location_of(const Segment& segment);
 // Returns an invalid_argument error whose message begins with the segment's position.
 Failure wrong(const Segment& segment, const std::string& what);
 
+// The segments of one interchange.
 struct Segments {
   Standard standard = Standard::x12;
   Delimiters delimiters;

@@ -9,8 +9,10 @@
 
 namespace mainstay::integration {
 
-// The name of a receipt field that explains why an outbound operation may have had no effect. The
-// hub acknowledges the operation, and creates a dead letter that does not block later operations.
+// The name of a field that an adapter may add to a receipt, which is the external system's
+// confirmation of an outbound operation. The field explains why the operation may have had no
+// effect. The hub still treats the operation as delivered, but creates a dead letter for an
+// operator to review. That dead letter does not block later operations.
 inline constexpr std::string_view receipt_warning = "mainstay_warning";
 
 // An additional base class for an adapter whose fetch() skips the parts of its source that it

@@ -32,9 +32,10 @@ std::optional<RecordVersion> version_before(const record::StateReader& view,
   return version_at(view, version.collection, version.key, version.record.revision - 1);
 }
 
-// The version's commit identifies the author, because a message's records are committed with its
-// inbox row. Any inbox row of the commit will do, because a commit never mixes messages from two
-// fetched pages.
+// The records that a message produces are written in the same commit as the message's row in the
+// inbox collection. If the version's commit contains an inbox row, the author is therefore a
+// message. The commit may contain several inbox rows, but any of them will do, because all its
+// messages come from one fetch from the source.
 Author author_of(const record::StateReader& view, const RecordVersion& version) {
   std::string message;
   view.scan_commits(version.record.revision - 1, [&](const record::Commit& commit) {

@@ -1,6 +1,9 @@
-// Determines what wrote a version of a record: a client, a message or the hub itself. After a
-// restore or a region take-over, the hub uses this to distinguish a fresh change from the replay of
-// a lost one.
+// Determines what wrote a version of a record: a client, a message from an external system, or the
+// hub itself.
+//
+// A restore or a region take-over can lose the latest changes of the former cluster or region,
+// which is called "lost" below. The hub then reads their messages again. It uses the author to
+// distinguish such a replay from a fresh change.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +15,9 @@
 
 namespace mainstay::integration {
 
-// A boolean field of an inbox row, which states whether a lost cluster or region had already read
-// the message. It is absent if the source cannot determine that.
+// A boolean field of an inbox row, which is the hub's stored entry for one received message. The
+// field states whether the lost cluster or region had already read the message. It is absent if the
+// source cannot determine that.
 inline constexpr const char* read_again_member = "read_again";
 
 struct RecordVersion {
@@ -33,7 +37,7 @@ std::optional<RecordVersion> version_before(const record::StateReader& view,
 
 enum class Author : std::uint8_t {
   client,      // A client or a service. Also used if the commit is no longer in the change feed.
-  derivation,  // Only derived fields have changed.
+  derivation,  // The hub itself: only fields that it computes from other records have changed.
   message,     // A message that may or may not have been read before.
   // A message that the lost cluster or region had not read.
   new_message,

@@ -4,9 +4,9 @@
 // docs/integration/hub.md.
 //
 //   Collection          Key                          Contents
-//   hub-adapters        <adapter>                    Placement: node, boot, epoch, paused
+//   hub-adapters        <adapter>                    Where it runs, its epoch, whether it is paused
 //   hub-nodes           <node id>                    The adapters that the node can run
-//   hub-positions       <adapter>/source or …/feed   Read positions
+//   hub-positions       <adapter>/source or …/feed   Positions in the source and in the change feed
 //   hub-inbox           <adapter>/<id>/<version>     Received messages and their records
 //   hub-states          <adapter>/<id>               The last state of an unversioned item
 //                       <adapter>/%late/<record>     Consecutive late messages for a record
@@ -14,12 +14,12 @@
 //   hub-letters         <adapter>/<in|out>/<id>      Dead letters: raw bytes, reason, attempts
 //   hub-commands        <adapter>/<command id>       Operator commands, such as a backfill
 //   hub-fingerprints    <adapter>/<type>             The structure of the messages so far
-//   hub-reconciliations <adapter>/<name>             verified_through, last run, totals
+//   hub-reconciliations <adapter>/<name>             Results of comparisons with an external system
 //   hub-discrepancies   <adapter>/<name>/<key>       One open or resolved discrepancy
-//   hub-paths           <adapter>/<path>             The last heartbeat that arrived
+//   hub-paths           <adapter>/<path>             The last heartbeat of one of its workers
 //   hub-numbers         <series>[/<adapter>/<name>]  Counters, and each sent document's number
-//   hub-removals        <collection>/<key>           The sequence value of a deleted record
-//   hub-references      <collection>/<number>/<key>  Records that have the number in a list
+//   hub-removals        <collection>/<key>           The sender's sequence value of a deletion
+//   hub-references      <collection>/<number>/<key>  Finds records by an order or lot number
 #pragma once
 
 #include <vector>

@@ -38,6 +38,8 @@ std::optional<CommandRow> find_command(const record::StateReader& view, const Ad
 
 std::vector<Action> refused_commands(const record::StateReader& view,
                                      const AdapterDefinition& definition) {
+  // Returns the part of the adapter's definition that the command needs and that is absent, or
+  // null.
   const auto missing = [&definition](const std::string& command) -> const char* {
     const bool reads = command == "backfill" || command == "sweep" || command == "position";
     const bool compares = command == "reconcile" || command == "repair";
@@ -69,9 +71,11 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
   std::vector<std::pair<std::string, std::string>> finished;  // Pairs of request time and key.
   scan_rows(view, hub::commands, adapter + "/", [&](std::string_view key, const Value& value) {
     const auto row = command_row(value);
-    // The command of a region take-over must be kept, or the adapter would start verification for
-    // that take-over again (doubt.hpp). A recovery command is kept during verification, which needs
-    // its result.
+    // Two kinds of finished commands must be kept (see verification.hpp):
+    // - A row with the argument "take_over" shows that the adapter has handled that region
+    //   take-over. Without the row, the adapter would start its verification again.
+    // - The row of the full resync after a restore or take-over holds a result that the
+    //   verification needs for as long as it lasts.
     const bool is_needed = row && (!text_of(row->arguments, "take_over").empty() ||
                                    (is_recovery(*row) && verification_of(view, adapter)));
     if (row && !is_needed && (row->state == "done" || row->state == "failed"))
@@ -81,6 +85,8 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
   std::sort(finished.begin(), finished.end());
   std::vector<Action> actions;
   for (std::size_t i = 0; i < finished.size() && actions.size() < commands_removed_max; ++i) {
+    // The oldest commands come first. A command is deleted if it has expired, or if more than the
+    // maximum would otherwise remain.
     const bool surplus = finished.size() - i > commands_finished_max;
     if (!surplus && finished[i].first >= before) break;
     Action action;

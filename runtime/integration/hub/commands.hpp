@@ -1,5 +1,7 @@
-// Finds and cleans up the commands that operators give to an adapter, such as backfill, sweep (full
-// resync), reconcile, repair and replay. They are stored in `hub-commands`.
+// Finds and cleans up the commands that operators give to an adapter. They are stored in
+// `hub-commands`. The commands include backfill (read a range of old messages again), sweep (read
+// all of them again), reconcile (compare with the external system), repair (fix discrepancies) and
+// replay (retry dead letters).
 #pragma once
 
 #include <initializer_list>
@@ -14,8 +16,7 @@
 
 namespace mainstay::integration {
 
-// These limits apply to each adapter separately.
-// The retention of finished commands.
+// The retention of finished commands. It and the two limits below apply to each adapter separately.
 inline constexpr Millis commands_kept{14LL * 24 * 3600 * 1000};
 inline constexpr std::size_t commands_finished_max = 1'000;
 inline constexpr std::size_t commands_open_max = 100;  // The limit on unfinished operator commands.

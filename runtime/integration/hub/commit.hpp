@@ -1,5 +1,6 @@
-// Commits the writes of the hub's workers in batches. Every commit checks the adapter's epoch, so
-// it fails once the adapter has moved to another node.
+// Commits the writes of the hub's workers in batches. An adapter gets a higher epoch number each
+// time it is assigned to a node. Every commit checks that number, so it fails once the adapter has
+// moved to another node.
 #pragma once
 
 #include <cstddef>

@@ -26,6 +26,8 @@ constexpr std::size_t lanes_max = 16;
 
 using Table = DefinitionTable;
 
+// Reads the optional setting `results` of an export. It names the collection that receives the
+// results of the export's operations.
 std::string results_setting(Table& in, const std::string& exported) {
   if (in.find("results") == nullptr) return "";
   std::string name = in.text("results", "");
@@ -35,6 +37,8 @@ std::string results_setting(Table& in, const std::string& exported) {
   return name;
 }
 
+// Parses one definition. A Table reads the settings of one TOML table. It remembers an invalid
+// setting, which its finish() then returns as an error.
 class Parser {
  public:
   Parser(const std::string& name, const ReadFile& read) : read_{read} { out_.name = name; }
@@ -80,6 +84,7 @@ class Parser {
   }
 
  private:
+  // Calls `parse_one` for each table of the TOML array [[name]].
   template <class Each>
   Result<void> each(Table& top, const std::string& name, const Each& parse_one) {
     const Value* list = top.find(name);
@@ -119,7 +124,9 @@ class Parser {
                   "adapter '" + out_.name +
                       "'.units: expected a unit code for each symbol, such as kg = \"KGM\"");
     out_.units = value;
-    hashed_ += json::to_text(value);  // Hashed again, because the order of the units matters.
+    // The units are added to the hash a second time, in the order of the file, because that order
+    // affects the mappings.
+    hashed_ += json::to_text(value);
     return {};
   }
 
@@ -204,6 +211,7 @@ class Parser {
     if (!is_mapped && !unmapped_.insert(out.collection).second)
       in.problem("mapping", "is required for the second export of a collection");
     TRY(in.finish());
+    // An export without a mapping file sends the whole instruction.
     out.mapping = whole_instruction_mapping(out.collection, out_.units);
     if (is_mapped) {
       TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
@@ -242,6 +250,7 @@ class Parser {
 
   const ReadFile& read_;
   AdapterDefinition out_;
+  // The text of the definition and of its mappings, from which `hash` is computed.
   std::string hashed_;
   std::set<std::string> unmapped_;  // The collections that are exported without a mapping.
 };

@@ -1,9 +1,10 @@
 // Holds and parses the definition of one adapter. It comes from the file
 // <adapters.directory>/<name>.toml, which is the same on every node that may run the adapter. See
-// also docs/integration/hub.md.
+// also docs/integration/hub.md. A mapping is a file of rules that converts messages to records, or
+// records to outbound operations.
 //
 //   kind = "file"                    The kind of adapter. `library` can name a plug-in for it.
-//   heartbeat = "10s"                The interval of the heartbeats on each data path.
+//   heartbeat = "10s"                How often the adapter's workers show that they are not stuck.
 //   [settings]                       Settings that are specific to the kind.
 //   [units]                          The external system's symbols for units.
 //   [source]                         Inbound messages: polling, batch size and ordering.
@@ -42,8 +43,8 @@ struct SourceDefinition {
   SubjectOrder order = SubjectOrder::latest;
   Millis inbox_kept{14LL * 24 * 3600 * 1000};  // How long inbox rows are kept to detect duplicates.
   std::map<std::string, std::shared_ptr<const Mapping>> types;
-  // The interval of the periodic rereading of all items. If it is set, that rereading also applies
-  // newer data instead of only reporting it.
+  // The interval at which the hub rereads all items of a polled source to find changes that polling
+  // has missed. If it is set, the hub applies such changes. Otherwise it only reports them.
   std::optional<Millis> look_back = {};
 };
 
@@ -67,9 +68,12 @@ struct EffectsDefinition {
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
-  WallTime since = {};             // Versions that were written earlier are not exported.
-  bool takes_instruction = false;  // See canonical/instruction.hpp.
-  // Filters, as in ReconcileDefinition.
+  WallTime since = {};  // Versions that were written earlier are not exported.
+  // Whether the mapping's input is an instruction instead of the plain record. An instruction is
+  // the record as prepared for one receiver, with an action and net quantities.
+  bool takes_instruction = false;
+  // Filters, as pairs of a JSON pointer and a value. A record is exported only if it matches
+  // `where` at each pointer, and matches no pair of `except`.
   std::vector<std::pair<std::string, std::string>> where = {}, except = {};
   std::string results = {};  // The collection for the results of its operations, or "".
 };
@@ -98,7 +102,9 @@ struct AdapterDefinition {
   std::string library;  // The path of the plug-in, or "" for a built-in kind.
   std::string directory;
   json::Value settings;
-  Millis heartbeat{10'000};  // The heartbeat interval of each data path (heartbeat.hpp).
+  // The interval of the heartbeats with which the source, the exporter and the delivery workers
+  // show that they are not stuck.
+  Millis heartbeat{10'000};
   std::optional<SourceDefinition> source;
   EffectsDefinition effects;
   std::vector<ExportDefinition> exports;
@@ -107,7 +113,8 @@ struct AdapterDefinition {
   std::string hash;
   std::string zone = {};   // The zone in which the adapter should preferably run, or "".
   json::Value units = {};  // Maps the external system's unit symbols to unit codes. May be null.
-  // A hash that leaves out secrets and site addresses. The code that loads the files sets it.
+  // Like `hash`, but it leaves out secrets and site addresses. The code that loads the files sets
+  // it.
   std::string content_hash = {};
 };
 

@@ -1,3 +1,9 @@
+// An update has two phases. add_followers() collects the records that a change may affect.
+// write_followers() then recomputes each of them from all its facts, and writes it if it differs.
+//
+// In this file, a "subject" is the order or lot number that links a record to its facts.
+// "Uncounted" holds the messages about facts that could not be counted. A "copy" is the record that
+// another system creates for an order or shipment that the hub has sent to it.
 #include "runtime/integration/hub/derived.hpp"
 
 #include <algorithm>
@@ -31,12 +37,15 @@ using record::Action;
 // The field that marks a record whose values the hub has derived, rather than received.
 constexpr const char* marker = "derived";
 
+// Describes how one collection is derived. `fill` computes the fields and returns whether it
+// derived any. `forget` removes them.
 struct Derivation {
   std::string_view collection;
   std::string_view facts;
   const char* by;      // The field that links a record to its facts.
   const char* listed;  // The pointer to further links in a fact's lines, which no index covers.
-  // Whether `by` is a document number, which several systems may use for different records.
+  // True if `by` is an order number, which several systems may use for different records. False for
+  // lots.
   bool has_number = false;
   bool (*fill)(Value& record, const Facts& facts, ItemUnits& units, Uncounted& uncounted) = nullptr;
   void (*forget)(Value& record) = nullptr;
@@ -52,6 +61,9 @@ std::string reference_key(std::string_view collection, const std::string& subjec
   return std::string{collection} + "/" + key_part(subject) + "/" + key_part(key);
 }
 
+// Returns the facts for an order or lot number. They are found through the index on `by`, and
+// through `hub-references` if only their lines name the number. Copies of shipments are left out,
+// so that no shipment counts twice.
 Facts facts_about(const record::StateReader& view, const Derivation& derivation,
                   const std::string& subject) {
   Facts facts;
@@ -112,6 +124,7 @@ Value without_remarks(Value record) {
   return record;
 }
 
+// Returns whether `version` equals the previous version, apart from `origin` and `extension`.
 bool is_only_reread(const record::StateReader& view, std::string_view collection,
                     std::string_view key, const record::Record& version) {
   const auto content = [](const record::Record& one) {
@@ -125,6 +138,8 @@ bool is_only_reread(const record::StateReader& view, std::string_view collection
   return is_same;
 }
 
+// Returns whether this version of a shipment comes from the same message as the previous one,
+// through another mapping, and has the same status and quantities.
 bool is_only_remapped(const record::StateReader& view, std::string_view key,
                       const record::Record& shipment) {
   bool is_remapped = false;
@@ -157,6 +172,8 @@ void keep_shipped_at(const record::StateReader& view, std::string_view key, Valu
     set_if_any(shipment, "shipped_at", text_of(*stored, "shipped_at"));
 }
 
+// Why a record is recomputed. The values correspond to `records`, `untouched` and `remapped` in
+// Followers.
 enum class FillCause : std::uint8_t { news, catch_up, new_mapping };
 
 bool is_left_alone(const record::Record& record, FillCause cause) {
@@ -166,6 +183,7 @@ bool is_left_alone(const record::Record& record, FillCause cause) {
          text_of(value, "status") == "closed";
 }
 
+// Returns the records that have an open dead letter about uncountable facts.
 Result<Followers::Records> with_open_letters(cluster::Port& port, const AdapterEpoch& epoch) {
   Followers::Records records;
   TRY_ASSIGN(const auto view, port.view());
@@ -195,8 +213,11 @@ std::map<std::string, bool> subjects_in(const record::Record& version, const cha
 }
 
 // Returns the numbers that the record refers to, including those of its previous version, whose
-// dependent records also need an update. The mapped value comes from the current version, because
-// several exporters may process the same change, and may do so late.
+// dependent records also need an update.
+//
+// The mapped value states whether the number needs a row in `hub-references`. It is taken from the
+// record's current version instead of `record`. Otherwise an exporter that processes an old change
+// late would bring back an obsolete row.
 std::map<std::string, bool> subjects_of(const record::StateReader& view,
                                         std::string_view collection, std::string_view key,
                                         const record::Record& record, const char* by,
@@ -222,8 +243,8 @@ void add_stored_lots(const record::StateReader& view, const std::string& lot,
     records.emplace(std::pair{std::string{"lot_status"}, key}, Value{});
 }
 
-// Maintains the row in `hub-references` for a blocking lot status whose key is not the lot number.
-// No index could find such a record.
+// Maintains the row in `hub-references` for a lot status that blocks the lot and whose key is not
+// the lot number. No index could find such a record.
 void refer_to_block(const record::StateReader& view, const std::string& lot, std::string_view key,
                     Followers::Records& references) {
   if (key == lot || key == key_part(lot)) return;
@@ -234,6 +255,8 @@ void refer_to_block(const record::StateReader& view, const std::string& lot, std
                                   : Value{});
 }
 
+// Adds the records that are derived from the facts about `subject`. Orders must already exist,
+// whereas a missing lot status is created.
 void add_records_of(const record::StateReader& view, const Derivation& derivation,
                     const std::string& subject, record::Revision revision,
                     Followers::Records& records) {
@@ -306,6 +329,7 @@ std::optional<Action> correction(const record::StateReader& view, const AdapterE
   const auto& [name, fresh] = follower;
   const auto& [collection, key] = name;
   if (collection == hub::references) {
+    // Nothing is to do if the row exists and is wanted, or is absent and unwanted.
     if ((record != nullptr) != fresh.is(Type::null)) return std::nullopt;
     if (record == nullptr) return put_action(collection, key, fresh);
     return Action{record::ActionKind::remove, collection, key, {}};
@@ -383,6 +407,7 @@ Result<Step> write_what_fits(cluster::Port& port, const AdapterEpoch& epoch,
              command.actions[outcome.position].collection, command.actions[outcome.position].key,
              outcome.detail);
     command.actions.erase(command.actions.begin() + at);
+    // The first check is the epoch check. The other checks correspond to the actions.
     command.checks.erase(command.checks.begin() + 1 + at);
   }
   return Step::idle;
@@ -390,7 +415,8 @@ Result<Step> write_what_fits(cluster::Port& port, const AdapterEpoch& epoch,
 
 }  // namespace
 
-// Earlier releases store no list `exports`, so their exporters are assumed to export everything.
+// Each exporter lists its collections in the field `exports` of its row <adapter>/feed. Earlier
+// releases store no such list, so their exporters are assumed to export everything.
 bool is_exported(const record::StateReader& view, std::string_view collection) {
   bool found = false;
   scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
@@ -419,6 +445,7 @@ bool only_derives(std::string_view collection, Value before, Value after) {
   if (before.find(marker) == nullptr && after.find(marker) == nullptr) return false;
   for (const Derivation& derivation : derivations) {
     if (derivation.collection != collection || !after.is(Type::object)) continue;
+    // The record was created. The hub creates only lot statuses, and never orders.
     if (!before.is(Type::object)) return !derivation.has_number;
     return without_derivable(derivation, std::move(before)) ==
            without_derivable(derivation, std::move(after));
@@ -459,6 +486,8 @@ void fill_if_kept(const record::StateReader& view, std::string_view collection,
   for (const Derivation& derivation : derivations) {
     if (derivation.collection != collection || !record.is(Type::object)) continue;
     if (!is_exported(view, collection)) {
+      // Nothing is derived, so earlier derived fields are removed. A lot status that the hub has
+      // not calculated loses only its marker, and forget() then leaves it unchanged.
       if (collection == "lot_status" && record.find(marker) != nullptr &&
           !is_calculated_status(view, key, facts_about(view, derivation, text_of(record, "lot")),
                                 record))
@@ -480,10 +509,12 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old) {
   const bool is_remapped = collection == "shipments" && is_only_remapped(view, key, record);
+  // A changed item or a corrected mapping may make facts countable.
   if ((collection == "items" || is_remapped) && !is_old) followers.retries_letters = true;
   for (const Derivation& derivation : derivations) {
     if (collection != derivation.collection && collection != derivation.facts) continue;
     if (!wanted(derivation.collection)) continue;
+    // Select the list in Followers that corresponds to the cause of the change.
     Followers::Records& records = derivation.has_number && is_old ? followers.untouched
                                   : is_remapped                   ? followers.remapped
                                                                   : followers.records;

@@ -1,5 +1,5 @@
-// Maintains the derived fields of canonical records. The hub computes them from records in other
-// collections, called facts, so no external system has to supply them:
+// Maintains the derived fields of canonical (standard) records. The hub computes them from records
+// in other collections, called facts, so no external system has to supply them:
 //
 //   Collection         Derived fields                      Facts
 //   orders             shipped, open, status of each line  the order's shipments
@@ -7,8 +7,9 @@
 //   lot_status         status, and the deciding result     the lot's quality_results
 //
 // The fields are pure functions of the facts (lattice.hpp). A worker that writes such a record
-// fills them in within the same commit. The exporter of the collection updates them in all other
-// cases: when a fact is added, corrected or deleted, or when another writer changes the record.
+// fills them in within the same commit. An exporter, which is the worker that sends a collection's
+// changes to an external system, updates them in all other cases: when a fact is added, corrected
+// or deleted, or when another writer changes the record.
 #pragma once
 
 #include <functional>
@@ -52,20 +53,23 @@ json::Value without_derived(std::string_view collection, json::Value record);
 // fields and the rows in `hub-references`.
 bool is_exported(const record::StateReader& view, std::string_view collection);
 
-// The records that may need an update after a change to a record or fact. Each map is keyed by
-// collection and key.
+// The records that may need an update after a change to a record or fact. They are called the
+// followers of that change. Each map is keyed by collection and key.
 struct Followers {
   using Records = std::map<std::pair<std::string, std::string>, json::Value>;
-  // The rows of `hub-references`, through which facts are found. A null value deletes the row.
+  // The rows of `hub-references` to write. Such a row leads from an order or lot number to a record
+  // that no index finds by that number. A null value deletes the row.
   Records references;
   // The records whose derived fields must be recomputed. The value is the initial content if the
   // record does not exist yet. With a null value, a missing record is not created.
   Records records;
-  // The records that are affected only by a change that the exporter has already processed. They
-  // get no dead letter, and are updated only if they are not closed and have no derived fields yet.
+  // The records that are affected only by an old change, which the exporter reads a second time
+  // while catching up. They are updated only if they are not closed and have no derived fields yet.
+  // Their uncountable facts cause no dead letter.
   Records untouched;
-  // The records whose shipments were only read again with a newer mapping. They get no dead letter
-  // either, and are updated unless they are closed.
+  // The orders whose shipments changed only because the same message was converted again with a
+  // newer mapping. They are updated unless they are closed. Their uncountable facts cause no dead
+  // letter.
   Records remapped;
   // Whether to recompute the records that have a dead letter, because their facts may have become
   // countable.

@@ -1,7 +1,7 @@
-// Fences the workers of an adapter with an epoch. The replicated state names the node that runs the
-// adapter, and the current epoch. Every commit of a worker checks that epoch, so a replaced worker
-// can no longer write. It cannot start a call to the external system either, because each call
-// begins with a commit.
+// Fences the workers of an adapter with an epoch, which is a number that increases each time the
+// adapter is assigned to a node. The replicated state names that node and the current epoch. Every
+// commit of a worker checks the epoch, so a replaced worker can no longer write. It cannot start a
+// call to the external system either, because each call begins with a commit.
 #pragma once
 
 #include <cstdint>

@@ -11,11 +11,12 @@
 
 namespace mainstay::integration {
 
-// With this content type, the rows of a table are decoded even if they contradict each other. That
-// is enough to find the keys of their records.
+// A message content type that makes the file adapter decode a CSV table even if its rows contradict
+// each other. The hub uses it only to find out which records a failed message refers to.
 inline constexpr std::string_view keys_only_content = "text/csv; keys-only";
 
-// The methods pass on the errors of the underlying folder.
+// The methods pass on the errors of the underlying folder. The archive is the directory to which
+// the adapter moves the files that it has read.
 class ExchangeFiles {
  public:
   virtual ~ExchangeFiles() = default;
@@ -33,8 +34,9 @@ class ExchangeFiles {
   virtual const std::vector<std::string>& files_of_page() const = 0;
   // Returns the number of complete inbound files that the last fetch deferred.
   virtual std::uint64_t waiting() const { return 0; }
-  // Returns whether the call with this receipt may have delivered its file a second time. This is
-  // possible if the receiver collects files without leaving any record of them.
+  // Returns whether the delivery that this receipt confirms may have written its file a second
+  // time. This is possible if the receiver removes the files that it collects, because the adapter
+  // then cannot see that an earlier attempt succeeded.
   virtual bool may_repeat(const json::Value&) const { return false; }
   // Is called before an undecodable message is replayed, so that the adapter can notify its sender.
   virtual Result<void> before_replay(const RawMessage&) { return {}; }

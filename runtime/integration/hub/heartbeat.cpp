@@ -106,6 +106,7 @@ PathRow path_of(const record::StateReader& view, const AdapterDefinition& defini
   Millis every = definition.heartbeat;
   if (path == source_path) {
     ASSERT(definition.source);
+    // A source's heartbeat travels with a fetch, so it cannot be more frequent than the polls.
     every = std::max(every, definition.source->poll);
   }
   row.every_ms = static_cast<std::uint64_t>(every.count());
@@ -155,6 +156,8 @@ std::vector<PathRow> stored_paths(const record::StateReader& view, const std::st
   });
   const auto exporter = std::ranges::find(rows, export_path, &PathRow::path);
   for (PathRow& row : rows)
+    // A delivery worker with the same `sent` time as the exporter has handled the newest heartbeat
+    // that the exporter has passed on.
     if (exporter != rows.end() && row.path != source_path && row.sent == exporter->sent &&
         row.trouble.empty())
       row.progressed = std::max(row.progressed, exporter->progressed);

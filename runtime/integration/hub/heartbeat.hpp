@@ -1,13 +1,13 @@
-// Detects stuck adapters and measures their latency. Each data path of an adapter carries
-// heartbeats from end to end, through the same fetches, commits and calls as real data. A stuck
-// path is therefore visible even if its process is alive. The paths are:
+// Detects stuck adapters and measures their latency. A "path" is one stage of an adapter's data
+// flow. Each path carries heartbeats through the same fetches, commits and calls as real data. A
+// stuck path is therefore visible even if its process is alive. The paths are:
 //
 //   source   The heartbeat is sent when a fetch begins. It arrives when all messages that
 //            the external system had at that time are committed.
 //   export   It is sent as a commit. It arrives when the exporter has read it from the
-//            change feed, and has committed the operations for all earlier changes.
-//   lane-N   Delivery worker N queues the export's heartbeat after the operations that are
-//            ready. It arrives when the external system responds to Adapter::probe().
+//            change feed, and has committed the outbound operations for all earlier changes.
+//   lane-N   Delivery worker N (a "lane") queues the export's heartbeat after the operations
+//            that are ready. It arrives when the external system responds to Adapter::probe().
 //
 // The row hub-paths/<adapter>/<path> stores the newest heartbeat that has arrived. Data newer than
 // its `sent` time may still be in transit. Each row has a single writer. The functions do no I/O.
@@ -49,7 +49,8 @@ struct PathRow {
   std::string breaker;   // For a delivery worker, the circuit breaker's state: "open" or "closed".
   std::string trouble;   // The worker's latest problem with the external system, or "".
   LeftFiles files = {};  // The unread files on the source path, or the uncollected files on lane-0.
-  // Identifies the external system on the source and export paths (status/renamed.hpp).
+  // A hash of the adapter's kind and of its external system's address, by which the hub recognizes
+  // a renamed adapter. It is set only on the source and export paths.
   std::string target = {};
   // The last time that the path made progress while its heartbeat was delayed.
   std::string progressed = {};
@@ -67,7 +68,8 @@ std::string path_key(std::string_view adapter, std::string_view path);
 // `now`.
 std::vector<PathRow> paths_of(const record::StateReader& view, const AdapterDefinition& definition,
                               WallTime now);
-// Does the same for a single path, which must be one that the definition requires.
+// Returns the row of one path, which must be a path that the definition requires. A path without a
+// stored row starts at `now`.
 PathRow path_of(const record::StateReader& view, const AdapterDefinition& definition,
                 std::string_view path, WallTime now);
 // Returns the writes that make the stored rows match the definition. They add missing paths and

@@ -11,7 +11,8 @@
 namespace mainstay::integration {
 
 // Returns whether reading changes nothing in the external system. An old position is then enough to
-// read all changes since that position again.
+// read all changes since that position again. An ODBC poll with the setting `done` does not
+// qualify, because it marks the rows that it has read.
 inline bool only_polls(const AdapterDefinition& definition) {
   if (definition.kind != "odbc") return definition.kind == "http" || definition.kind == "tryton";
   const json::Array& polls = json::items_at(definition.settings, "poll");
@@ -33,13 +34,16 @@ inline bool marks_rows(const AdapterDefinition& definition, const std::string& t
   return poll != nullptr && poll->find("done") != nullptr;
 }
 
-// Whether a message's ID is only a file name, a row or a control number, which senders reuse.
+// Whether the adapter reads files. A message's ID is then only a file name, a row number or an EDI
+// control number, which senders reuse.
 inline bool reads_files(const AdapterDefinition& definition) {
   return definition.kind == "file" || definition.kind == "edi";
 }
 
-// Returns whether the hub cannot recognize a file that the partner has collected, so that writing
-// it again would give it another control number.
+// Returns whether an EDI adapter could send a document of this type twice, under two control
+// (serial) numbers. This is the case without the setting `done_directory`, which names the
+// directory to which the partner moves collected files. The hub then cannot see that a file was
+// already delivered.
 inline bool renumbers_collected_files(const AdapterDefinition& definition,
                                       const std::string& type) {
   if (definition.kind != "edi") return false;
@@ -55,7 +59,8 @@ inline bool consumes_messages(const AdapterDefinition& definition, const std::st
   return definition.kind == "postgres" && text_of(definition.settings, "consumed") == "delete";
 }
 
-// Whether the adapter notices that the external system has other content under an operation's key.
+// Whether the adapter detects that the external system already has an outbound operation with the
+// same key but different content.
 inline bool compares_content(const AdapterDefinition& definition) {
   const std::string& kind = definition.kind;
   return kind == "file" || kind == "edi" || kind == "odbc" || kind == "postgres";

@@ -13,6 +13,8 @@ bool has_lost_operations(const record::StateReader& view, const std::string& ada
   const placement::RegionRole role = placement::region_role(view);
   if (restored_at(view, role) != 0) return true;
   if (!role.take_over) return false;
+  // The lost region has returned once it has acknowledged the take-over and its changes have
+  // arrived.
   return !role.take_over->is_acknowledged ||
          !(role.take_over->is_peer_back || has_seen_peer_return(view, adapter));
 }
@@ -27,7 +29,9 @@ Novelty novelty_of(const record::StateReader& view, const RecordVersion& version
   const placement::RegionRole role = placement::region_role(view);
   const record::Record& record = version.record;
   if (record.revision < restored_at(view, role)) return Novelty::repeated;
-  // The surviving region's own writes may never have reached the lost one.
+  // A version that the lost region wrote is a repeat if it predates the take-over, or while that
+  // region has not acknowledged the take-over. This does not apply to the surviving region's own
+  // writes, which may never have reached the lost region.
   if (role.take_over && record.origin_region != role.take_over->region &&
       (!role.take_over->is_acknowledged || precedes_loss(view, record)))
     return Novelty::repeated;
@@ -40,6 +44,7 @@ Novelty novelty_of(const record::StateReader& view, const RecordVersion& version
 Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
   const placement::RegionRole role = placement::region_role(view);
   if (effect.source_revision < restored_at(view, role)) return Novelty::repeated;
+  // Walk back through the history to the version that caused the operation.
   for (auto version = version_at(view, effect.source_collection, effect.source_key); version;
        version = version_before(view, *version)) {
     const auto order = order_of(role, version->record) <=> effect.source_order();
@@ -50,6 +55,7 @@ Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
 }
 
 bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect) {
+  // `first_restore` is the last restore before the change. A second restore must have followed it.
   const record::Revision first_restore = record::last_restore(effect.source_revision);
   if (first_restore == 0 ||
       effect.source_revision >= restored_at(view, placement::region_role(view)))
@@ -57,12 +63,15 @@ bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& 
   const auto version =
       version_at(view, effect.source_collection, effect.source_key, effect.source_revision);
   if (version && author_of(view, *version) == Author::recovered_message) return false;
+  // The key has the form "<series>/<number>". Walk back through the earlier numbers of the series.
   const std::string series = effect.key.substr(0, effect.key.rfind('/') + 1);
   for (auto number = std::strtoull(&effect.key[series.size()], nullptr, 10); number > 1; --number) {
     const std::string key = effect_key(effect.adapter, series + std::to_string(number - 1));
     const auto stored = view.find_record(hub::effects, key).value_or(record::Record{});
     const auto before = effect_row(json::parse(stored.value.view()).value_or(json::Value{}));
     if (!before) return false;
+    // This revision was really sent. The doubt remains only if that happened before
+    // `first_restore`.
     if (before->attempt > 0 && before->state == EffectState::acknowledged &&
         before->content != other_content)
       return stored.revision < first_restore;

@@ -32,18 +32,22 @@ LotStatus severity_of_lot(const Value& lot) {
 bool agree_in(const Value& one, const Value& other, FieldNames names) {
   return std::ranges::all_of(names, [&](const char* name) {
     const Value *left = one.find(name), *right = other.find(name);
+    // If either field is absent, the pointers are equal only if both are absent.
     return left != nullptr && right != nullptr ? *left == *right : left == right;
   });
 }
 
 // Describes the write that gave a set of fields their current values.
 struct FieldWriter {
-  std::optional<StatusOwner> owner;  // Empty for a write before cluster version 4.
+  // Empty if the write names no author, as before cluster version 4.
+  std::optional<StatusOwner> owner;
   // Whether that write changed the fields, or created the record. Both are false if the history has
   // expired.
   bool has_edited = false, has_created = false;
 };
 
+// Walks back through the history to the oldest consecutive version in which the fields `names` have
+// their current values, and classifies the author of that version.
 FieldWriter writer_of_fields(const record::StateReader& view, std::string_view collection,
                              std::string_view key, const Value& stored, FieldNames names) {
   FieldWriter writer;
@@ -59,6 +63,7 @@ FieldWriter writer_of_fields(const record::StateReader& view, std::string_view c
   const auto author = record::decode_author(first.author.view());
   if (!author) return writer;
   writer.owner = StatusOwner::other;
+  // `via` is set if an adapter has replayed a dead letter on behalf of an operator.
   if (author->kind == record::AuthorKind::adapter || !author->via.empty())
     writer.owner = StatusOwner::adapter;
   if (author->kind == record::AuthorKind::service && author->name == derivation_author)
@@ -66,6 +71,8 @@ FieldWriter writer_of_fields(const record::StateReader& view, std::string_view c
   return writer;
 }
 
+// Determines the owner from the field `derived`, and from the author of the write that set the
+// status. A lot without a status belongs to the hub.
 StatusOwner owner_of_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, const Value& stored) {
   if (severity_of_lot(stored) == LotStatus::unknown) return StatusOwner::hub;
@@ -75,13 +82,15 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
   // The field `derived` is reliable in commits by the hub or by an adapter.
   const bool is_settled = writer.owner && writer.owner != StatusOwner::other;
   if (stored.find("derived") == nullptr)
+    // Without a known author, the field `origin` shows that a message wrote the record.
     return is_settled || (!writer.owner && stored.find("origin") != nullptr) ? StatusOwner::adapter
                                                                              : StatusOwner::other;
   if (is_settled) return StatusOwner::hub;
   if (writer.owner && writer.has_edited) return StatusOwner::other;
   // The record was imported, or its author or history is unknown. The hub owns the status only if
   // the result that the record cites explains it.
-  bool is_explained = !writer.owner;  // The cited result may have been deleted.
+  // This initial value applies if the cited result is not found, because it may have been deleted.
+  bool is_explained = !writer.owner;
   for (const Fact& result : results) {
     if (!agree_in(result.value, stored, {"result"})) continue;
     is_explained = text_of(stored, "reason") ==
@@ -149,6 +158,8 @@ void cover_all_items(const record::StateReader& view, const Facts& results, cons
   std::set<std::string> items;
   for (const Fact& result : results) items.insert(text_of(result.value, "item"));
   items.erase("");
+  // Add the items that the stock ledger has for this lot number, if the lot is blocked or if its
+  // earlier status already covered all items.
   if (blocks_lot(lot) ||
       (!items.empty() && before.find("status") != nullptr && before.find("item") == nullptr)) {
     std::set<std::string> moved = LedgerLots{view}.items_of(text_of(lot, "lot"));
@@ -174,6 +185,7 @@ bool is_released_by_caller(const record::StateReader& view, std::string_view key
     return version_at(view, one.collection, one.key, one.record.revision - 1);
   };
   auto version = version_at(view, "lot_status", std::string{key});
+  // If the current version is not a release, the hub may have reverted it, so try the previous one.
   if (version && !is_released(version)) version = before(*version);
   if (!version || !is_released(version) || is_released(before(*version))) return false;
   const auto author = record::decode_author(version->record.author.view());
@@ -217,6 +229,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
                             const Facts& results, Value& lot) {
   const Value stored = find_value(view, "lot_status", key).value_or(Value::object());
   StatusOwner owner = owner_of_status(view, key, results, stored);
+  // `given` is the status that its owner has set. A manual block stays in force. In any other case,
+  // a status that differs from the stored one comes from a message.
   Value given = lot;
   if (owner == StatusOwner::other && blocks_lot(stored))
     impose_status(stored, given);
@@ -229,6 +243,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
     uncounted.push_back(
         "the manual release was undone, because a quality result blocks the lot. To release it, "
         "set that result's disposition to released");
+  // A status that the hub does not own is kept, unless the results block a lot that it does not
+  // block. The results can still make a block more severe.
   if (owner != StatusOwner::hub && (blocks_lot(given) || !blocks_lot(lot))) {
     if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released)
       uncounted.push_back(
@@ -247,7 +263,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
   return uncounted;
 }
 
-// If the history does not show who set the disposition, the outcome that blocks the lot is chosen.
+// A message may always replace a disposition that an adapter has set. If the history does not show
+// who set the disposition, the outcome that blocks the lot is chosen.
 void keep_disposition(const record::StateReader& view, std::string_view key, Value& result) {
   const auto stored = find_value(view, "quality_results", key);
   const std::string decided = stored ? text_of(*stored, "disposition") : "";
@@ -257,6 +274,9 @@ void keep_disposition(const record::StateReader& view, std::string_view key, Val
   if (writer.owner == StatusOwner::adapter && (writer.has_edited || writer.has_created)) return;
   const bool is_manual = writer.owner == StatusOwner::other;
   const bool is_omitted = result.find("disposition") == nullptr;
+  // A release is kept only if it was manual, the message states no disposition, and the test data
+  // is unchanged. Any other disposition is kept if the message states none, or if it was manual and
+  // is not "rework".
   if (decided == "released" ? is_manual && is_omitted &&
                                   agree_in(*stored, result, {"characteristic", "verdict", "value"})
                             : is_omitted || (is_manual && decided != "rework"))

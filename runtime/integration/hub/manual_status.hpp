@@ -1,4 +1,7 @@
-// Decides who owns a lot's status: the hub, an external system, or another writer such as a person.
+// Decides who owns the quality status of a lot (a batch of goods): the hub, an external system, or
+// another writer such as a person. In order of severity, the statuses are unknown, released, hold
+// and rejected. The last two block the lot.
+//
 // The hub replaces only a status that it has provably calculated itself. Quality results can make
 // any other status more severe, but never less severe. The functions only read the view.
 //
@@ -15,6 +18,7 @@
 
 namespace mainstay::integration {
 
+// The author name of the commits in which the hub updates derived fields.
 inline constexpr const char* derivation_author = "derived fields";
 
 // Returns all keys under which the lot may have a record in `lot_status`. The hub escapes a lot
@@ -33,6 +37,7 @@ bool is_calculated_status(const record::StateReader& view, std::string_view key,
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, json::Value& lot);
 // When a message replaces a quality result, preserves a disposition that another writer has set.
+// The disposition is the decision about the tested goods, such as "released" or "rework".
 void keep_disposition(const record::StateReader& view, std::string_view key, json::Value& result);
 
 }  // namespace mainstay::integration

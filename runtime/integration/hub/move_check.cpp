@@ -38,6 +38,7 @@ bool is_virtual_location(const record::StateReader& view, const std::string& cod
 
 }  // namespace
 
+// A view of one ledger entry. A move has two ends, "from" and "to".
 struct MoveCheck::Move {
   explicit Move(const Value& value) : entry{value} {
     const Value* data = entry.find("data");
@@ -48,6 +49,8 @@ struct MoveCheck::Move {
     if (const Value* origin = data->find("origin")) system = text_of(*origin, "system");
   }
 
+  // Returns the item, lot or location at one end. A value that the end does not state comes from
+  // the entry itself.
   std::string dimension(const char* end, const char* name) const {
     const Value* own = entry.find(end);
     return text_of(own != nullptr && own->find(name) != nullptr ? *own : entry, name);
@@ -114,12 +117,15 @@ void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
   std::size_t others = 0;
   const auto read = [&](std::string_view key, const record::Record& stored) {
     const bool is_recent = WallTime{Millis{stored.stamp.millis}} > now - other_moves_kept;
-    // The text search finds opening moves without parsing every entry.
+    // Opening moves are always needed. The text search finds them without parsing every entry, and
+    // also matches "Opening".
     if (reads_all_ || (is_recent && !key.starts_with(own) && ++others < other_moves_max) ||
         stored.value.view().find("pening\"") != std::string_view::npos)
       note(key, Move{json::parse(stored.value.view()).value_or(Value{})});
     return true;
   };
+  // Scan the whole ledger on the first call, or if the change feed no longer reaches back far
+  // enough.
   if (!revision_ || *revision_ < counters.floor)
     view.scan_records(checked_ledger, "", "", read);
   else
@@ -143,8 +149,8 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
       const auto at = openings_.find(is_counted ? move.position(end) : location);
       if (at == openings_.end() || move.latest() >= at->second.time) continue;
       if (is_counted) return at->second.key;
-      // A lot that was empty when the location was counted has neither an opening move nor a
-      // balance.
+      // The location has a later opening stock, but not for this lot. The lot may have been empty
+      // when the location was counted. That is assumed if the lot has no balance there.
       bool has_history = false;
       view.scan_balances(checked_ledger, move.position(end), "", [&has_history](auto, const auto&) {
         has_history = true;
@@ -154,6 +160,8 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
     }
     return "";
   }
+  // `move` is an opening move. Earlier moves can exist only if its stock already has a balance, and
+  // only then is the whole ledger read.
   if (!reads_all_) {
     view.scan_balances(checked_ledger, move.position("to"), "", [this](auto, const auto&) {
       reads_all_ = true;
@@ -169,6 +177,7 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
 std::string MoveCheck::against_others(const record::StateReader& view, const Move& move) const {
   if (of_others_.empty() || move.is_opening) return "";
   for (const char* end : {"from", "to"})
+    // The other system may have dated the move one day earlier or later.
     for (const int days_later : {0, -1, 1}) {
       const auto at = of_others_.find(move.content(end, days_later));
       if (at == of_others_.end()) continue;
@@ -176,6 +185,7 @@ std::string MoveCheck::against_others(const record::StateReader& view, const Mov
       if (!stored) continue;
       const Move other{*stored};
       const std::string ours = move.dimension(end, "lot"), theirs = other.dimension(end, "lot");
+      // The lot "-" means that the move names no lot.
       if (other.system != move.system && other.time && !move.contradicts(other) &&
           (ours == theirs || ours == "-" || theirs == "-") &&
           !is_virtual_location(view, move.dimension(end, "location")))

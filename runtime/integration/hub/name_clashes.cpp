@@ -95,6 +95,7 @@ std::vector<record::Revision> canonical_revisions(const record::StateReader& vie
 
 }  // namespace
 
+// The result is cached until the definitions or the declaration of a canonical collection change.
 DefinitionsProvider with_name_clashes(DefinitionsProvider definitions, RecordsProvider records) {
   struct Known {
     DefinitionsPtr given, checked;

@@ -34,15 +34,17 @@ SourceOrder order_of(const placement::RegionRole& role, const record::Record& re
 bool covers(const record::StateReader& view, const EffectRow& effect,
             const record::Record& version) {
   if (effect.source_revision >= version.revision) return true;
-  // At least one of the two predates the pairing, so the comparison of revisions above is
-  // conclusive.
+  // The region 0 means that the operation or the version predates the pairing. The comparison of
+  // revisions above is then conclusive.
   if (effect.source_region == 0 || version.origin_region == 0) return false;
   const auto order = std::tie(version.stamp, version.origin_region) <=>
                      std::tie(effect.source_stamp, effect.source_region);
   if (order >= 0) return order == 0;
-  // The row has been shrunk (purge/shrink.hpp), so its source record is final.
+  // The operation has the later timestamp. An old operation's row loses its source collection only
+  // if the source record can no longer change, so no later version exists.
   if (effect.source_collection.empty()) return true;
-  // Nothing is later than the current version, even if timestamps went back between two pairings.
+  // Timestamps can go back between two pairings. The operation therefore cannot be from a later
+  // version if `version` is still the current one.
   const auto current = view.find_record(effect.source_collection, effect.source_key);
   return !current || current->revision != version.revision;
 }
@@ -114,6 +116,9 @@ std::vector<const ExportDefinition*> added_exports(const record::StateReader& vi
     return true;
   };
   std::vector<const ExportDefinition*> unnamed, added;
+  // The first loop removes the exports whose collection and mapping were both saved. The second
+  // loop pairs the others with the remaining saved collections. An export without a partner was
+  // added.
   for (const ExportDefinition& one : definition.exports)
     if (!take(mappings, one.collection + "/" + one.mapping->name()) ||
         !take(collections, one.collection))
@@ -140,6 +145,8 @@ Result<void> check_not_deposed(cluster::Port& port, const record::Command& comma
   if (outcome.refused != Errc::wrong_region) return {};
   TRY_ASSIGN(const auto view, port.view());
   const placement::RegionRole role = placement::region_role(*view);
+  // If this region is still the primary and only this collection is assigned to the other region,
+  // the rejection is an ordinary error of the write.
   if (outcome.part == record::Part::action && outcome.position < command.actions.size() &&
       role.is_paired() && !role.is_standby) {
     const std::string& collection = command.actions[outcome.position].collection;

@@ -1,7 +1,7 @@
-// Identifies record versions and change feed positions in a form that is valid in both regions. The
-// hub's rows replicate to the peer region, which has its own revision numbers. A paired cluster
-// therefore stores timestamps and region numbers as well. The design is in
-// docs/decisions/0021-hub-in-two-regions.md.
+// Identifies record versions and change feed positions in a form that is valid in both regions. A
+// cluster can be paired with a peer cluster in another region. The hub's rows replicate to that
+// peer, which has its own revision numbers. A paired cluster therefore stores timestamps and region
+// numbers as well. The design is in docs/decisions/0021-hub-in-two-regions.md.
 #pragma once
 
 #include <string>
@@ -14,6 +14,7 @@
 
 namespace mainstay::integration {
 
+// Returns a value that sorts record versions in the same order in both regions.
 SourceOrder order_of(const placement::RegionRole& role, const record::Record& record);
 
 // Returns whether the outbound operation was created from this version of its source record, or
@@ -48,8 +49,9 @@ record::Action put_export_position(const std::string& adapter, const ExportPosit
 std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
                                                    const AdapterDefinition& definition);
 
-// Schedules the checks for conflicts that a returning region has caused. The last conflicts can
-// arrive after the region's acknowledgement, so the check is repeated at growing intervals.
+// After a take-over, the lost region can return with changes that conflict with this region's. This
+// class schedules the checks for such conflicts. The last conflicts can arrive after the returning
+// region has acknowledged the take-over, so the check is repeated at growing intervals.
 class ReturnWatch {
  public:
   bool is_due(const record::StateReader& view, MonotonicTime now);
@@ -59,9 +61,9 @@ class ReturnWatch {
   Millis pause_{};
 };
 
-// Returns an error if a command was rejected because this region has lost its lease or is no longer
-// the default home region. The data is not at fault in that case, so the caller must not skip it or
-// create a dead letter.
+// Returns an error if a command was rejected because this region is no longer the primary, or has
+// lost its lease (its time-limited right to write). The data is not at fault in that case, so the
+// caller must not skip it or create a dead letter.
 Result<void> check_not_deposed(cluster::Port& port, const record::Command& command,
                                const record::Outcome& outcome);
 

@@ -31,10 +31,11 @@ class RowFeed {
   // longer reaches back far enough, or if a full read is faster.
   bool follow(const record::StateReader& view, const Visit& visit);
 
-  // Receives the current value of a changed or open row.
+  // Receives the current value of a row that has changed or is open. An open row still needs
+  // action.
   using OnRow = std::function<void(std::string_view key, const json::Value& value)>;
-  // Calls `see` for each changed row. If follow() fails, it calls `clear` instead, and then `see`
-  // for every open row.
+  // Calls `see` for each changed row. If follow() returns false, it calls `clear` instead, and then
+  // `see` for every open row.
   void keep_up(const record::StateReader& view, const std::function<void()>& clear,
                const OnRow& see);
 

@@ -110,7 +110,8 @@ Result<EffectRow> effect_row(const Value& value) {
   const Value source_value = in.any("source");
   RowReader source{source_value, "a source"};
   row.source_collection = source.text("collection");
-  if (row.source_collection.empty()) row.source_collection = source.text("in");  // See shrink.hpp.
+  // An old row whose document was dropped to save space has the field "in" instead.
+  if (row.source_collection.empty()) row.source_collection = source.text("in");
   row.source_key = source.text("key");
   row.source_version = source.number("version");
   row.source_revision = source.number("revision");

@@ -31,8 +31,8 @@ using record::put_action;
 using record::scan_rows;
 using record::set_if_any;
 
-// One received message. Its key is hub-inbox/<adapter>/<id>/<version>, or a longer one (see
-// inbox.hpp).
+// One received message. Its key is hub-inbox/<adapter>/<id>/<version>. A hash is appended to the
+// key if a message of another type or topic has the same ID and version.
 struct InboxRow {
   std::string adapter;
   std::string id;
@@ -40,6 +40,7 @@ struct InboxRow {
   std::string type;
   // The ordering key.
   std::string subject;
+  // The ID by which people look up the document, such as an order number.
   std::string trace;
   std::string at;
   std::string mapping;  // The mapping's name and version, such as "erp-order@3".
@@ -66,8 +67,8 @@ inline bool is_open(EffectState state) {
   return state <= EffectState::unknown;
 }
 
-// A value of EffectRow::content. It means that the external system has different content under this
-// operation's revision number.
+// A value of EffectRow::content. It means that the external system already has an operation with
+// this key, but with different content.
 inline constexpr const char* other_content = "other";
 
 // Orders record versions across regions, each of which counts its own revisions. A version that was
@@ -98,8 +99,9 @@ struct EffectRow {
   std::uint64_t source_version = 0;
   std::uint64_t source_revision = 0;
   std::uint64_t position = 0;  // Its index among the operations of that change.
-  // Set only for operations with revision numbers. It is the hash of the mapping's output without
-  // the revision number, or `other_content`.
+  // Set only for an operation whose key ends in a revision number, such as "order-7/2", which
+  // counts the states sent for one object. It is the hash of the mapping's output without that
+  // number, or `other_content`.
   std::string content;
   std::string created;
   std::string sent;      // The time at which the last call began.
@@ -109,8 +111,8 @@ struct EffectRow {
   HlcStamp source_stamp = {};
   std::uint32_t source_region = 0;
   std::string results =
-      // The collection for its result. It is set when the operation is acknowledged or becomes a
-      // dead letter.
+      // The collection that receives the operation's result. It is set when the operation is
+      // acknowledged or becomes a dead letter.
       {};
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
@@ -146,7 +148,8 @@ Result<CommandRow> command_row(const json::Value& value);
 std::string inbox_key(std::string_view adapter, std::string_view id, std::string_view version);
 std::string effect_key(std::string_view adapter, std::string_view key);
 
-// Visits the adapter's open rows, which are the rows that still need action.
+// Visits the adapter's open rows, which are the rows that still need action. Such a row has an
+// indexed field `open` with the adapter's name. The scan starts after the key `after`.
 void scan_open(const record::StateReader& view, std::string_view collection,
                std::string_view adapter,
                const std::function<bool(std::string_view key, const json::Value& value,

@@ -1,3 +1,13 @@
+// The state is kept in these fields of the two command rows:
+//
+//   restore/doubt  at                      when the adapter resumed, or "" if it has not yet
+//                  arguments.take_over     the ID of the take-over that the row reflects
+//                  arguments.peer_is_back  whether the lost region has returned since then
+//                  progress.swept          when the resyncs of all adapters had finished
+//   restore/sweep  arguments.lost_since    the start of the lost period
+//                  progress.left_types     the message types that the resync could not read
+//
+// In both rows, `asked_by` is the cause: "restore" or "take-over".
 #include "runtime/integration/hub/verification.hpp"
 
 #include <algorithm>
@@ -28,8 +38,9 @@ using record::Action;
 constexpr const char* sweep_id = "restore/sweep";
 constexpr const char* verification_id = "restore/doubt";
 
-// The notice kinds after a restore and after a take-over. They differ because a lost region
-// delivers its messages when it returns.
+// The kinds of the notices about messages that could not be read again, after a restore and after a
+// take-over. They differ because only the second kind is withdrawn when the lost region returns
+// with these messages.
 constexpr const char* lost_period = "lost_period";
 constexpr const char* unsent_period = "unsent_period";
 
@@ -65,6 +76,7 @@ std::string swept(const CommandRow& verification) {
   return text_of(verification.progress, "swept");
 }
 
+// `side` is "source" for the inbound position, or "feed" for the exporter's position.
 bool has_position(const record::StateReader& view, std::string_view adapter, const char* side) {
   return find_value(view, hub::positions, std::string{adapter} + "/" + side).has_value();
 }
@@ -98,6 +110,7 @@ Action put_recovery(const record::StateReader& view, const CommandRow& verificat
     lost_since = text_of(earlier->arguments, "lost_since");
   }
   bool is_unstarted = !has_position(view, verification.adapter, "source");
+  // A stored message structure (fingerprint) also proves that the source has read something.
   scan_rows(view, hub::fingerprints, verification.adapter + "/",
             [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
   sweep.arguments = Value::object(
@@ -113,6 +126,8 @@ struct DueVerification {
 
   bool is_open() const { return row.state == "running"; }
 };
+// Returns the verification row as it should be after the last take-over. Returns nothing if there
+// was no take-over, or if the stored row is up to date.
 std::optional<DueVerification> due_verification(const record::StateReader& view,
                                                 std::string_view adapter) {
   const auto take_over = placement::region_role(view).take_over;
@@ -122,13 +137,15 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
   const Value value = find_value(view, hub::commands, command_key(due.row)).value_or(Value{});
   const auto stored = command_row(value);
   if (stored && text_of(stored->arguments, "take_over") == id) {
+    // The row knows this take-over. It must be reopened only if the peer has returned since then.
     if (!take_over->is_peer_back || json::flag_at(stored->arguments, "peer_is_back"))
       return std::nullopt;
     due.row = *stored;
     due.row.state = "running";
   } else {
-    // Once the peer has acknowledged the take-over, no more rows can arrive. An adapter without a
-    // position has then never run, and needs no resync.
+    // The row does not know this take-over yet. Once the peer has acknowledged the take-over, no
+    // more of its rows can arrive. An adapter without a position has then never run, and needs no
+    // resync.
     due.needs_sweep = !take_over->is_acknowledged || has_position(view, adapter, "source") ||
                       has_position(view, adapter, "feed");
     // A verification after a restore stays open, because the adapter may have run since the backup.
@@ -139,8 +156,9 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
   if (const std::uint64_t millis = record::read_pairing(view).position_millis; millis != 0)
     due.lost_since = time_text(WallTime{Millis{millis}});
   due.row.detail = due.is_open() ? "the adapter to check its state after the take-over" : "";
-  // The take-over may be an old one from the backup. The restore then remains the cause, because no
-  // peer can bring back the data that the restore has lost.
+  // A restored backup can itself contain an old take-over. If the adapter has not resumed since the
+  // restore, the restore remains the cause, because no peer can bring back the data that it has
+  // lost.
   if (stored && stored->asked_by == "restore" && stored->state == "running" && stored->at.empty()) {
     due.row.asked_by = stored->asked_by;
     due.row.detail = stored->detail;
@@ -193,8 +211,9 @@ std::string still_to_sweep(const record::StateReader& view) {
   return found;
 }
 
-// After a take-over, accepts only a reconciliation that has passed in this region. The other
-// region's clock may be ahead, so its timestamps do not prove that a run was recent.
+// Returns whether the row of a reconciliation may count as a pass. After a take-over, the last run
+// must have succeeded in this region. The other region's clock may be ahead, so its timestamps do
+// not prove that a run was recent. The field "cut" is the time up to which the last run compared.
 bool is_own_pass(const record::StateReader& view, const std::string& key, const Value& row) {
   const placement::RegionRole role = placement::region_role(view);
   if (!role.take_over) return true;
@@ -203,6 +222,7 @@ bool is_own_pass(const record::StateReader& view, const std::string& key, const 
          text_of(row, "verified_through") == text_of(row, "cut");
 }
 
+// Returns whether the lost region has returned and has sent all its earlier changes.
 bool has_peers_messages(const record::StateReader& view, std::string_view adapter) {
   return has_seen_peer_return(view, adapter) && !waits_for_peer(view);
 }
@@ -265,9 +285,9 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
     actions.insert(actions.end(), noted.begin(), noted.end());
   if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
     return actions;
-  // Completes the recovery rows that the restore wrote. The restore cannot know about a source that
-  // is newer than the backup. It also omits the arguments, because the tools of all releases must
-  // restore identical rows.
+  // The restore wrote an incomplete resync request in two cases, which are handled here:
+  // - It wrote none for a source that was added after the backup (`is_new`).
+  // - It wrote no arguments, because the restore tools of all releases must produce identical rows.
   const auto verification = verification_of(view, definition.name);
   const auto sweep = open_row(view, definition.name, sweep_id);
   const bool is_new = verification && verification->asked_by == "restore" &&
@@ -388,6 +408,8 @@ bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow&
   if (take_over && precedes(effect.source_order(), *take_over)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::repeated;
+  // The origin of the change is unknown. It may be a repeat if it was made before the resyncs
+  // finished.
   return swept(*verification).empty() || effect.created <= swept(*verification);
 }
 
@@ -396,11 +418,12 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
   if (may_reuse_earlier_number(view, effect)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::fresh;
-  // The lost region has sent its own version of this record.
+  // The lost region wrote this version before the take-over, so it may already have sent it.
   if (const auto take_over = placement::region_role(view).take_over;
       take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
       precedes(effect.source_order(), *take_over))
     return false;
+  // The origin of the change is unknown. It counts as fresh only after all resyncs have finished.
   const auto verification = verification_of(view, effect.adapter);
   if (!verification) return still_to_sweep(view).empty();
   return !swept(*verification).empty() && effect.created > swept(*verification);

@@ -1,8 +1,9 @@
-// Implements the verification of an adapter after a restore. The external system may have received
-// operations during the lost period, which the restored records do not show. During verification,
-// outbound operations (effects) are therefore created with an unknown outcome, so that the delivery
-// workers look them up before sending them. A full resync (sweep) of the source recovers the lost
-// messages. A restore creates two command rows for this:
+// Implements verification, which is a mode that an adapter enters after a restore. The lost period
+// is the time between the restored state and the failure. The external system may have received
+// operations in that period, which the restored records do not show. During verification, outbound
+// operations (effects) are therefore created with an unknown outcome, so that the delivery workers
+// look them up before sending them. A full resync (sweep) of the source recovers the lost messages.
+// A restore creates two command rows for this:
 //
 //   hub-commands/<adapter>/restore/sweep   an ordinary full resync command
 //   hub-commands/<adapter>/restore/doubt   open for as long as the verification lasts
@@ -11,10 +12,11 @@
 // done and all reconciliations of this adapter have passed afterwards. If the source cannot read
 // the lost messages again, only an operator can end it.
 //
-// A take-over between regions has the same consequences, but writes no hub rows. Instead, an
-// adapter is under verification as long as its row does not name the last take-over. That
-// verification ends automatically only after the peer has acknowledged the take-over, and it
-// reopens when the peer returns. The functions only read the view and return writes.
+// A take-over (forced failover) between regions has the same consequences, but writes no hub rows.
+// Instead, an adapter is under verification as long as its row restore/doubt does not name the last
+// take-over. That verification ends automatically only after the peer region has acknowledged the
+// take-over, and it reopens when the peer returns. The functions only read the view and return
+// writes.
 #pragma once
 
 #include <optional>
@@ -78,9 +80,9 @@ bool is_verifying_loss(const record::StateReader& view, const std::string& adapt
 // change that caused this operation.
 bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect);
 
-// For an operation with revision numbers, returns whether it cannot have been created during the
-// lost period. If the external system already has its number, that number then belongs to different
-// content.
+// Applies to an operation whose key ends in a revision number, such as "order-7/2". Returns whether
+// its content is certainly not a repeat of an operation from the lost period. If the external
+// system already has the number, it then has it for different content.
 bool is_news(const record::StateReader& view, const EffectRow& effect);
 
 }  // namespace mainstay::integration

@@ -12,6 +12,7 @@ namespace mainstay::integration {
 
 namespace {
 
+// A setting of one kind of adapter that release 0.7.0 does not know.
 struct AddedSetting {
   std::string_view kind;
   std::string_view table;  // An array of tables in [settings], or "" for [settings] itself.

@@ -11,12 +11,12 @@
 
 namespace mainstay::integration {
 
-// From this cluster version on, `hub-states` holds the lists of pre-existing source rows
-// (inbound/beginning.hpp) and the former conversion factors of items.
+// From this cluster version on, `hub-states` holds two more kinds of rows: the lists of source rows
+// that predate an adapter's first start, and the former unit conversion factors of items.
 inline constexpr record::ClusterVersion beginnings_version = 5;
 
-// Removes one batch of these rows, and returns whether it removed any. A standby region cannot
-// remove them. Errors: those of the port.
+// Removes one batch of the rows that `beginnings_version` introduced, and returns whether it
+// removed any. A standby region cannot remove them. Errors: those of the port.
 Result<bool> remove_rows_of_version_five(cluster::Port& port);
 
 // Returns the settings of a definition that release 0.7.0 rejects. The list is used only for the

@@ -42,8 +42,9 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
   if (row) return !json::flag_at(*row, "complete");
-  // A position that was set before cluster version 5 is not recorded, so the kind of source
-  // decides.
+  // No row requests a list, but releases before cluster version 5 wrote no such row when an
+  // operator set a position. A list is therefore needed for every source that marks or keeps its
+  // processed rows.
   return marks_rows(definition, type) ||
          (definition.kind == "postgres" && !consumes_messages(definition, type));
 }
@@ -79,6 +80,8 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
     if (precedes_beginning(view, definition.name, message))
       return was_never_read(view, definition, message);
     bool may_be_old = lacks_old_rows(view, definition, message.type);
+    // Without a list, and without evidence that the adapter ever ran ("unstarted"), a row that is
+    // marked as done is assumed to be old.
     if (may_be_old && json::flag_at(sweep.arguments, "unstarted") &&
         marks_rows(definition, message.type) && was_never_read(view, definition, message)) {
       notices.push_back(
@@ -87,6 +90,7 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
            "the adapter read it in the lost time, import it with `mainstay flow backfill`"});
       return true;
     }
+    // The row may also be old if its ID is listed with other content.
     scan_rows(view, hub::states, old_id_prefix(definition.name, message),
               [&may_be_old](std::string_view, const Value&) { return may_be_old = true; });
     if (may_be_old && was_never_read(view, definition, message))

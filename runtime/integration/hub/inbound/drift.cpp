@@ -43,8 +43,8 @@ void add_read_fields(const std::function<bool(const Value&)>& is_read, const Val
       add_read_fields(is_read, member, pointer + json::step_to(name), fields);
 }
 
-// Replaces each occurrence of the field with a single object, which is wrapped in an array if
-// `as_list` is set. Returns false if the field holds anything other than objects.
+// Replaces each occurrence of the field at the path `steps` with a single object, which is wrapped
+// in an array if `as_list` is set. Returns false if the field holds anything other than objects.
 bool reshape_field(Value& value, std::span<const std::string> steps, bool as_list) {
   if (steps.empty()) {
     Value item = value.is(Type::array) && !value.items().empty() ? value.items().front() : value;
@@ -66,6 +66,8 @@ bool reshape_field(Value& value, std::span<const std::string> steps, bool as_lis
 // breaking change.
 bool reads_one_like_many(const Mapping& mapping, const Value& document, const std::string& field) {
   if (!json::check_pointer(field)) return false;
+  // Returns the fields that the mapping reads inside `field`, relative to one object. The result is
+  // empty if the mapping reads `field`, or one of its ancestors, as a whole.
   const auto read_within = [&](bool as_list) {
     Value variant = document;
     std::set<std::string> read, within;
@@ -92,6 +94,7 @@ DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known, co
   const Value skeleton = skeleton_of(known);
   for (const Value* one : {&document, &skeleton})
     add_read_fields(values_read_by(mapping, *one), *one, "", read);
+  // A field counts as read if the mapping reads the field itself, an ancestor or a descendant.
   const auto is_read = [&read](const std::string& field) {
     return std::ranges::any_of(read, [own = field + "/"](const std::string& other) {
       return own.starts_with(other) || other.starts_with(own);
@@ -107,6 +110,7 @@ DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known, co
   const auto breaks = [&](const std::string& field) {
     return matters(field) && !reads_one_like_many(mapping, document, field);
   };
+  // A missing field together with an added field that the mapping does not know suggests a rename.
   effect.parks = std::ranges::any_of(compared.retyped, breaks) ||
                  (!effect.missing.empty() && std::ranges::any_of(compared.added, is_unmapped));
   return effect;

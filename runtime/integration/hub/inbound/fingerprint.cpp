@@ -79,8 +79,10 @@ struct Shape {
   };
   std::map<std::string, Seen, std::less<>> fields;
   std::map<std::string, std::uint64_t, std::less<>> objects;
+  // Whether fields were left out because the document has too many.
   bool full = false;
 
+  // Adds `value` and its descendants. `at` is the pointer of `value`, and is restored on return.
   void add(const Value& value, std::string& at, const Value* parent = nullptr) {
     const bool known = fields.find(at) != fields.end();
     if (!known && fields.size() >= limits::fingerprint_fields_max) {
@@ -113,12 +115,16 @@ std::string_view parent_of(std::string_view pointer) {
   return pointer.substr(0, std::min(pointer.rfind('/'), pointer.size()));
 }
 
+// Returns whether the pointer refers to an array item or to the whole document.
 bool is_item(std::string_view pointer) {
   return pointer.empty() || pointer.substr(pointer.rfind('/')) == "/*";
 }
 
 }  // namespace
 
+// Compares the Shape of one document with the known fingerprint. It first checks each field of the
+// document for being added or having another type. It then checks each known field for being
+// missing.
 class FingerprintUpdate {
  public:
   FingerprintUpdate(const Fingerprint& known, const Shape& shape)
@@ -147,6 +153,8 @@ class FingerprintUpdate {
   }
 
  private:
+  // Returns whether a field that occurs `times` times is present in every parent object of this
+  // document.
   bool everywhere(std::string_view pointer, std::uint64_t times) const {
     if (is_item(pointer)) return true;  // An array may be empty.
     const auto parents = shape_.objects.find(parent_of(pointer));
@@ -171,6 +179,7 @@ class FingerprintUpdate {
     Field& field = at->second;
     if ((field.types & twin_bit) != 0) compared_.added.push_back(pointer);
     const std::uint8_t before = significant_types(field.types), now = significant_types(seen.types);
+    // Whether a field has been false, but never true, and has also had a value of another type.
     const auto mixes_false = [](std::uint8_t types) {
       return is_never_true(types) && significant_types(types) != 0;
     };

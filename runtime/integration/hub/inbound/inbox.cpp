@@ -53,6 +53,8 @@ InboxSlot read_slot(const record::StateReader& view, const std::string& key) {
   return slot;
 }
 
+// Returns the slot under the short key if the message owns that key, or if neither key is in use.
+// Otherwise returns the slot under the long key.
 InboxSlot slot_of(const record::StateReader& view, const InboxRow& message) {
   InboxSlot first = read_slot(view, inbox_key(message.adapter, message.id, message.version));
   if (first.row && is_of_channel(*first.row, message)) return first;
@@ -63,15 +65,17 @@ InboxSlot slot_of(const record::StateReader& view, const InboxRow& message) {
   return own;
 }
 
-// Returns the row of the same message under another version, which an earlier release gave it.
+// Returns the inbox row with this message's ID and channel, but with `version`. Earlier releases
+// computed some versions differently.
 std::optional<Value> row_of_version(const record::StateReader& view, const InboxRow& message,
                                     const std::string& version) {
   auto row = find_value(view, hub::inbox, inbox_key(message.adapter, message.id, version));
   return row && is_of_channel(*row, message) ? row : std::nullopt;
 }
 
-// Returns whether the stored last state equals the message's version. Release 0.5 writes no field
-// "channels", and its row refers to the type that it received last.
+// Returns whether the item's stored last state, `last`, equals the message's version. The field
+// "channels" holds one state per channel. Release 0.5 stores only one state for all channels, so
+// the inbox must then show that the state does not belong to another channel.
 bool is_last_state(const record::StateReader& view, const Value& last, const InboxRow& message) {
   if (const Value* channels = last.find("channels"))
     return text_of(*channels, channel_name(message)) == message.version;
@@ -83,7 +87,8 @@ bool is_last_state(const record::StateReader& view, const Value& last, const Inb
 // Whether a release that had no state versions received this state.
 bool is_state_of_earlier_release(const record::StateReader& view, const InboxRow& message,
                                  const InboxSlot& slot) {
-  // That release used the source's tag alone as the version, or the plain hash.
+  // That release used the source's own tag, such as an ETag, as the version. Without a tag, it used
+  // the hash without the leading "=".
   if (const std::string tag = source_version(message.version); tag != message.version) {
     const auto old = row_of_version(view, message, tag);
     if (old && text_of(*old, "hash") == message.hash) return true;
@@ -92,10 +97,12 @@ bool is_state_of_earlier_release(const record::StateReader& view, const InboxRow
 }
 
 // Returns whether a message without its own inbox row has nevertheless been received before.
+// `sibling` is the row with the same ID and version, but another channel.
 bool is_known_by_sibling(const record::StateReader& view, const InboxRow& message,
                          const Value& sibling, const SourceDefinition& source) {
   // Release 0.5 overwrote the message's row when an operator replayed the conflicting sibling.
   if (text_of(sibling, "first_hash") == message.hash) return true;
+  // The same body under a type that the definition no longer has is the same message.
   const bool type_was_renamed =
       !text_of(sibling, "mapping").empty() && !source.types.contains(text_of(sibling, "type"));
   if (type_was_renamed && text_of(sibling, "hash") == message.hash) return true;

@@ -3,11 +3,15 @@
 //
 // A message's identity is its type, topic, ID and version. The type and topic together are called
 // its channel. Release 0.5 used only the ID and version. The first message with a given ID and
-// version therefore keeps that release's key, so that it is still found after a rollback. A further
-// message that differs in its channel gets a longer key:
+// version therefore gets that release's short key, so that it is still found after a rollback. A
+// further message that differs only in its channel gets a longer key:
 //
 //   <adapter>/<id>/<version>
 //   <adapter>/<id>/<version>/<hash of type and topic>
+//
+// Some items, such as polled table rows, have no version of their own. Their messages get a "state
+// version", which is "=" followed by a hash of the content. The hub stores the last state of each
+// such item in `hub-states`.
 #pragma once
 
 #include <set>
@@ -39,9 +43,10 @@ bool is_same_channel(const InboxRow& a, const InboxRow& b);
 // Returns the key of the message's inbox row, whether or not the row exists yet.
 std::string inbox_key_of(const record::StateReader& view, const InboxRow& message);
 
-// These functions return the possible keys of a message's dead letter. The distinct key is used
-// while another message's dead letter occupies the plain key. The conflict key is for a body that
-// conflicts with an earlier one, and requires `message.hash`.
+// These functions return the possible keys of a message's dead letter. The plain key is the
+// default. The distinct key is used while another message's dead letter occupies the plain key. The
+// conflict key is for a message that has the same identity as an earlier one but another body. It
+// requires `message.hash`.
 std::string plain_letter_key(const InboxRow& message);
 std::string distinct_letter_key(const InboxRow& message);
 std::string conflict_letter_key(const InboxRow& message, const std::string& inbox_row_key);
@@ -57,14 +62,15 @@ struct Remembered {
   record::RecordCheck unchanged;  // A check that fails if another writer changes the inbox row.
   // The records (collection, key) of a message that differs from this one only in its topic.
   std::set<std::pair<std::string, std::string>> records_of_other_topic;
-  // The revision at which a different state of its item was stored.
+  // If the item's last stored state differs from this message, the revision at which it was stored.
   record::Revision state_revision = 0;
 };
 
-// Looks up a message, which must have its identity and `hash` set. If its version is a hash of the
-// item's state (state_version()), it is a duplicate only if that was the item's last state. If
-// `asked_for` is set, which means that an operator is having old messages read again, it is also a
-// duplicate if the inbox still has it.
+// Looks up a message, which must have its identity and `hash` set.
+//
+// A message with a state version is a duplicate only if it equals the item's last state. The states
+// A, B, A are thus three messages. If `asked_for` is set, an operator is having old messages read
+// again, and such a message is also a duplicate if it still has an inbox row.
 Remembered remembered(const record::StateReader& view, const InboxRow& message, bool asked_for,
                       const SourceDefinition& source);
 

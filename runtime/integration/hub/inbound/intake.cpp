@@ -43,6 +43,7 @@ constexpr std::size_t replans_max = 8;
 constexpr std::size_t letters_tried_max = 200;
 constexpr std::size_t letters_tried_bytes_max = 8 * limits::mib;
 
+// Returns whether a code looks damaged, for example by outer spaces or invisible characters.
 bool is_padded_code(std::string_view code) {
   return !text::damage_of_code(code).empty();
 }
@@ -66,8 +67,8 @@ std::string shape_key(const std::string& adapter, const std::string& type) {
   return adapter + "/" + key_part(type);
 }
 
-// Returns a copy without the value. A merge that contains all lines of a document counts as a put,
-// because it replaces that document.
+// Returns a copy of `mapped` without its value. A merge that contains all lines of a document
+// counts as a put, because it replaces that document.
 MappedRecord without_value(const MappedRecord& mapped) {
   const bool is_whole = mapped.lists.empty() && mapped.value.find("lines") != nullptr;
   return {is_whole ? MappedRecord::Operation::put : mapped.operation, mapped.collection, mapped.key,
@@ -163,6 +164,8 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   plan.inbox.remark.clear();
   plan.warns = false;
   plan.parts.clear();
+  // Determine the trace ID and the records that the message would have written. With these, a later
+  // message about the same records can resolve the dead letter.
   Mapped names = kind == LetterClass::unparsable && !reads_files(definition_)
                      ? Mapped{}
                      : names_of(message, plan.inbox.at);
@@ -287,6 +290,7 @@ void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
   for (const auto& [type, shape] : group.shapes) {
     const auto known = shapes_.find(type);
     if (known != shapes_.end() && known->second == shape) continue;
+    // The document count alone causes a write only once, when it reaches its limit.
     const bool learned = known == shapes_.end() || known->second->fields() != shape->fields() ||
                          (shape->documents() == limits::fingerprint_documents &&
                           known->second->documents() < limits::fingerprint_documents);
@@ -372,13 +376,17 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   Remembered known = remembered(view, plan.inbox, incoming.asked_for, *definition_.source);
   const std::string& key = known.unchanged.key;
   if (known.has_last_state) incoming.may_be_forgotten = false;
+  // The inbox does not know the message, but its row may have expired. recall() searches the
+  // digests that remain of expired rows.
   if (!known.is_same && !incoming.letter && (!known.is_other || incoming.is_of_past())) {
     const Recall past = recall(view, plan.inbox, incoming, *definition_.source);
     known.is_same = past == Recall::duplicate;
     plan.was_read = past == Recall::recurring;
   }
+  // The adapter guarantees that this version implies equal content, even if the body differs.
   if (known.is_other && version_covers_content(message)) known.is_same = true;
   plan.records_of_other_topic = std::move(known.records_of_other_topic);
+  // A retried dead letter skips the duplicate check, because it is always in the inbox.
   if (!incoming.letter && !MUTANT(inbox_not_asked)) {
     if (known.is_same && incoming.asked_for) find_letter(plan.inbox, incoming);
     // A repair does not bring back a body that an operator has replaced.
@@ -422,8 +430,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   Value row = to_value(plan.inbox);
   if (incoming.recovers || incoming.is_new)
     row.set(read_again_member, Value::boolean(incoming.recovers));
-  // A replay keeps the mark that the message is newer than all messages that a resync has
-  // recovered.
+  // During a resync after a restore, `read_again_member` false marks a message as newer than all
+  // recovered ones. A replay must keep that mark.
   if (incoming.letter && was_recovered(view, key) == false)
     row.set(read_again_member, Value::boolean(false));
   plan.add(put_action(hub::inbox, key, row));
@@ -468,8 +476,9 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
   if (!by_action || outcome.position >= group.action_owner.size() ||
       group.action_owner[outcome.position] >= group.plans.size())
     return fail(Errc::internal, "cannot save the incoming messages: " + outcome.detail);
-  // A violated balance limit is attributed to the last entry that lowers the balance, which need
-  // not be the cause. The group is therefore shrunk until it has one message.
+  // The rejected action need not be the cause. For example, a violated balance limit is attributed
+  // to the last ledger entry that lowers the balance. The next group therefore ends before the
+  // rejected message, and is at most half as large.
   group_max_ = std::clamp<std::size_t>(group.action_owner[outcome.position], 1,
                                        (group.plans.size() + 1) / 2);
   if (group.plans.size() > 1) return Step::worked;
@@ -526,8 +535,8 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
     std::vector<Action> more;
     add_shapes(group, more);
     if (last || MUTANT(position_before_messages)) more.insert(more.end(), with.begin(), with.end());
-    // Actions that do not fit beside the messages follow in separate commits. If those are lost,
-    // the messages are fetched again and dropped as duplicates.
+    // Actions that do not fit beside the messages follow in separate commits. If the read position
+    // is lost in such a commit, the messages are fetched again and dropped as duplicates.
     ActionGroups after;
     for (Action& action : more) {
       group.bytes += bytes_of(action);

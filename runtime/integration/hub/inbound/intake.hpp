@@ -1,7 +1,11 @@
-// Intake turns inbound messages into commits. It drops duplicates, applies the mappings, and keeps
-// the order of messages with the same ordering key (subject). A message that fails is "parked",
-// which means that it is stored as a dead letter. The source worker uses Intake for fetches,
-// replays and backfills. It is not thread-safe.
+// Intake turns inbound messages into commits. It drops duplicates, applies the mappings that
+// convert messages to records, and keeps the order of messages with the same ordering key
+// (subject). A message that fails is "parked", which means that it is stored as a dead letter
+// (letter). The source worker uses Intake for fetches, replays and backfills. It is not
+// thread-safe.
+//
+// Intake first computes the writes of each message as a Plan. It then commits consecutive plans
+// together as a Group. If a commit is rejected, it plans those messages again.
 #pragma once
 
 #include <cstdint>
@@ -40,8 +44,8 @@ struct SourceCounts {
 // A message to be processed, with the circumstances under which it was read.
 struct Incoming {
   RawMessage message;
-  // An operator is having it read again. If its dead letter has only a truncated body, that dead
-  // letter is retried with this message.
+  // Whether an operator is having the message read again. If the message has a dead letter with a
+  // truncated body, that dead letter is then retried with the complete body.
   bool asked_for = false;
   // It is read to repair a record, so it is applied even if it is a duplicate.
   bool repairs = false;
@@ -49,12 +53,15 @@ struct Incoming {
   std::optional<LetterRow> letter = std::nullopt;
   std::string letter_key = {};
   WallTime asked_at = {};
-  bool follows_reset = false;     // It comes from a position that an operator has set.
-  bool recovers = false;          // A cluster or region that was lost has probably read it.
-  bool is_new = false;            // A cluster or region that was lost had not finished reading it.
-  bool may_be_forgotten = false;  // An earlier release may have read it without keeping a digest.
-  bool is_of_read_file = false;   // An earlier release has read its file.
+  bool follows_reset = false;  // It comes from a position that an operator has set.
+  // A cluster or region that was lost in a restore or a take-over has probably read the message.
+  bool recovers = false;
+  bool is_new = false;  // A cluster or region that was lost had not finished reading it.
+  // An earlier release may have read the message and later deleted every trace of it.
+  bool may_be_forgotten = false;
+  bool is_of_read_file = false;  // An earlier release has read its file.
 
+  // Returns whether an operator has caused the reading, so that the message may be old.
   bool is_of_past() const { return asked_for || follows_reset; }
 };
 
@@ -105,7 +112,9 @@ class Intake {
   // rarely change.
   using Shapes = std::map<std::string, std::shared_ptr<const Fingerprint>>;
 
+  // Decides whether a message is a duplicate, is accepted or fails, and computes its writes.
   Plan plan(const record::StateReader& view, Incoming& incoming, const Shapes& shapes);
+  // Decodes and maps the message, and plans each resulting record.
   void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
                     const Shapes& shapes);
   bool fits_shape(const Incoming& incoming, const Mapping& mapping, const json::Value& document,
@@ -113,6 +122,9 @@ class Intake {
   Result<void> plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group);
   void add_shapes(const Group& group, std::vector<record::Action>& with) const;
   void find_letter(const InboxRow& message, Incoming& incoming) const;
+  // The next functions may turn `plan` into a dead letter. An admits_*() function returns true if
+  // the update may proceed. A meets_*() function returns true if a special case applies and has
+  // been handled.
   bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
   static bool meets_purge(const record::StateReader& view, const Incoming& incoming,
                           const MappedRecord& mapped, Plan& plan);
@@ -128,6 +140,8 @@ class Intake {
   void add_notices(const record::StateReader& view, Plan& plan) const;
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
                    const Mapping& mapping, MappedRecord mapped, Plan& plan);
+  // Replaces the writes in `plan` with a dead letter. `barrier` identifies the stored state that
+  // blocks the message.
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
             std::string barrier = {});
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
@@ -150,8 +164,11 @@ class Intake {
   void fit_into_commits(const record::StateReader& view, const Incoming& incoming,
                         std::size_t inbox_bytes, Plan& plan);
   Result<record::Outcome> commit(Group& group);
+  // Returns whether strict ordering makes the message wait for an earlier dead letter.
   bool waits_behind(const Incoming& incoming) const;
+  // Handles a rejected commit, so that the next attempt can succeed.
   Result<Step> settle(const Group& group, const record::Outcome& outcome);
+  // Updates the counters and caches after the group has been committed.
   void count(const Group& group);
 
   const AdapterDefinition& definition_;

@@ -1,4 +1,9 @@
-// The part of Intake that posts ledger entries.
+// The part of Intake, the importer of inbound messages, that appends entries to a ledger such as
+// `stock_moves`. Entries are immutable. A message that repeats a stored entry is therefore either a
+// harmless duplicate or a conflict, which becomes a dead letter.
+//
+// An entry has a quantity, dimensions such as the item and location, and free-form `data`. The
+// field `origin` in `data` names the system and the message that produced the entry.
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
@@ -26,8 +31,9 @@ bool contradicts_data(const Value& stored, const Value& read) {
 
 }  // namespace
 
-// Returns whether an entry with a known key is a duplicate of the stored entry. A changed mapping
-// or definition can give the same message different `data`. The stored entry is kept in that case.
+// Returns whether an entry is a duplicate of a stored entry from which it differs only in `data`.
+// `stored` and `read` are the two `data` values. A changed mapping or definition can give the same
+// message different `data`. The stored entry is kept in that case.
 bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, const Value& stored,
                            const Value& read, Plan& plan) const {
   if (without_origin(stored) == without_origin(read) &&
@@ -40,7 +46,10 @@ bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, con
   const RawMessage& message = incoming.message;
   if (id == message.id && text_of(origin, "version") == source_version(message.version))
     return true;
-  // The version of a polled item also changes when the definition selects other fields.
+  // The message's ID or version differs from the entry's origin. It is still the same item if its
+  // ID matches and it was polled or read again on request, because such a version also changes when
+  // the definition selects other fields. An entry without an origin ID matches only a message that
+  // is read again on request.
   const bool is_same_item = id.empty() ? incoming.is_of_past()
                                        : id == message.id && !reads_files(definition_) &&
                                              (incoming.is_of_past() || only_polls(definition_));
@@ -51,6 +60,7 @@ bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, con
   return is_same_item;
 }
 
+// Plans the write of one ledger entry. Returns false if the message has become a dead letter.
 bool Intake::plan_entry(const record::StateReader& view, const Incoming& incoming,
                         const record::Declaration& declaration, const MappedRecord& mapped,
                         Plan& plan) {
@@ -60,8 +70,8 @@ bool Intake::plan_entry(const record::StateReader& view, const Incoming& incomin
     reject(incoming, entry.error(), plan);
     return false;
   }
-  // Replaying a dead letter of class `conflict` skips this check, because the operator has decided
-  // to post the move.
+  // A stock move that may count goods twice becomes a dead letter of the class `conflict`.
+  // Replaying that dead letter skips the check, because the operator has decided to post the move.
   if (mapped.collection == "stock_moves" && !incoming.is_of_past() &&
       !(incoming.letter && incoming.letter->kind == to_string(LetterClass::conflict)))
     if (auto why = moves_.objection(view, mapped.key, mapped.value, port_.wall()); !why.empty()) {
@@ -71,6 +81,8 @@ bool Intake::plan_entry(const record::StateReader& view, const Incoming& incomin
   if (const auto before = view.find_record(mapped.collection, mapped.key);
       before && !before->tombstone) {
     const auto stored = record::parse_entry(*declaration.ledger, mapped.key, before->value.view());
+    // Replace the entry's `data` with the stored one, so that the comparison below covers only the
+    // other fields.
     const Value data = std::exchange(entry->data, stored ? stored->data : Value{});
     if (stored && *stored == *entry &&
         (data == stored->data || repeats_entry(incoming, mapped.key, stored->data, data, plan)))

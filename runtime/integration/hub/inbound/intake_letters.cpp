@@ -1,4 +1,10 @@
-// The part of Intake that decides which dead letters a message resolves.
+// The part of Intake, the importer of inbound messages, that decides which dead letters (letters)
+// an accepted message resolves. A retried message resolves its own dead letter. With the order
+// `latest`, a message also supersedes older dead letters about the same object.
+//
+// For most sources, the same object means the same message ID. File names are reused, so a dead
+// letter from a file is superseded only if the message replaces every record that the failed
+// message would have written. "Subject" means ordering key.
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
@@ -18,7 +24,8 @@ using json::Value;
 namespace {
 
 // Returns whether the message originally arrived after the dead letter's message. The resync after
-// a restore reads files in their original order, but fresh files arrive in between.
+// a restore reads old files in their original order (`recovers`), but fresh files arrive in
+// between. A recovered message is therefore later only if the dead letter is not from a fresh file.
 bool arrived_after(const record::StateReader& view, const Incoming& incoming,
                    const LetterRow& letter) {
   const RawMessage& message = incoming.message;
@@ -28,8 +35,9 @@ bool arrived_after(const record::StateReader& view, const Incoming& incoming,
   return !row || json::flag_at(*row, read_again_member, true);
 }
 
-// Returns whether the later update makes the dead letter's update obsolete. A change to individual
-// lines is never obsolete, because it may be waiting for the later message to create its record.
+// Returns whether the update `later` makes the dead letter's update `parked` obsolete. A parked
+// change to individual lines (`lists`) is never obsolete, because it may have failed only for lack
+// of the record that `later` creates.
 bool replaces_record(const MappedRecord& later, const MappedRecord& parked) {
   return later.operation != MappedRecord::Operation::merge && parked.lists.empty() &&
          compare_sequences(later.sequence, parked.sequence) >= 0;
@@ -49,7 +57,9 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
   for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
     MapContext context = context_of(epoch_.adapter, message, at);
     Mapped one = names_in(*type->second, document, context);
-    // A key that depends on the row number does not identify a document, and is dropped.
+    // The rows of a file have the IDs "<file>#<row>". Mapping the document again as row 0 shows
+    // whether its keys depend on the row number. Such keys do not identify a document, and are
+    // dropped.
     if (const std::string file = file_in(message.id); file != message.id) {
       context.message_id = file + "#0";
       if (!std::ranges::equal(one.records, names_in(*type->second, document, context).records, {},
@@ -64,6 +74,8 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
   return all;
 }
 
+// Returns the records that a dead letter's message would write. They are needed only for a dead
+// letter that a later file can supersede, so the list is empty for any other.
 std::vector<MappedRecord> Intake::records_of(const LetterRow& letter) {
   if (!reads_files(definition_) || definition_.source->order != SubjectOrder::latest ||
       !letter.has_whole_body() || letter.barrier == skipped_barrier)
@@ -77,11 +89,16 @@ std::vector<MappedRecord> Intake::records_of(const LetterRow& letter) {
 bool Intake::is_superseded(const record::StateReader& view, const Incoming& incoming,
                            const Plan& plan, const OpenLetters::Letter& letter) const {
   const LetterRow& row = letter.row;
+  // A dead letter with `skipped_barrier` reports one skipped update of an otherwise accepted
+  // message.
   if (row.barrier == skipped_barrier) return plan.outdated.contains(row.subject);
+  // A retried message supersedes nothing, and neither does a message whose updates were all
+  // outdated.
   if (incoming.letter || definition_.source->order != SubjectOrder::latest ||
       (plan.stale != 0 && plan.records == 0))
     return false;
   const std::string& id = incoming.message.id;
+  // The dead letter stands for a whole file that could not be read.
   if (row.content_type == unreadable_content)
     return (row.id == id || row.id == file_in(id)) && supersedes(plan.inbox, row);
   if (!reads_files(definition_) || MUTANT(rule_letter_closed_by_position))
@@ -97,7 +114,8 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
 // Resolves the message's own dead letter, and the dead letters that the message supersedes.
 void Intake::resolve_letters(const record::StateReader& view, const Incoming& incoming,
                              Plan& plan) {
-  // The dead letter of an unreadable message has its ID as the ordering key.
+  // Collect the ordering keys under which such dead letters can be stored. The dead letter of an
+  // unreadable message has its ID or file name as the ordering key.
   std::set<std::string> subjects = plan.outdated;
   subjects.insert({plan.inbox.subject, plan.inbox.id, file_in(plan.inbox.id)});
   for (const auto& [name, mapped] : plan.named) letters_.add_subjects_about(name, subjects);

@@ -1,6 +1,7 @@
-// The part of Intake that stores a message with more records than one commit can hold. The inbox
-// row is committed last. After a crash, the message is therefore read again, and writing its
-// already stored records again changes nothing.
+// The part of Intake, the importer of inbound messages, that stores a message with more records
+// than one commit can hold. The records are spread over leading commits, called parts. The inbox
+// row, which marks the message as received, is committed last. After a crash, the message is
+// therefore read again, and writing its already stored records again changes nothing.
 #include <fmt/format.h>
 
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
@@ -21,8 +22,8 @@ constexpr std::size_t last_part_actions_max = 100;
 }  // namespace
 
 void Intake::Plan::split(std::size_t last_bytes_max) {
-  // Ledger entries go into the early commits. Other records stay in the commit of the inbox row if
-  // possible, because that row identifies their author.
+  // Ledger entries go into the early commits. Other records stay in the last commit if possible,
+  // because the hub recognizes a write by a message from the inbox row in the same commit.
   std::stable_partition(actions.begin(), actions.end(), [](const Action& action) {
     return action.kind == record::ActionKind::post;
   });
@@ -40,6 +41,7 @@ void Intake::Plan::split(std::size_t last_bytes_max) {
     for (const Action& action : part) part_of[{action.collection, action.key}] = parts.size();
     parts.emplace_back().actions = std::move(part);
   }
+  // Move each record's version check to the commit that writes the record.
   for (record::RecordCheck& check : std::exchange(checks, {})) {
     const auto part = part_of.find({check.collection, check.key});
     (part == part_of.end() ? checks : parts[part->second].checks).push_back(std::move(check));
@@ -53,10 +55,13 @@ ActionGroups Intake::Plan::commits() const {
   return all;
 }
 
+// Splits the plan of a long message into parts. The message becomes a dead letter if it is too
+// large, or if a dry run rejects one of its writes.
 void Intake::fit_into_commits(const record::StateReader& view, const Incoming& incoming,
                               std::size_t inbox_bytes, Plan& plan) {
   const bool is_long = plan.inbox.records.size() > atomic_records_max;
   std::size_t bytes = plan.bytes + inbox_bytes;
+  // A long message is split, so only its largest single write must fit into a commit.
   if (is_long) {
     bytes = inbox_bytes;
     for (const Action& action : plan.actions) bytes = std::max(bytes, bytes_of(action));
@@ -76,8 +81,8 @@ void Intake::fit_into_commits(const record::StateReader& view, const Incoming& i
     reject(incoming, {*outcome.refused, outcome.detail}, plan);
 }
 
-// Commits the group's leading parts and then its command. A rejected part replaces the group's
-// command, so that the outcome's positions refer to it.
+// Commits the group's leading parts and then its main command. If a part is rejected, it is stored
+// as `group.command`, because the caller looks up the rejected action there.
 Result<record::Outcome> Intake::commit(Group& group) {
   if (group.command.actions.empty()) return record::Outcome{};
   bool is_begun = false;

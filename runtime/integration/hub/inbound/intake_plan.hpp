@@ -1,5 +1,6 @@
-// The writes that Intake plans for one message (Plan) and for one commit (Group). This header is
-// private to Intake.
+// Intake imports inbound messages. This private header defines the writes that it plans for one
+// message (Plan) and for one commit (Group). "Letter" means dead letter, "parked" means stored as a
+// dead letter, and "subject" means ordering key.
 #pragma once
 
 #include <algorithm>
@@ -21,32 +22,40 @@ struct Intake::Plan {
   // The dead letters that it writes or resolves.
   std::vector<std::pair<std::string, LetterRow>> letters;
   // Writes that do not fit into the message's commit, and are committed before it. They update dead
-  // letters and record deletions.
+  // letters, or store the sequence values of deleted records.
   ActionGroups before;
   std::size_t bytes = 0;
+  // The numbers of records that the message changes, and of updates that it skips as outdated.
   std::size_t records = 0;
   std::size_t stale = 0;
-  bool warns = false;     // Whether the inbox row's remark is also logged.
-  bool approved = false;  // Whether an operator replayed it to override the stored sequence.
+  bool warns = false;  // Whether the inbox row's remark is also logged.
+  // Whether an operator has replayed the message so that it is applied although it appears older
+  // than the stored record.
+  bool approved = false;
   bool was_read = false;  // Whether it is a known message that is processed again anyway.
+  // The records that a message with the same ID and version wrote from another topic.
   std::set<std::pair<std::string, std::string>> records_of_other_topic;
-  // The ordering keys whose dead letters this message makes obsolete. A dead letter about a skipped
-  // update uses the record's name as its ordering key, so that it blocks no message.
+  // The ordering keys whose dead letters about skipped updates this message makes obsolete. Such a
+  // dead letter has "<collection>:<key>" as its ordering key, so that it blocks no message.
   std::set<std::string> outdated;
-  // The ordering key and reason of the dead letter for an update that this message has skipped.
+  // Set if the message has skipped an update that might be current after all. They are the ordering
+  // key and the reason of the dead letter that reports the skip.
   std::string disputed_subject, dispute;
+  // Whether the message has fields that no mapping rule covers.
   bool unmapped = false;
+  // Whether its structure differs from that of earlier messages.
   bool grown = false;
-  // The updated fingerprint of the message's type, or null if it is unchanged.
+  // The updated description of the structure of this message type, or null if it is unchanged.
   std::shared_ptr<const Fingerprint> learned;
-  // The records that the message has not skipped or, if it failed, that it would have written.
-  // Their values are omitted.
+  // The records that the message writes or leaves unchanged, without the skipped ones. For a failed
+  // message, the records that it would have written. Their values are omitted.
   std::map<RecordName, MappedRecord> named;
   std::vector<record::Command> parts;  // Records that are committed before `actions`.
   std::vector<Notice> notices;         // They are stored if the message is accepted.
 
   // Moves actions into `parts` until the rest fits into the last commit.
   void split(std::size_t last_bytes_max);
+  // Returns the actions of all commits in order: the parts, and then `actions`.
   ActionGroups commits() const;
   // Adds a notice unless the plan has one of the same kind. A notice with an empty `document`
   // refers to the message.
@@ -78,11 +87,13 @@ struct Intake::Group {
   // as for the epoch check.
   std::vector<std::size_t> action_owner;
   std::vector<std::size_t> check_owner;
+  // The collection and key of every record that the plans write or depend on.
   std::set<std::pair<std::string, std::string>> touched;
   std::set<std::string> with_letters;  // The ordering keys for which the group writes dead letters.
   ActionGroups before;
   // The leading commits. If there are any, the group has only one plan.
   std::vector<record::Command> parts;
+  // The known structure of each message type, including the changes by this group.
   Shapes shapes;
   std::size_t bytes = 0;
 

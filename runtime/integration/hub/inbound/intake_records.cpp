@@ -1,4 +1,18 @@
-// The part of Intake that decides what a message does to one record.
+// The part of Intake, the importer of inbound messages, that decides what a message does to one
+// record. plan_record() at the end of the file runs these checks, each of which can skip the update
+// or turn the message into a dead letter ("park" it):
+//
+//   meets_purge()        The record was purged, that is, archived and removed.
+//   admits_reuse()       The sender has reused the message's ID for another document.
+//   admits_late()        The update appears older than the stored record.
+//   review_of()          The update is implausible for the stored record.
+//   meets_other_topic()  A message with the same ID from another topic wrote the record.
+//   admits_reread()      The message may have been read before, and could undo a later change.
+//
+// A record's field `origin` names the message that last wrote it, its mapping and its sequence. The
+// sequence is the sender's counter or timestamp that orders the record's versions. An update is
+// "disputed" if it is skipped although it might be current. The message is then accepted, but an
+// extra dead letter lets an operator apply the update.
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
@@ -28,6 +42,7 @@ using record::ActionKind;
 
 namespace {
 
+// Returns the ordering key of a dead letter about a skipped update to this record.
 std::string ordering_key_of(const MappedRecord& mapped) {
   return mapped.collection + ":" + key_part(mapped.key);
 }
@@ -36,6 +51,8 @@ bool is_from_mapping(const Value& origin, const Mapping& mapping) {
   return text_of(origin, "mapping").starts_with(mapping.name() + "@");
 }
 
+// Returns whether a poll has just read the message as the current state of the same item that
+// produced the stored record.
 bool is_current_state(const AdapterDefinition& definition, const Incoming& incoming,
                       const Mapping& mapping, const Value& stored) {
   const Value* origin = stored.find(origin_member);
@@ -133,7 +150,7 @@ UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming,
 
 }  // namespace
 
-// Adds a dead letter to a message that is otherwise accepted.
+// Adds the dead letter that reports a disputed update, for a message that is otherwise accepted.
 void Intake::report_skipped(const Incoming& incoming, Plan& plan) {
   const std::string reason =
       plan.dispute +
@@ -146,7 +163,8 @@ void Intake::report_skipped(const Incoming& incoming, Plan& plan) {
   if (report.inbox.trace.empty()) report.inbox.trace = plan.inbox.subject;
   report.letter_key = incoming.letter ? distinct_letter_key(plan.inbox) : plan.letter_key;
   park(skipped, LetterClass::sequence, reason, report, skipped_barrier);
-  // The same state may have been reported before, and must stay open.
+  // The same update may have been reported before, and the plan may be about to resolve that dead
+  // letter. Remove that write, because the dead letter must stay open.
   std::erase_if(plan.actions, [&report](const Action& action) {
     return action.collection == hub::letters && action.key == report.letter_key;
   });
@@ -170,6 +188,7 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
   // A full resync of a polled table reads the rows as they are now.
   const bool is_new_state =
       update.is_current && !plan.was_read && is_state_version(update.incoming.message.version);
+  // Report the skip only if the message may be current and a replay would really apply the update.
   if (decision.is_disputed && plan.dispute.empty() &&
       (is_new_state || may_be_news(update.incoming)) &&
       decide_reread(
@@ -186,6 +205,9 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
   return decision.outcome != Outcome::skip;
 }
 
+// Returns whether an update is applied although its message may have been read before. `result` is
+// the record as it would be afterwards. If a replay would overwrite a later change, the dead letter
+// asks for confirmation, and stores the current revision for that.
 bool Intake::admits_reread(const record::StateReader& view, const Incoming& incoming,
                            const MappedRecord& mapped, const Value& result, Plan& plan) {
   LateDecision decision =
@@ -201,8 +223,9 @@ bool Intake::admits_reread(const record::StateReader& view, const Incoming& inco
   return false;
 }
 
-// Returns whether the record belongs to a message with the same ID from another topic. The update
-// is then a copy of that message, or it would overwrite that message's record.
+// Returns whether a message with the same ID from another topic has written the record. If the
+// update `changes` the record, the message becomes a dead letter. Otherwise it is only a copy of
+// that message, and gets a remark.
 bool Intake::meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
                                Plan& plan) {
   if (incoming.letter || !plan.records_of_other_topic.contains({mapped.collection, mapped.key}))
@@ -241,6 +264,7 @@ bool Intake::admits_reuse(const record::StateReader& view, const Incoming& incom
   const bool is_report = is_result || mapped.collection == "production_reports";
   const char* const owner = is_result ? "lot" : "order";
   const std::string before = text_of(stored, owner);
+  // The record now belongs to another lot or order, which suggests a different document.
   const bool is_moved = !before.empty() && before != text_of(value, owner);
   if (reuse == Reuse::version && is_moved && (is_report || moved_field(mapped.collection))) {
     park(incoming, LetterClass::conflict,
@@ -288,13 +312,15 @@ bool Intake::corrects_results(const record::StateReader& view, const Incoming& i
   });
 }
 
-// Handles a duplicate whose version is only derived from its content. A late copy then cannot be
-// distinguished from a return to an earlier state. The message is still dropped, but the operator
-// is notified if another message has replaced its record in the meantime.
+// Handles a duplicate whose version is only derived from its content: either a hash, or the
+// disposition of a quality result. A late copy then cannot be distinguished from a return to an
+// earlier state, as in A, B, A. The message is still dropped, but the operator is notified if
+// another message has replaced its record in the meantime.
 void Intake::plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
   const RawMessage& message = incoming.message;
   const auto type = definition_.source->types.find(message.type);
   if (type == definition_.source->types.end() || message.version.empty()) return;
+  // The message has no ID of its own, so the adapter has used the content hash as its ID.
   const bool has_no_id = (message.version == message.id && has_hash_version(plan.inbox)) ||
                          message.version == "=" + message.id;
   const bool is_hash = has_no_id || has_hash_version(plan.inbox);
@@ -308,6 +334,9 @@ void Intake::plan_repeated(const record::StateReader& view, const Incoming& inco
     plan.inbox.records.emplace_back(mapped.collection, mapped.key);
     const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
     const Value origin = origin_in(stored);
+    // Report nothing unless another version of the same object has written the record through the
+    // same mapping, and this message would change it. A message that is provably older, or that
+    // already has a dead letter, needs no report either.
     if (!is_from_mapping(origin, *type->second) || text_of(origin, "version") == message.version ||
         !(has_no_id || file_in(text_of(origin, "id")) == file_in(message.id)) ||
         is_stale(mapped, stored) || has_unresolved_letter(view, plan.inbox) ||
@@ -379,6 +408,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
     check.condition.version_is = before->version;
   else
     check.condition.must_be_absent = true;
+  // An update is late if it is older than the stored record, or than the deletion of that record.
   const bool is_late = mapped.operation != Operation::post &&
                        (live ? stored && is_stale(mapped, *stored) && !MUTANT(stale_message_applied)
                              : !incoming.repairs && is_older_than_removal(view, mapped) &&
@@ -399,6 +429,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
                                stored && is_current_state(definition_, incoming, mapping, *stored)},
                               plan))
     return plan.end != Plan::End::parked;
+  // A current update makes an earlier dead letter about a skipped update of this record obsolete.
   if (live && may_be_news(incoming) &&
       (mapped.operation != Operation::merge || mapped.value.find("status") != nullptr))
     if (std::string key = ordering_key_of(mapped); !letters_.of(key).empty())
@@ -439,8 +470,11 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
     return false;
   }
   if (mapped.operation != Operation::post) fill_if_kept(view, mapped.collection, mapped.key, value);
+  // Even with equal content, a write is needed to store a changed sequence.
   const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
                        moves_on(mapped, *stored);
+  // An unchanged record counts as success. A clash with another topic that would change the record
+  // has made the message a dead letter.
   if (meets_other_topic(incoming, mapped, changes, plan) || !changes) return !changes;
   if (!admits_reread(view, incoming, mapped, value, plan)) return plan.end != Plan::End::parked;
   if (mapped.operation == Operation::post && stored) {
@@ -457,6 +491,8 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
                      mapped.sequence, mapping.label()});
   if (!declaration.ledger && !fits_schema(incoming, declaration, value, plan)) return false;
   action.kind = ActionKind::put;
+  // While a lost region is away, a trailing space makes the text differ from that region's version,
+  // so that replication later records the two writes as a conflict.
   action.value = Bytes{json::to_text(value).append(awaits_peer_ ? 1 : 0, unshared_write_mark)};
   plan.checks.push_back(std::move(check));
   plan.add(std::move(action));

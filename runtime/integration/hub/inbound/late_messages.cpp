@@ -1,3 +1,11 @@
+// decide_late() applies these rules in order:
+//
+//   1. A replay by an operator overrides the stored sequence, which is called the barrier.
+//   2. If the sequences do not differ, the status has moved backwards: decide_by_status().
+//   3. If the stored sequence is a time in the future, it is wrong: decide_by_clock().
+//   4. A polled current state is applied in the hour that repeats after daylight saving time.
+//   5. A late change to single lines becomes a dead letter.
+//   6. Any other update is skipped, unless the counter has restarted: decide_by_series().
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 
 #include <algorithm>
@@ -67,6 +75,7 @@ LateDecision park_late(const LateUpdate& update, std::string_view cause) {
 // times are compared as text, because WallTime cannot hold years such as 9999.
 bool was_stored_ahead(const LateUpdate& update) {
   const std::string sequence = update.stored ? sequence_of(*update.stored) : "";
+  // The year is replaced by 2000 only to test whether the text is a time.
   const bool is_time = sequence.size() > 10 && time_of("2000" + sequence.substr(4));
   return is_time && sequence > time_text(update.stored_at + time_ahead_max);
 }
@@ -78,7 +87,8 @@ std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   if (!time || *time > update.now + clock_error_max || !was_stored_ahead(update) ||
       MUTANT(future_sequence_blocks_record))
     return std::nullopt;
-  // The stored change happened before the hub stored it, whatever its timestamp says.
+  // The stored change happened before the hub stored it, whatever its timestamp says. A message
+  // from after that moment is therefore newer.
   if (*time >= update.stored_at - clock_error_max)
     return LateDecision{LateOutcome::apply,
                         lateness_of(update) +
@@ -89,6 +99,9 @@ std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   return park_late(update, "The stored time is in the future, so the order is unknown.");
 }
 
+// Skips the update, and counts the consecutive late updates of this record in `hub-states`. If
+// their sequences keep rising below the same stored sequence, the source has probably restarted its
+// counter, and the message becomes a dead letter. An example is 1, 2, 3 against a stored 500.
 LateDecision decide_by_series(const record::StateReader& view, const LateUpdate& update) {
   const MappedRecord& mapped = update.mapped;
   const std::string key =
@@ -111,6 +124,7 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
     return park_late(update,
                      "The external system keeps sending lower sequences that rise, so its "
                      "clock or counter has probably restarted.");
+  // Only the first skip of a series is logged.
   return {LateOutcome::skip, lateness_of(update) + ", so the hub skipped this update", !continues,
           put_action(hub::states, key,
                      Value::object({{"adapter", Value::string(update.adapter)},
@@ -234,6 +248,8 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
                          !incoming.asked_for}
           : decide_by_series(view, update);
   if (incoming.letter || (incoming.asked_for && !update.is_current)) return decision;
+  // The skip is disputed if the update would change the record and there is a reason to think that
+  // it is current: the repeated hour, a poll of the current state, or a backdated correction.
   decision.is_disputed =
       update.stored &&
       (may_repeat || ((update.is_current || may_be_backdated(update.mapped, *update.stored)) &&

@@ -1,7 +1,9 @@
-// Decides how to handle a record update that appears older than the stored record. Usually the
-// message is late, and the update is skipped. However, the source's clock or counter may have
-// jumped or restarted, and skipping would then drop all later updates too. The functions only read
-// the view.
+// Decides how to handle a record update that appears older than the stored record. Their sequences
+// are compared, which are the sender's counters or timestamps that order a record's versions.
+//
+// Usually the message is late, and the update is skipped. However, the source's clock or counter
+// may have jumped or restarted, and skipping would then drop all later updates too. The functions
+// only read the view.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +17,8 @@
 
 namespace mainstay::integration {
 
-// The value of LetterRow::barrier in a dead letter that reports a skipped update. The rest of its
-// message was applied.
+// The value of LetterRow::barrier that marks a dead letter as the report of one skipped update. The
+// rest of its message was applied.
 inline constexpr const char* skipped_barrier = "skipped";
 
 struct LateUpdate {
@@ -36,6 +38,7 @@ struct LateDecision {
     skip,
     apply,     // The stored sequence is provably wrong.
     approved,  // An operator replayed the dead letter, so the whole message is applied.
+    // The message becomes a dead letter.
     park,
   };
   Outcome outcome = Outcome::skip;
@@ -49,7 +52,7 @@ struct LateDecision {
 // Returns whether `version` is lower than `other`. Returns false unless both are numbers or both
 // are times.
 bool is_lower_version(const std::string& version, const std::string& other);
-// Returns null if the record has no origin.
+// Returns the record's field `origin`, which names the message that last wrote it, or null.
 json::Value origin_in(const json::Value& record);
 
 // Returns a code for the stored sequence that blocks the update. The dead letter stores this code,

@@ -22,8 +22,8 @@ namespace {
 // node.
 constexpr Millis arrival_skew_max{60'000};
 
-// A message's arrival time and revision. The time is compared first, because revisions lose their
-// order when a region is copied.
+// A message's arrival time and revision. The time is compared first, because the revisions of rows
+// that were copied from another region do not reflect their original order.
 using Arrival = std::pair<std::string, record::Revision>;
 
 // Returns when a message first arrived. For a replayed message, this is when its dead letter was
@@ -46,6 +46,8 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
   if (const auto letter = view.find_record(hub::letters, plain_letter_key(name)))
     examine("", *letter);
   if (!arrival)
+    // A version that is a content hash begins with "=", and the dead letter's key ends in
+    // "@<version>".
     view.scan_records(hub::letters, letter_key(adapter, "in", name.id + "@="), "", examine);
   if (const auto row = view.find_record(hub::inbox, inbox_key(adapter, name.id, name.version));
       row && !arrival)
@@ -53,18 +55,22 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
   return arrival;
 }
 
-// Searches for changes to one record that are newer than the dead letter being replayed.
+// Searches for changes to one record that are newer than the dead letter being replayed. `parked`
+// is the revision at which that dead letter was created.
 class LaterChanges {
  public:
   LaterChanges(const record::StateReader& view, const RereadUpdate& update, record::Revision parked)
       : view_{view}, update_{update}, own_{update.incoming.letter->first, parked}, seen_{parked} {
     const LetterRow& letter = *update.incoming.letter;
-    // A backfill also retries a truncated dead letter, but that is not an operator's confirmation.
+    // A dead letter that asks for confirmation has the barrier "confirm:<revision>". Replaying it
+    // confirms all changes up to that revision. A retry by a backfill is not such a confirmation.
     if (letter.needs_confirmation() && !update.incoming.asked_for)
       std::from_chars(letter.barrier.data() + confirm_barrier.size(),
                       letter.barrier.data() + letter.barrier.size(), seen_);
   }
 
+  // Returns whether the replay would undo `version` or an earlier version that is newer than the
+  // dead letter.
   bool are_in_history(std::optional<RecordVersion> version) const {
     const WallTime since = time_of(own_.first).value_or(WallTime{}) - arrival_skew_max;
     while (version && version->record.revision > seen_ &&
@@ -97,6 +103,8 @@ class LaterChanges {
   }
 
  private:
+  // Returns whether `message`, which is an inbox row or a record's origin, arrived after the
+  // replayed message. A message that was recovered after a restore is older than any fresh message.
   bool is_later(const Value& message) const {
     const InboxRow& own = update_.message;
     const auto is_lost = was_recovered(view_, inbox_key(own.adapter, own.id, own.version));
@@ -107,6 +115,7 @@ class LaterChanges {
     return !arrival || *arrival > own_;
   }
 
+  // Returns whether the replay would revert the change from `before` to `version`.
   bool is_undone(const RecordVersion& version, const Value& before) const {
     const MappedRecord& mapped = update_.mapped;
     // The record's creation is not a conflict for a change to individual lines, which needs the
@@ -114,6 +123,8 @@ class LaterChanges {
     if (!mapped.lists.empty() && version.record.revision == version.record.created_revision)
       return false;
     const Value after = version.value();
+    // A changed origin means that another message wrote this version. The replay may overwrite it
+    // if the replayed message has a higher sequence or arrived later.
     if (const Value origin = origin_in(after);
         !origin.is(json::Type::null) && origin != origin_in(before)) {
       if (has_higher_sequence(update_, after) || !is_later(origin)) return false;
@@ -126,6 +137,7 @@ class LaterChanges {
 
   const record::StateReader& view_;
   const RereadUpdate& update_;
+  // The arrival of the replayed message.
   const Arrival own_;
   record::Revision seen_;  // Changes up to this revision precede the dead letter, or are confirmed.
 };
@@ -142,8 +154,9 @@ std::optional<bool> was_recovered(const record::StateReader& view, const std::st
 
 bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update) {
   using Operation = MappedRecord::Operation;
-  // A message that only waited for an earlier one is still in order, unless a resync recovered it.
-  // For the class `sequence`, the operator has already decided about the order.
+  // A dead letter of the class `behind` only waited for an earlier one, so it is still in order,
+  // unless a resync recovered it. For the class `sequence`, the operator already knows that the
+  // message appears older. A ledger entry (post) overwrites nothing.
   const std::string& kind = update.incoming.letter->kind;
   const InboxRow& own = update.message;
   const bool is_lost =

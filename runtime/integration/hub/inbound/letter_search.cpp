@@ -20,6 +20,7 @@ bool awaits_replay(const record::StateReader& view, const std::string& key) {
 
 std::deque<Range> LetterSearch::begin(const record::StateReader&) {
   wanted_ = parts_.intake.truncated_replays();
+  // Sort the dead letters by the time of their first failure.
   std::multimap<std::string, const LetterRow*> by_age;
   for (const auto& [key, letter] : wanted_) by_age.emplace(letter.first, &letter);
   const std::string& kind = parts_.definition.kind;
@@ -71,6 +72,8 @@ Result<Step> LetterSearch::finish(const std::map<std::string, Error>& failures) 
     if (!awaits_replay(*view, missing.key())) return Step::worked;
   }
   const LetterRow& letter = missing.mapped();
+  // `lead` and the text after it are cut from the old reason, so that repeated attempts do not pile
+  // up.
   const std::string lead = ". The replay could not read the complete message: ";
   const auto failure = failures.find(letter.type);
   json::Value patch = letter_patch(LetterState::parked, time_text(parts_.port.wall()));

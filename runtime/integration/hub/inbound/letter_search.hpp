@@ -6,15 +6,20 @@
 
 namespace mainstay::integration {
 
+// A background task that reads the source's past messages and looks for the wanted ones.
 class LetterSearch final : public Review {
  public:
   using Review::Review;
 
-  // Runs one step. Unlike other reviews, the search does not wait for a fetch, because no fetch
-  // returns these messages.
+  // Runs one step. Other Review tasks wait for the next regular fetch before they process the
+  // messages that they have found. This search does not have to, because no fetch returns these
+  // messages. Passing a different counter value each time skips that wait.
   Result<Step> proceed() { return step(++steps_); }
 
  private:
+  // These functions implement Review. begin() returns the ranges that may contain the messages,
+  // holds() recognizes a wanted message, and settle() retries the found ones. Each call of finish()
+  // returns one dead letter whose message was not found to the operator.
   std::deque<Range> begin(const record::StateReader& view) override;
   bool holds(const record::StateReader& view, const RawMessage& message) override;
   Result<Step> settle(std::vector<RawMessage> held) override;

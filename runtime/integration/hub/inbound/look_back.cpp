@@ -1,3 +1,10 @@
+// A run has two phases. The first maps every item of the source and compares the result with the
+// stored records. The second scans the records for those that came from this source but that no
+// item produced. Their items have "vanished".
+//
+// A record's field `origin` names the system, message ID, version and mapping that last wrote it. A
+// "poll by status" selects only the items that have certain statuses, so an item that it omits need
+// not have been deleted.
 #include "runtime/integration/hub/inbound/look_back.hpp"
 
 #include "runtime/base/checksum.hpp"
@@ -51,7 +58,8 @@ std::string look_back_key(const std::string& adapter) {
 }
 
 // Returns whether the source first ran under an earlier release, which did not list the items that
-// an operator skipped by setting the position.
+// an operator skipped by setting the position. That is the case if the position row is older than
+// the look-back's row.
 bool began_in_earlier_release(const record::StateReader& view, const std::string& adapter) {
   const auto position = view.find_record(hub::positions, adapter + "/source");
   const auto own = view.find_record(hub::states, look_back_key(adapter));
@@ -62,6 +70,7 @@ std::uint64_t seen_hash(const std::string& collection, std::string_view key) {
   return xxh3_128(collection + "/" + std::string{key})[0];
 }
 
+// Returns the `origin` of a record. A ledger entry has it inside its field `data`.
 Value origin_or_that_of_data(const Value& value) {
   const Value* data = value.find("data");
   return origin_in(data != nullptr && value.find(origin_member) == nullptr ? *data : value);
@@ -86,7 +95,10 @@ bool would_change(const record::StateReader& view, MappedRecord mapped, const Va
          without_origin(without_derived(mapped.collection, stored));
 }
 
-// Whether the record was made from a later version of the same item.
+// Returns whether the record was made from a later version of the same item. `is_known` states
+// whether the hub has received `message` before. The sequence values decide first, then the
+// versions if they are numbers or times, and then the order in which the hub received the two
+// versions.
 bool has_later_version(const record::StateReader& view, const InboxRow& message,
                        const MappedRecord& mapped, const Value& stored, bool is_known) {
   const Value origin = origin_in(stored);
@@ -97,9 +109,12 @@ bool has_later_version(const record::StateReader& view, const InboxRow& message,
   if (is_lower_version(source_version(message.version), version)) return true;
   const auto own = view.find_record(hub::inbox, inbox_key_of(view, message));
   const bool has_row = own && !own->tombstone;
+  // The version is a content hash. The item has gone back if the hub has received this content
+  // before, but not as the item's last state.
   if (is_state_version(message.version)) return has_row && !is_known;
   const auto other = view.find_record(hub::inbox, inbox_key(message.adapter, message.id, version));
   if (other && !other->tombstone) return is_known && (!has_row || own->revision < other->revision);
+  // Neither version has an inbox row any more, so they are compared as text.
   return is_known && !has_row && message.version < version;
 }
 
@@ -177,6 +192,7 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   run_.began = view.counters().revision;
   run_.systems = {adapter};
   std::deque<Range> all = ranges();
+  // Wait until the hub has listed the rows that it was never meant to import.
   for (const Range& range : all)
     if (lacks_old_rows(view, parts_.definition, range.type)) return {};
   for (const Range& range : all) {
@@ -213,9 +229,13 @@ std::optional<LookBack::Difference> LookBack::compare(const record::StateReader&
   if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
   const InboxRow identity = identity_of(parts_.epoch.adapter, message);
   const Remembered known = remembered_ever(view, parts_.definition, message);
+  // Ignore the item if a poll has stored another state during this run, or if it predates the
+  // adapter's first start.
   if (known.state_revision > run_.began ||
       (!known.is_same && precedes_beginning(view, identity.adapter, message)))
     return std::nullopt;
+  // `known.is_other` means that the content has changed although the version has not. The hub
+  // cannot apply such a change by itself.
   const auto missed = [&known](const std::string& name) -> std::optional<Difference> {
     if (known.is_same) return std::nullopt;
     return Difference{{"missed_change", name, known.is_other ? unversioned_text : missed_text},
@@ -302,6 +322,7 @@ void LookBack::find_vanished(const record::StateReader& view) {
       return;
     const std::string name = collection + "/" + std::string{key}, id = text_of(origin, "id");
     // The origin of a ledger entry names no mapping.
+    // The label has the form "<mapping>@<version>".
     const std::string label = text_of(origin, "mapping"),
                       mapping = label.substr(0, label.rfind('@'));
     for (const auto& [type, own] : run_.selections)

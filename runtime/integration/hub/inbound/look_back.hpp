@@ -1,7 +1,7 @@
 // The look-back periodically reads all items of a polled source and compares them with the records.
 // A poll requests only the changes since its position, so it misses deletions, late commits and a
-// restore of the source. The look-back never deletes a record, and applies newer data only if the
-// definition sets `look_back`.
+// restore of the source. The look-back reports differences as notices for an operator. It never
+// deletes a record, and applies newer data only if the definition sets `look_back`.
 //
 // The row hub-states/%look-back/<adapter> holds the time at which the last look-back ended.
 #pragma once
@@ -24,6 +24,7 @@ class LookBack final : public Review {
  private:
   struct Difference {
     Notice notice;
+    // Whether the item is newer than the record, so that it could be applied.
     bool is_newer = false;
   };
   // The state of one look-back.
@@ -38,8 +39,10 @@ class LookBack final : public Review {
     std::map<std::string, std::string>
         selections;  // The mapping of each type whose poll selects items by status.
     std::set<std::string> collections;  // The collections still to be searched for vanished items.
+    // The key at which the search of the first collection continues, or "".
     std::string searched_to;
-    // The records whose items a poll by status no longer returns, by type and message ID.
+    // The records whose items a poll by status no longer returns. The outer key is the message
+    // type, the inner key is the message ID, and the value is "<collection>/<key>".
     std::map<std::string, std::multimap<std::string, std::string>> unselected;
     std::map<std::string, Error> failures;               // Keyed by message type.
     std::map<std::string, std::vector<Notice>> notices;  // Keyed by notice kind.
@@ -47,6 +50,9 @@ class LookBack final : public Review {
     std::map<std::string, std::size_t> noted;
   };
 
+  // These functions implement Review. begin() starts a run if one is due. holds() selects an item
+  // that differs from its records, and settle() reports or applies such items. finish() searches
+  // for records whose items have vanished, and stores the notices.
   std::deque<Range> begin(const record::StateReader& view) override;
   bool holds(const record::StateReader& view, const RawMessage& message) override;
   Result<Step> settle(std::vector<RawMessage> held) override;
@@ -56,10 +62,12 @@ class LookBack final : public Review {
   Millis interval() const;
   std::deque<Range> ranges() const;
   record::Action put_time() const;
+  // Returns the records that an item produces, and marks them as seen in this run.
   Result<std::vector<MappedRecord>> map(const RawMessage& message);
   std::optional<Difference> compare(const record::StateReader& view, const RawMessage& message);
   json::Value origin_of_unseen(const std::string& collection, std::string_view key,
                                const record::Record& stored) const;
+  // Scans the next batch of records for those that no item has produced in this run.
   void find_vanished(const record::StateReader& view);
   void find_deleted();
   void note(Notice notice, const std::string& collection = {});

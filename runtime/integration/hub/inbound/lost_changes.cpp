@@ -36,6 +36,7 @@ ConflictsByRecord conflicts_since(const record::StateReader& view, const HlcStam
   return all;
 }
 
+// Returns whether the same message, by ID and version, wrote both records.
 bool has_same_origin(const Value& a, const Value& b) {
   const Value* first = a.find(origin_member);
   const Value* second = b.find(origin_member);
@@ -44,11 +45,13 @@ bool has_same_origin(const Value& a, const Value& b) {
 }
 
 // Plans the writes for one record. If all its versions since the take-over only repeat messages
-// that the lost region had read, the last losing version is restored. `conflicts` is sorted by the
-// timestamps of the losing versions.
+// that the lost region had read, the last losing version is restored. Conflicts that need no
+// operator are dropped. `conflicts` is sorted by the timestamps of the losing versions.
 ActionGroups plan_return(const record::StateReader& view, const placement::TakeOver& take_over,
                          const RecordVersion& current,
                          const std::vector<record::Conflict>& conflicts) {
+  // `losers` holds the losing values. `messages` holds the values that messages have written since
+  // the take-over, newest first.
   std::vector<Value> losers, messages;
   losers.reserve(conflicts.size());
   for (const record::Conflict& conflict : conflicts)
@@ -56,6 +59,7 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
   bool only_repeats = conflicts.back().loser.region != take_over.region;
   for (std::optional version{current}; version && version->record.stamp > take_over.stamp;
        version = version_before(view, *version)) {
+    // No message wrote this version. Only an update of derived fields is harmless.
     if (!version->record.value.view().ends_with(unshared_write_mark)) {
       only_repeats = only_repeats && author_of(view, *version) == Author::derivation;
       continue;
@@ -75,6 +79,8 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
     groups.push_back({conflicts.back().loser.deleted
                           ? record::remove_action(current.collection, current.key)
                           : record::put_action(current.collection, current.key, losers.back())});
+  // Drop all conflicts if the record had only repeats. Otherwise drop those whose losing value
+  // equals a value that a message wrote.
   for (std::size_t i = 0; i < conflicts.size(); ++i) {
     const auto is_loser = [&](const Value& written) { return is_same(losers[i], written); };
     if (!only_repeats && std::none_of(messages.begin(), messages.end(), is_loser)) continue;
@@ -106,6 +112,8 @@ Result<Step> restore_record(cluster::Port& port, const AdapterEpoch& epoch,
   for (std::vector<record::Action>& actions : groups) {
     record::Command command;
     command.checks.push_back(check_of(epoch));
+    // The commit restores the record if that is its first action. Otherwise it only drops
+    // conflicts.
     const bool writes = actions.front().collection == unchanged.collection;
     if (writes) {
       command.checks.push_back(unchanged);
@@ -131,6 +139,7 @@ bool awaits_lost_change(const record::StateReader& view, const RecordVersion& cu
   const auto own = all.find({current.collection, current.key});
   if (own == all.end()) return false;
   const ActionGroups groups = plan_return(view, *take_over, current, own->second);
+  // The first action is either the write to the record or the removal of a conflict.
   return !groups.empty() && groups.front().front().collection == current.collection;
 }
 

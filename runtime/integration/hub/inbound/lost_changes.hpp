@@ -1,8 +1,12 @@
-// Restores changes that a region take-over has overwritten. The surviving region reads messages
-// again that the lost region had already read. Its writes have later timestamps, so they win over
-// all subsequent changes that the lost region made to these records. When that region returns, the
-// source finds such records among the replication conflicts, and writes their last losing version
-// again.
+// Restores changes that a region take-over (forced failover) has overwritten. For example:
+//
+//   1. Region A imports an order from a message, and a client then edits the order.
+//   2. Region A fails before it has replicated these writes, and region B takes over.
+//   3. Region B reads the same message again, and writes the unedited order.
+//   4. Region A returns. B's write has the latest timestamp, so it wins over the edit.
+//
+// Replication records each losing version as a conflict. The source worker finds such records among
+// the conflicts, and writes their last losing version again. Region A is called the lost region.
 #pragma once
 
 #include <string>
@@ -18,7 +22,7 @@ namespace mainstay::integration {
 // needed as proof that both regions read the message.
 inline constexpr char unshared_write_mark = ' ';
 
-// Whether restore_lost_changes() will replace this current version.
+// Whether restore_lost_changes() will replace `current`, which is a record's current version.
 bool awaits_lost_change(const record::StateReader& view, const RecordVersion& current);
 
 // Restores the overwritten changes, and returns Step::idle or Step::ended. It does nothing until

@@ -36,6 +36,8 @@ struct TakeOverReadings {
   std::optional<SessionReading> last_lost;
   std::optional<SessionReading> first_new;
 };
+// A "seam" is the pair of readings on both sides of the take-over. The key is the message type, the
+// machine (the inbox row's "subject") and the order (its "trace").
 using SessionSeams = std::map<std::tuple<std::string, std::string, std::string>, TakeOverReadings>;
 
 SessionSeams session_seams(const record::StateReader& view, const AdapterDefinition& definition,
@@ -54,19 +56,23 @@ SessionSeams session_seams(const record::StateReader& view, const AdapterDefinit
         TakeOverReadings& seam =
             seams[{text_of(row, "type"), text_of(row, "subject"), text_of(row, "trace")}];
         auto& nearest = is_new ? seam.first_new : seam.last_lost;
+        // Keep the reading nearest to the take-over: the earliest after it, or the latest before
+        // it.
         if (!nearest || (stored.stamp < nearest->stamp) == is_new) nearest = {stored.stamp, row};
         return true;
       });
   return seams;
 }
 
+// Returns "<collection>/<key>" of the record that holds the reading's total.
 std::string total_named_in(const Value& row) {
   const Value& first = json::items_at(row, "records").front();
   return text_of(first, "collection") + "/" + text_of(first, "key");
 }
 
-// Builds the dead letter for a possible overlap. Its body repeats the reason, because on a replay
-// the MQTT adapter fails a message of this type with its body as the error.
+// Builds the dead letter for a possible overlap. Its body is a copy of the reason. If an operator
+// replays it, the MQTT adapter rejects the message type "counter_doubt" and reports the body as the
+// error, so the reason is preserved.
 LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now) {
   LetterRow letter;
   letter.adapter = text_of(earlier, "adapter");
@@ -84,6 +90,8 @@ LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now)
   return letter;
 }
 
+// Returns the write of a dead letter if the two readings belong to different sessions and were
+// added to different totals.
 std::vector<record::Action> name_overlap(const Value& earlier, const Value& later, WallTime now) {
   if (text_of(earlier, "id") == text_of(later, "id") ||
       total_named_in(earlier) == total_named_in(later))
@@ -143,6 +151,7 @@ std::vector<record::Action> end_silence(const record::StateReader& view, const s
   return actions;
 }
 
+// Runs the postponed comparison for each silent machine that has resumed sending.
 ActionGroups compare_heard(const record::StateReader& view, const std::string& adapter,
                            WallTime now) {
   std::map<std::string, std::string> sessions;
@@ -190,6 +199,9 @@ ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefini
   if (!take_over) return {};
   const std::string key = "%overlaps/" + definition.name;
   const auto due = find_value(view, hub::states, key);
+  // There is work in two cases. Before the peer has acknowledged the take-over, the missing row is
+  // created. After that, all of the peer's readings have arrived, and an existing row triggers the
+  // comparison.
   if (due.has_value() != take_over->is_acknowledged) return {};
   if (!due) {
     const Value since = Value::number(record::read_pairing(view).position_millis);

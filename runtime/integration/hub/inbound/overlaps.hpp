@@ -1,11 +1,16 @@
-// Detects pieces that were counted twice around a region take-over. A Sparkplug (MQTT) counter has
-// one total per session. The two regions can assign the same pieces to different sessions, and both
-// totals count once the lost region has returned. The progress is stored in `hub-states`:
+// Detects produced pieces that were counted twice around a region take-over (forced failover). The
+// MQTT adapter reads the piece counters of machines through the Sparkplug protocol, and keeps one
+// total per session of a device. The two regions can assign the same pieces to different sessions,
+// and both totals count once the lost region has returned.
+//
+// The hub therefore compares each machine's last reading before the take-over with its first
+// reading afterwards. A machine is "silent" if it has sent no reading since the take-over. The
+// progress is stored in `hub-states`:
 //
 //   %overlaps/<adapter>
 //       Exists from a take-over until the sessions have been compared.
 //   %overlaps/silent/<adapter>/<type>/<machine>
-//       The lost region's last reading of a machine that has sent none since the take-over.
+//       The lost region's last reading of a silent machine.
 //   %overlaps/heard/<adapter>/<type>/<machine>
 //       The session in which such a machine has resumed sending.
 #pragma once

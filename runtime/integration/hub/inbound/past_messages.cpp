@@ -23,8 +23,11 @@ std::string digest_part(std::string_view text, std::size_t digits = 12) {
   return hex_of(xxh3_128(text)).substr(0, digits);
 }
 
-// A digest's key consists of hashes of the object (the file name or ID), the version, the ID, the
-// body, and the type with the topic, in this order.
+// A digest's key consists of these hashes, so that a prefix scan can match the leading ones:
+//
+//   %read/<adapter>/<object><version><ID><body><type and topic>
+//
+// The object is the file name for a row of a file, and otherwise the ID.
 std::string object_prefix(const InboxRow& message) {
   return "%read/" + message.adapter + "/" + digest_part(file_in(message.id), 16);
 }
@@ -64,6 +67,8 @@ std::set<std::string> topics_in_digests(const record::StateReader& view, const I
   // For a message without a version, the key has the body's hash in place of the version.
   scan_rows(view, hub::states, message.version.empty() ? object : id_prefix(message),
             [&](std::string_view key, const Value& row) {
+              // The parts after the object are: 0 version, 1 ID, 2 body. Parts 0 and 2 are equal if
+              // the message had no version.
               const auto part = [&](std::size_t n) {
                 return key.substr(object.size() + n * id.size(), id.size());
               };
@@ -93,8 +98,9 @@ std::string memory_key(const std::string& adapter) {
   return adapter + "/%memory";
 }
 
-// Returns whether any inbox rows have expired. The first accepted message created a fingerprint,
-// and its inbox row expires first, so the function checks for a row of that age.
+// Returns whether any inbox rows have expired. The first accepted message created a row in
+// `hub-fingerprints`, which never expires. If no inbox row is as old as that row, the first
+// message's row has expired.
 bool has_forgotten(const record::StateReader& view, const std::string& adapter) {
   record::Revision first = UINT64_MAX;
   view.scan_records(hub::fingerprints, adapter + "/", "",
@@ -126,6 +132,8 @@ std::vector<Action> expire_row(const char* collection, std::string_view key, con
   if (collection != std::string_view{hub::inbox} || is_state_version(message.version))
     return actions;
   message.at = text_of(row, "at");
+  // Write one digest for each distinct body. There are two if an operator has replayed an edited
+  // body.
   for (const char* member : {"hash", "first_hash"}) {
     const std::string hash = text_of(row, member);
     if (!hash.empty() && std::exchange(message.hash, hash) != hash)
@@ -138,6 +146,7 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
               const SourceDefinition& source) {
   if (is_state_version(message.version)) return Recall::unknown;
   std::string read;
+  // If the version determines the content, a digest with any body matches.
   const bool covers = version_covers_content(incoming.message);
   scan_rows(view, hub::states, id_prefix(message) + (covers ? "" : digest_part(message.hash)),
             [&](std::string_view, const Value& row) {
@@ -146,6 +155,7 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
               if (is_same_channel(known, message) || type_was_renamed) read = text_of(row, "read");
               return read.empty();
             });
+  // For a message that an operator has requested again, any earlier receipt makes it a duplicate.
   if (incoming.is_of_past())
     return !read.empty() || incoming.is_of_read_file ||
                    has_dead_letter(view, message, incoming.message.body)
@@ -163,6 +173,9 @@ Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const M
   };
   if (has_own(topics_in_digests(view, message))) return Reuse::version;
   if (message.topic.empty()) return Reuse::none;
+  // `writer` is the identity of the message that wrote the record, assuming this message's topic.
+  // The ID is reused only if the hub knows that message under another topic, and not under this
+  // one.
   InboxRow writer = message;
   writer.version = stored_version;
   const Remembered known = remembered(view, writer, false, source);
@@ -218,6 +231,8 @@ Memory memory_of(const record::StateReader& view, const std::string& adapter) {
 std::vector<Action> save_memory(const record::StateReader& view, const std::string& adapter,
                                 const Memory& memory) {
   const Value row = Value::object({{"adapter", Value::string(adapter)},
+                                   // The time 1970 makes an earlier release delete this row as
+                                   // expired.
                                    {"at", Value::string(time_text(WallTime{}))},
                                    {"has_gaps", Value::boolean(memory.has_gaps)},
                                    {"knows_archive", Value::boolean(memory.knows_archive)},
@@ -226,8 +241,8 @@ std::vector<Action> save_memory(const record::StateReader& view, const std::stri
   return {put_action(hub::states, memory_key(adapter), row)};
 }
 
-// An empty inbox shows that the adapter ran idle for `inbox_kept` after its last read, so a younger
-// age is safe.
+// The age is the time since the position was saved, plus a margin. An empty inbox shows that the
+// adapter ran idle for `inbox_kept` after its last read. The margin is then subtracted instead.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now) {
   const Millis margin = definition.source->inbox_kept / 2;

@@ -1,5 +1,6 @@
 // Recognizes duplicate messages after their inbox rows have expired. A source can deliver a message
-// again years later, so the hub keeps a digest of each one. The rows are in `hub-states`:
+// again years later, so the hub keeps a digest of each one, which is a small row whose key consists
+// of hashes. The rows are in `hub-states`:
 //
 //   %read/<adapter>/<hashes>   the digest of one message
 //   %file/<adapter>/<name>     an archived file that an earlier release has read
@@ -52,8 +53,8 @@ bool has_unresolved_letter(const record::StateReader& view, const InboxRow& mess
 // Returns whether the message's version is only a hash of its content.
 bool has_hash_version(const InboxRow& message);
 
-// Works like remembered(), but also counts a digest or a dead letter as proof that the message was
-// received.
+// Looks a message up in the inbox, like remembered(), but also counts a digest or a dead letter as
+// proof that the message was received.
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,
                            const RawMessage& message);
 
@@ -64,7 +65,7 @@ bool is_read_file(const record::StateReader& view, const std::string& adapter,
 // Describes how complete the hub's record of an adapter's past messages is.
 struct Memory {
   bool has_gaps = false;  // An earlier release has expired messages without keeping digests.
-  // The archived files that this release certainly read have "%file" rows.
+  // Whether the "%file" rows have been written for the files that were already in the archive.
   bool knows_archive = false;
   bool is_reset = false;  // The source is catching up from a position that an operator set.
 
@@ -75,8 +76,9 @@ Memory memory_of(const record::StateReader& view, const std::string& adapter);
 std::vector<record::Action> save_memory(const record::StateReader& view, const std::string& adapter,
                                         const Memory& memory);
 
-// Returns an age beyond which an archived file was certainly read before the position was stored.
-// It includes a wide safety margin.
+// Returns an age beyond which an archived file was certainly read before the source's position was
+// last saved. After a restore, only younger files may have to be read again. The age includes a
+// wide safety margin.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now);
 

@@ -65,6 +65,8 @@ Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, Com
     saved = saved_position(*view, epoch.adapter).position;
   }
   const std::string previous = split_position(saved).position;
+  // An adapter that keeps running totals in its position carries them over to the requested
+  // position.
   const auto* keeper = dynamic_cast<const KeepsTotals*>(&trial);
   const std::string next = keeper == nullptr ? position : keeper->with_totals_of(saved, position);
   std::vector<record::Action> actions;

@@ -16,10 +16,13 @@ namespace mainstay::integration {
 inline constexpr const char* position_command = "position";
 
 struct SavedPosition {
-  std::string position;  // The position as the adapter returned it, including any extension.
-  std::string at;        // The time at which it was saved, or "" if none was ever saved.
+  // The position as the adapter returned it. It may end in "#extension:" and further data, which is
+  // stored in a separate field.
+  std::string position;
+  std::string at;  // The time at which it was saved, or "" if none was ever saved.
   // The operator who set the position. It is cleared when the adapter advances. Such a position
-  // does not prove that anything was read, so it must never be acknowledged.
+  // does not prove that anything was read, so the hub must never acknowledge it to the external
+  // system.
   std::optional<std::string> set_by;
 };
 

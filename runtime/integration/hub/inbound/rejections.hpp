@@ -1,6 +1,7 @@
 // Finds the outbound operation that an EDI partner has rejected. The partner names the document
-// only by its control number. The adapter reports the rejection as an unreadable message with the
-// ID <partner>/<message type>/<control number>/<partner's number>.
+// only by its control number, which is the serial number of the transmission. The adapter reports
+// the rejection as an unreadable message with the ID <partner>/<message type>/<control
+// number>/<partner's number>.
 #pragma once
 
 #include <optional>

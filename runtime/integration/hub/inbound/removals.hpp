@@ -1,6 +1,7 @@
 // Keeps a late message from recreating a record that an external system has deleted. The row
-// hub-removals/<collection>/<key> stores the sequence value of the deletion for the period
-// `inbox_kept`.
+// hub-removals/<collection>/<key> stores the deletion's sequence value, which is the sender's
+// counter or timestamp that orders the record's versions. The row expires after the source's
+// setting `inbox_kept`.
 #pragma once
 
 #include <optional>

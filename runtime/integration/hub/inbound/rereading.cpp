@@ -57,8 +57,9 @@ Value member_or_null(const Value& object, std::string_view name) {
   return member == nullptr ? Value{} : *member;
 }
 
-// Returns the revision at which the lost period began. A local write after it may be newer than a
-// lost message.
+// Returns the revision at which the lost period began. After a take-over, this is the last read
+// position of the source that this region had received. A local write after that revision may be
+// newer than a lost message.
 record::Revision start_of_loss(const record::StateReader& view, const placement::RegionRole& role,
                                const std::string& adapter) {
   const record::Revision restored = restored_at(view, role);
@@ -68,7 +69,7 @@ record::Revision start_of_loss(const record::StateReader& view, const placement:
 }
 
 // Returns whether the lost region had received this write before it made the commits that were
-// lost.
+// lost. The write is then older than every lost message.
 bool precedes_lost_commits(const record::StateReader& view, const placement::RegionRole& role,
                            const record::Record& write) {
   if (!role.take_over || role.take_over->region != role.number) return false;
@@ -76,8 +77,9 @@ bool precedes_lost_commits(const record::StateReader& view, const placement::Reg
   return then && write.revision <= then->acknowledged && write.stamp.millis < then->position_millis;
 }
 
-// An ODBC source recovers its tables one at a time. A row may therefore be older than the recovered
-// row from another table whose change it would replace.
+// Returns whether the update would replace a record that was recovered from another table. An ODBC
+// source recovers its tables one at a time, so the order of reading does not show which of the two
+// rows is newer.
 bool replaces_other_table(const record::StateReader& view, const RereadUpdate& update,
                           const Value& stored) {
   const Value origin = member_or_null(stored, origin_member);
@@ -86,6 +88,10 @@ bool replaces_other_table(const record::StateReader& view, const RereadUpdate& u
          placement::health_of(view, placement::adapters, {})[update.message.adapter].kind == "odbc";
 }
 
+// Decides on a message that may be from the lost period. It examines the record's versions since
+// the loss, newest first, and ignores those that cannot be newer than the message. If a fresh
+// message has replaced the record through the same mapping, the update is skipped. If the update
+// would undo any other of these versions, it becomes a dead letter.
 LateDecision decide_recovered(const record::StateReader& view, const RereadUpdate& update,
                               std::optional<RecordVersion> version) {
   const placement::RegionRole role = placement::region_role(view);
@@ -141,9 +147,13 @@ std::partial_ordering compare_versions(const std::string& a, const std::string& 
   return std::partial_ordering::unordered;
 }
 
+// Decides on a message that may have been read and forgotten. It compares the message with the
+// record's `origin`, which names the message that last wrote the record.
 LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdate& update,
                               const std::optional<RecordVersion>& current) {
   const Incoming& incoming = update.incoming;
+  // `is_suspect` means that the message is being read from the past, so an earlier reading is
+  // likely.
   const bool is_suspect = incoming.is_of_past() || incoming.is_of_read_file;
   if (!current)
     return incoming.is_of_read_file || (is_suspect && was_exported(view, update))
@@ -156,7 +166,11 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const auto order = text_of(origin, "id") == update.message.id
                          ? compare_versions(update.message.version, text_of(origin, "version"))
                          : std::partial_ordering::unordered;
+  // After a restore, versions continue at a multiple of `version_range_step`. The remainder counts
+  // the record's writes.
   const bool is_first_write = current->record.version % record::version_range_step == 1;
+  // An ordinary fetch is doubtful only if this very message wrote the record, and the record has
+  // been written more than once.
   if (!is_suspect) return order == 0 && !is_first_write ? park_reread(update) : apply_reread();
   if (order < 0 || (order == 0 && incoming.is_of_past())) return skip_reread(update);
   // The record has only one version, from another message. Had this message been read, there would
@@ -223,7 +237,9 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
       incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
   if (!may_be_known && !may_be_lost) return apply_reread();
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);
-  // A repair recreates missing records, and several messages may have to write the same record.
+  // A repair reads messages again to recreate missing records. Several messages may have to write
+  // the same record, so the update is also applied if only messages have written it since the
+  // request.
   if (incoming.repairs) {
     if (!current || current->record.tombstone ||
         has_only_messages_since(view, current, incoming.asked_at))
@@ -231,7 +247,8 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
     if (update.was_read) return skip_reread(update);
   }
   // Known content that is delivered again may be a stray copy or an intended repeat, so an operator
-  // decides.
+  // decides. There are two exceptions: a message whose ID is only its content hash, and a return to
+  // earlier content under the same name.
   if (update.was_read && update.message.id != update.message.hash &&
       !(current && follows_other_content(view, update.message, *current)))
     return park_reread(update);

@@ -1,8 +1,12 @@
 // Prevents a message from undoing a later change when the hub cannot tell whether it has read that
-// message before. This happens if a lost cluster or region read the message, or if an earlier
-// release expired it without a digest. The record and its history then decide. If they are
-// inconclusive, the message becomes a dead letter for an operator. The functions only read the
-// view.
+// message before. There are two such cases:
+// - A "recovered" message may have been read by a cluster or region that was then lost in a restore
+//   or a take-over.
+// - A "forgotten" message may have been read by an earlier release, which kept no trace of expired
+//   messages.
+//
+// The record and its history then decide. If they are inconclusive, the message becomes a dead
+// letter ("is parked") for an operator. The functions only read the view.
 #pragma once
 
 #include <string>
@@ -20,6 +24,8 @@ struct RereadUpdate {
   bool was_read = false;  // Whether it is a known message that is processed again anyway.
 };
 
+// Returns whether the sender's counter or timestamp (the sequence) shows that the update is newer
+// than `stored`.
 bool has_higher_sequence(const RereadUpdate& update, const json::Value& stored);
 // Returns whether `result` would revert any part of the change from `before` to `after`.
 bool undoes(const json::Value& result, const json::Value& before, const json::Value& after);

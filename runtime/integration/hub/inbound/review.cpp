@@ -29,6 +29,7 @@ bool Review::needs_fetch() const {
 }
 
 Result<Step> Review::step(std::uint64_t catch_ups) {
+  // The source has caught up since the last page was read, so the held messages can be processed.
   if (!held_.empty() && catch_ups != read_at_) {
     held_bytes_ = 0;
     TRY_ASSIGN(const Step settled, settle(std::exchange(held_, {})));

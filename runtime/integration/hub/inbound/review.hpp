@@ -1,9 +1,11 @@
 // Review is the base class of background tasks that read a source's old messages page by page,
-// between regular fetches, and select some of them. Its progress is not stored, so it starts over
-// after a restart. It is not thread-safe.
+// between regular fetches, and select some of them. An example is the search for changes that
+// polling has missed. Its progress is not stored, so it starts over after a restart. It is not
+// thread-safe.
 //
-// The pages also contain messages that the next fetch would return anyway. A review therefore holds
-// the selected messages until the source has caught up once more, and then evaluates them again.
+// The pages also contain messages that the next regular fetch would return anyway. A review
+// therefore holds the selected messages back until the source has "caught up", which means that a
+// fetch has left nothing to read. It then evaluates them again.
 #pragma once
 
 #include <deque>
@@ -47,6 +49,7 @@ class Review {
   // Completes the review, and is called until it returns Step::idle. `failures` has the error of
   // each message type that could not be read.
   virtual Result<Step> finish(const std::map<std::string, Error>& failures) = 0;
+  // Returns how long to wait before the next page is read.
   virtual Millis pause_after(Millis /*page_took*/) const { return {}; }
 
   const ReviewParts parts_;

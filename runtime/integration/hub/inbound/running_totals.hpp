@@ -1,5 +1,5 @@
-// Optional interfaces for an adapter that inspects its mappings, or turns readings into running
-// totals.
+// Optional interfaces for an adapter that inspects its mappings, or that adds up the readings of a
+// machine's counter to running totals.
 #pragma once
 
 #include <map>
@@ -23,8 +23,9 @@ class ReadsMappings {
 // record a reading is credited to.
 class KeepsTotals : public ReadsMappings {
  public:
-  // Returns the position to save when an operator replaces `saved` with `asked`. The result keeps
-  // the totals in `saved`, so that they are not counted again.
+  // Returns the read position to save when an operator replaces the position `saved` with `asked`.
+  // The adapter stores its totals inside the position. The result keeps the totals from `saved`, so
+  // that the same pieces are not counted again.
   virtual std::string with_totals_of(const std::string& saved, const std::string& asked) const = 0;
 };
 

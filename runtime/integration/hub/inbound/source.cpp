@@ -1,3 +1,13 @@
+// Besides fetching, the worker reads old messages in two ways. A backfill runs on a command, and a
+// full resync (sweep) is a backfill of everything. A review is a background task that starts by
+// itself. There are three reviews:
+//
+//   letters    finds the complete messages of truncated dead letters that are to be replayed
+//   beginning  lists the rows that predate the adapter's first start
+//   look_back  finds changes that polling has missed
+//
+// The source has "caught up" when a fetch leaves nothing to read. A digest is the small row that
+// replaces an expired inbox row, so that a duplicate of its message is still recognized.
 #include "runtime/integration/hub/inbound/source.hpp"
 
 #include <algorithm>
@@ -83,6 +93,8 @@ Result<Step> Source::load() {
   const bool is_first_start =
       saved.position.empty() && path_.sent.empty() && !is_recovering(*view, epoch_.adapter);
   view.reset();
+  // Whether the source has rows that the hub is not meant to import. These are the rows before a
+  // position that an operator has set, or the files that are already archived at the first start.
   const auto has_unread_past = [&] {
     if (files_ == nullptr) return saved.set_by && !saved.position.empty();
     if (!is_first_start) return false;
@@ -211,6 +223,8 @@ Review* Source::current_review() {
 Result<Step> Source::read_on() {
   Review* const review = current_review();
   const bool is_search = review == &reviews_->letters;
+  // Whether old messages can be read now. Except for the search for dead letters, a review waits
+  // until the source has caught up.
   const bool has_past = review != nullptr ? is_search || has_caught_up_ : backfill_.has_value();
   backfill_next_ = has_past && !backfill_next_;
   if (backfill_next_ && review == nullptr) return backfill();
@@ -238,6 +252,9 @@ Step Source::wait_for_news() {
   };
   pause_ = std::clamp(until_next(), Millis{1}, source_poll_interval);
   const auto news = adapter_.wait_for_news(std::min(pause_, wait_at_a_time));
+  // `news` is true if data has arrived, false after a timeout, or an error. The first `unavailable`
+  // error triggers a fetch, which then reports the failure. After any other error, the worker
+  // pauses.
   const bool has_gone = !news && news.error().code == Errc::unavailable && trouble_.empty();
   if (!news && !has_gone) return Step::idle;
   pause_ = Millis{0};
@@ -318,11 +335,13 @@ Result<Step> Source::fetch() {
   TRY(note_first_readings(port_, epoch_, definition_, page->messages));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
+    // The catch-up after an operator has set the position ends with the first complete fetch.
     memory_.is_reset = memory_.is_reset && (more || !unreadable.empty());
     TRY_ASSIGN(const auto view, port_.view());
     for (Action& action : save_memory(*view, epoch_.adapter, memory_))
       with.push_back(std::move(action));
   }
+  // The value that the duplicate counter will have if every message of this page is a duplicate.
   const std::uint64_t if_all_known = intake_.counts().duplicates + incoming.size();
   TRY_ASSIGN(const Step step, intake_.take(std::move(incoming), with));
   if (step == Step::ended) return step;
@@ -353,8 +372,9 @@ Result<Step> Source::poll_requests() {
     start_due_reviews(*view);
     after_take_over = watch_overlaps(*view, definition_, port_.wall());
     has_returned = return_watch_.is_due(*view, port_.monotonic());
-    // The adapter host records the peer's return only once a minute. The home role may move back to
-    // that region sooner, so the return is recorded here too.
+    // The periodic update of the adapter's verification records the peer region's return only once
+    // a minute. That region may become the primary again sooner, so the return is recorded here
+    // too.
     if (has_returned && incomplete_recovery(*view, epoch_.adapter))
       if (auto actions = update_verification(*view, definition_, port_.wall()); !actions.empty())
         after_take_over.push_back(std::move(actions));
@@ -367,7 +387,8 @@ Result<Step> Source::poll_requests() {
   }
   if (!after_take_over.empty()) return commit_groups(port_, epoch_, std::move(after_take_over));
   for (const Incoming& one : letters) {
-    // The reason starts with this error code only if decode() has failed.
+    // The adapter must be told before a message that it could not decode is replayed. The reason
+    // starts with this error code only if decode() has failed.
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||
         !one.letter->reason.starts_with(to_string(Errc::invalid_argument)))
       continue;

@@ -35,8 +35,8 @@ class Review;
 class Source {
  public:
   // All references must outlive the Source, and the definition must have a source.
-  // `has_version_five` returns whether the cluster currently allows the rows of cluster version 5
-  // (way_down.hpp).
+  // `has_version_five` returns whether the cluster version is currently 5 or higher. Only then may
+  // the worker store the list of rows that predate the adapter's first start.
   Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
          cluster::Port& port, Random& random, std::function<bool()> has_version_five = {});
   ~Source();
@@ -54,25 +54,33 @@ class Source {
  private:
   struct Reviews;
 
+  // Restores the worker's state from the stored rows, before the first step.
   Result<Step> load();
   void start_due_reviews(const record::StateReader& view);
   Review* current_review();
   Result<Step> read_on();
   Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
+  // Tells the adapter which messages the external system must keep, because their dead letters hold
+  // only a truncated body.
   Result<void> pass_on_truncated();
   void acknowledge();
   Result<Step> fetch();
   Step wait_for_news();
+  // Handles the work that does not come from fetching: operator commands, dead letters that are due
+  // for a retry, and the cleanup after a region take-over.
   Result<Step> poll_requests();
   Result<Page> read_past(const CommandRow& command, const Range& range);
   Result<Step> backfill();
   Result<std::vector<Incoming>> incoming_of(std::vector<RawMessage> messages,
                                             const CommandRow* command);
+  // Sets and stores `memory_`.
   Result<Step> remember(const Memory& memory);
   Result<Step> learn_archive();
   Result<Step> go_on_sweeping(const std::string& type, const Error* failed);
+  // Stores the final state of the current backfill or full resync.
   Result<Step> finish_backfill(std::string state, std::string detail);
   Result<Step> trim();
+  // Records a failure of the external system (the counterpart), and schedules the next attempt.
   void counterpart_failed(const Error& error);
   Result<Step> report_trouble();
 
@@ -102,13 +110,17 @@ class Source {
   MonotonicTime rested_{};
   MonotonicTime next_poll_{};
   MonotonicTime next_trim_{};
+  // The running backfill or full resync, and whether reading old messages has the next turn.
   std::optional<CommandRow> backfill_;
   bool backfill_next_ = false;
   bool has_caught_up_ = false;  // Whether the last fetch left nothing to read.
+  // How complete the hub's knowledge of this adapter's past messages is.
   Memory memory_;
+  // Schedules the conflict checks after a lost region has returned.
   ReturnWatch return_watch_;
   const std::function<bool()> has_version_five_;
   const std::unique_ptr<Reviews> reviews_;
+  // The number of fetches that left nothing to read.
   std::uint64_t catch_ups_ = 0;
 };
 

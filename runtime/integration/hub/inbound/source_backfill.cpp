@@ -1,5 +1,15 @@
-// The part of Source that runs backfills and full resyncs (sweeps). A recovery is the full resync
-// after a restore or a region take-over.
+// The part of Source, the worker that imports messages, that reads old messages again. A backfill
+// reads a range that an operator has specified. A full resync (sweep) reads all message types in
+// turn. A recovery is the full resync after a restore or a region take-over.
+//
+// The `progress` of the command row has these fields:
+//
+//   type, position    where the next page starts
+//   read              whether the resync has read any page
+//   messages, known   the numbers of messages read, and of duplicates among them
+//   skipped           the number of rows left out because they predate the adapter's first start
+//   left, left_types  the message types that could not be read, with and without the reasons
+//   kept              the types whose table still has a row that was read before the loss
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -35,8 +45,9 @@ void leave_type(CommandRow& sweep, const std::string& type, const std::string& w
   sweep.progress.set("left_types", Value::array(std::move(types)));
 }
 
-// Records that the table still has a row that the hub read before the loss. External systems delete
-// their oldest rows first, so the later rows then still exist too.
+// Records that the table still has a row that the hub read before the restore or take-over.
+// External systems delete their oldest rows first, so all rows of the lost period then still exist
+// too.
 void note_kept_rows(const record::StateReader& view, const std::vector<RawMessage>& messages,
                     CommandRow& sweep) {
   for (const RawMessage& message : messages) {
@@ -49,6 +60,8 @@ void note_kept_rows(const record::StateReader& view, const std::vector<RawMessag
   }
 }
 
+// Returns a notice for each table in which the recovery found no such row. The rows of the lost
+// period may have been deleted there.
 std::vector<Notice> notices_of_cleared_rows(const AdapterDefinition& definition,
                                             const CommandRow& sweep) {
   const Value* kept = json::find(sweep.progress, "/kept");
@@ -118,6 +131,7 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   CommandRow& command = *backfill_;
   const auto& types = definition_.source->types;
   const bool only_one = !text_of(command.arguments, "type").empty();
+  // An empty type stands for all types at once, so nothing follows it.
   const auto next = only_one || type.empty() ? types.end() : types.upper_bound(type);
   if (failed != nullptr && !type.empty()) leave_type(command, type, failed->message);
   if (failed != nullptr && type.empty())
@@ -125,7 +139,8 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   if (next == types.end()) {
     const std::string left = text_of(command.progress, "left");
     const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
-    // Every message that the source still has is known again.
+    // An earlier release may have forgotten messages (`has_gaps`). After a complete resync, the hub
+    // knows every message that the source still has, so the flag is cleared.
     if (memory_.has_gaps && left.empty() && !only_one &&
         text_of(command.arguments, "from").empty() && text_of(command.arguments, "to").empty()) {
       TRY_ASSIGN(const Step step, remember({false, memory_.knows_archive, memory_.is_reset}));
@@ -172,12 +187,13 @@ Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessag
 
 Result<Step> Source::backfill() {
   CommandRow& command = *backfill_;
-  // For a polled source, fetching from the restored position recovers the lost changes. A full read
-  // would also return old messages for which an earlier release kept no digests.
+  // For a polled source, ordinary fetches from the restored position already recover the lost
+  // changes. A full read would also return old messages that an earlier release has forgotten, and
+  // that the hub could not recognize as duplicates.
   if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
     return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
-  // The pending rows are fetched first, so that they are not mistaken for rows from before the
-  // first start.
+  // "unstarted" means that the restored state shows no earlier reading. The pending rows are then
+  // fetched first, so that they are not mistaken for rows from before the first start.
   if (definition_.kind == "odbc" && json::flag_at(command.arguments, "unstarted") &&
       !has_caught_up_)
     return Step::idle;
@@ -189,6 +205,7 @@ Result<Step> Source::backfill() {
   // recovery is never repeated, so it gives up on old messages only if a regular fetch succeeds.
   if (!page && is_recovery(command) && !is_transient_read_error(page.error()) &&
       page.error().code != Errc::unsupported) {
+    // A failed fetch sets `rested_`, so clearing it first shows whether this fetch fails.
     rested_ = {};
     TRY_ASSIGN(const Step fetched, fetch());
     const bool has_failed = rested_ != MonotonicTime{};
@@ -221,6 +238,7 @@ Result<Step> Source::backfill() {
   command.progress.set("messages", Value::number(messages));
   const bool more = page->more;
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
+  // A resync of a whole folder ignores the files of types that the definition does not list.
   if (sweeps && range.type.empty())
     std::erase_if(incoming, [this](const Incoming& one) {
       return one.message.type != "unreadable" &&

@@ -1,6 +1,6 @@
-// The version of a message whose source has a tag of its own, such as an ETag, that may stay the
-// same when the content changes. It is a state version (see state_version) that also carries the
-// tag. Pure.
+// Builds and parses the version of a message whose source has a tag of its own, such as an ETag,
+// that may stay the same when the content changes. The version combines a hash of the content with
+// that tag, so that the hub notices every change. The functions are pure.
 #pragma once
 
 #include <string>

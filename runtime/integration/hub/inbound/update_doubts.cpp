@@ -38,6 +38,8 @@ std::string foreign_sender(const RecordUpdate& update) {
   return update.message_id.substr(0, update.message_id.find('/'));
 }
 
+// Returns a warning text if a shipment that has left, or a receipt that has arrived, now names
+// another order. Otherwise returns "".
 std::string moved_shipment(const RecordUpdate& update) {
   const std::string& collection = update.mapped.collection;
   if (moved_field(collection) == nullptr || !update.stored.is(json::Type::object) ||
@@ -67,10 +69,13 @@ std::string second_departure(const RecordUpdate& update) {
     return stored.find(name) != nullptr && now.find(name) != nullptr &&
            *stored.find(name) != *now.find(name);
   };
+  // `has_number` is false if the shipment has no number of its own and only repeats the number of
+  // the customer's request.
   const Value* request = json::find(now, "/extension/depositor_order");
   const bool has_number = request == nullptr || *request != Value::string(text_of(now, "shipment"));
-  // Sources other than EDI may put the time of each change in `shipped_at`, so the lines must
-  // differ too.
+  // For EDI, a changed date shows a second departure, and so do changed lines if the shipment has
+  // no number of its own. Other sources may put the time of each change in `shipped_at`, so both
+  // the date and the lines must differ.
   if (update.definition.kind == "edi" ? !differs("shipped_at") && (has_number || !differs("lines"))
                                       : !differs("shipped_at") || !differs("lines"))
     return "";
@@ -109,6 +114,7 @@ bool is_unknown_job(const record::StateReader& view, const std::string& number) 
   return has_jobs;
 }
 
+// Returns whether the update replaces a machine's running total that an API client has edited.
 bool overwrites_edited_count(const RecordUpdate& update) {
   if (update.mapped.collection != "production_reports" || !flag_at(update.stored, "cumulative"))
     return false;
@@ -118,9 +124,9 @@ bool overwrites_edited_count(const RecordUpdate& update) {
   return author && author->is_caller();
 }
 
-// Returns why an update of a quality result needs review, or "". If the disposition serves as the
-// message's version, the inbox cannot detect a reused ID, or a result that arrives after its
-// disposition.
+// Returns why an update of a quality result needs review, or "". Some senders use the disposition,
+// which is the decision about the tested goods, as the message's version. The duplicate check then
+// cannot detect a reused ID, or a result that arrives after its disposition.
 std::string doubtful_result(const RecordUpdate& update) {
   const auto is_versioned = [](const Value& result) {
     const std::string disposition = text_of(result, "disposition");
@@ -196,7 +202,7 @@ std::string doubt_of_lines(const RecordUpdate& update) {
 }
 
 // An original order is recognized by having both a status and lines. A cancelled order needs no
-// check here, because the status order already protects it from late messages.
+// check here, because a late message can never move its status backwards.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping) {
   const MappedRecord& mapped = update.mapped;
   if (update.definition.kind != "edi" || mapped.collection != "orders" ||
@@ -212,9 +218,11 @@ std::string doubt_of_original(const RecordUpdate& update, const std::string& map
     return without_origin(after) == without_origin(before);
   };
   if (is_repeated_by_message(update.stored)) return "";
+  // If another mapping wrote the record last, a change message has followed the original.
   const std::string last = text_of(origin_in(update.stored), "mapping");
   bool undoes = !last.empty() && !last.starts_with(mapping + "@");
-  // A replacement that used the same mapping can be detected only in the history.
+  // A replacement order uses the same mapping as the original. It is detected by finding this
+  // update's content in an older version that came from another message.
   for (auto version = version_at(update.view, mapped.collection, mapped.key);
        !undoes && version && !version->record.tombstone;
        version = version_before(update.view, *version))
@@ -231,6 +239,7 @@ std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped&
   constexpr std::size_t segments_max = 8;
   std::set<std::string> segments;
   for (const std::string& pointer : mapped.unmapped) {
+    // Reduce the pointer to its segment: "/lines/3/notes/0/text" becomes "/lines/*/notes/*".
     std::string path;
     const std::size_t end = pointer.rfind('/');
     for (std::size_t at = 0, next = 0; at < end; at = next) {
@@ -275,6 +284,8 @@ std::vector<Notice> notices_of_update(const RecordUpdate& update) {
                        "Repeat the edit after the machine has left the order"});
   const std::string order = text_of(mapped.value, "order");
   if (order.empty()) return notices;
+  // Each notice below starts with an empty detail, which withdraws an earlier notice. It gets a
+  // text only if the problem exists.
   if (mapped.collection == "order_responses") {
     notices.push_back({"refused_order", order});
     if (text_of(mapped.value, "answer") == "refused")
@@ -351,6 +362,8 @@ std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
   const std::string hash = hash_of(mapped.value);
   if (hash == hash_of(update.stored)) return std::nullopt;
   if (hash == text_of(origin, "hash")) return update.stored;
+  // Find the oldest version with the current origin. It is the record as the message wrote it,
+  // before any edits.
   Value imported;
   for (auto version = version_at(update.view, mapped.collection, mapped.key);
        version && origin_in(version->value()) == origin;

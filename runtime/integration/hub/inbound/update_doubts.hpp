@@ -1,6 +1,6 @@
 // Checks the plausibility of an incoming update against the stored records, which its mapping
-// cannot read. A failed check yields the reason for a dead letter, or a notice. The functions only
-// read the view.
+// cannot read. A failed check yields a "doubt", which is the reason for a dead letter, or a notice,
+// which informs an operator without blocking anything. The functions only read the view.
 #pragma once
 
 #include <optional>
@@ -33,17 +33,19 @@ bool is_later_result(const MappedRecord& mapped, const json::Value& stored);
 // Returns why a line of an order change conflicts with the stored lines, or "". A mapping states
 // the kind of line change in `extension.new_quantity` and `extension.added`.
 std::string doubt_of_lines(const RecordUpdate& update);
-// Returns why an original EDI order would undo later messages, or "". `mapping` is the name of its
+// An EDI partner first sends an original order and then changes to it. Returns why this update, if
+// it repeats the original, would undo later messages, or "". `mapping` is the name of the update's
 // mapping.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping);
-// Returns one notice for each kind of segment within a loop that the mapping of an EDI message has
-// ignored.
+// Returns one notice for each kind of EDI segment that the mapping has ignored inside a repeating
+// group, such as the order lines.
 std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped& mapped);
 // Returns the notices for the operator about an update that is applied. A notice with an empty
 // detail withdraws an earlier one.
 std::vector<Notice> notices_of_update(const RecordUpdate& update);
 // Returns the notice about expected receipts that a replacement ship notice no longer includes. A
-// ship notice becomes one receipt per order, so its replacement may cover fewer.
+// ship notice, which announces a supplier's delivery, becomes one receipt per order, so its
+// replacement may cover fewer. `written` holds the records of the replacement.
 Notice notice_of_left_receipts(const record::StateReader& view, const std::string& system,
                                const std::string& number, const RecordNames& written);
 // Returns a notice if a counter reading is newer than the stored one but far lower, which suggests

@@ -23,6 +23,8 @@ void change_parked(record::Command& command, const LetterName& name, const Value
   record::add_patch(command, hub::letters, name.key(), patch, to_string(LetterState::parked));
 }
 
+// Returns the dead letter, or fails if its body is truncated. With `may_read_again`, a truncated
+// inbound message is accepted, because the source can read it again.
 Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName& name,
                                bool may_read_again = false) {
   TRY_ASSIGN(const Value value, letter_named(view, name));
@@ -54,11 +56,14 @@ Result<void> check_document(const std::string& body) {
                   " bytes. Shorten the document, or change the export mapping to split it");
 }
 
-// A posting is a series of operations (steps) for one document. This field marks a dead letter that
-// stands for all remaining steps.
+// Some documents are sent as a series of outbound operations, such as one per item followed by a
+// final confirmation. The series is called a posting, and each operation a step. This field marks a
+// dead letter that stands for all remaining steps.
 constexpr const char* rest_of_posting = "rest_of_posting";
 constexpr std::size_t discarded_steps_max = 50;  // The most steps that one command discards.
 
+// Adds the writes that take a step out of the delivery queue, give it the state `state` and store
+// its result.
 void stop_step(const record::StateReader& view, record::Command& command, EffectRow step,
                EffectState state, Value patch, const std::string& now) {
   patch.set("state", Value::string(std::string{to_string(state)}));
@@ -80,7 +85,8 @@ void discard_step(const record::StateReader& view, record::Command& command, con
 }
 
 // Turns the step after a discarded one into a dead letter, because sending it could do harm. For
-// example, a goods issue without its item step would post the whole delivery.
+// example, if the step that sets an item's quantity was discarded, the final step would book the
+// whole delivery as shipped.
 void hold_step(const record::StateReader& view, record::Command& command, EffectRow step,
                const std::string& discarded, const std::string& now) {
   step.detail = fmt::format(
@@ -124,6 +130,8 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   discarded.key = text_of(row, "id");
   discarded.state = EffectState::parked;
   discard_step(view, command, discarded, who, now);
+  // Discarding an ordinary dead letter turns the next step into a dead letter. Discarding that
+  // second dead letter, if its step was never sent, discards the remaining steps too.
   const bool gives_up = json::flag_at(row, rest_of_posting) && discarded.attempt == 0;
   std::size_t left = gives_up ? discarded_steps_max : 0;
   for (EffectRow& step : later_steps(view, discarded)) {
@@ -153,6 +161,7 @@ Result<record::Command> edit_letter(const record::StateReader& view, const Lette
                     " bytes. Correct the message in the source system instead");
   record::Command command;
   change_parked(command, name, patch);
+  // The commit fails if another edit has changed the dead letter's revision in the meantime.
   command.checks.back().condition.fields.push_back(
       {"/revision", Bytes{std::to_string(row.revision)}});
   return command;

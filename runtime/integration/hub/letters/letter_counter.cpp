@@ -9,7 +9,8 @@ LetterCounter::Adapter::Adapter(const std::string& name) : feed{name, {hub::lett
 
 void LetterCounter::Adapter::take(std::string_view key, const json::Value& row) {
   const auto state = letter_state_of(row);
-  // A released dead letter is not counted, because its operation is queued again.
+  // Only a dead letter that waits for an operator or for a retry is counted. In the state
+  // `released`, its operation is already queued for delivery again.
   if (!state || !holds_up(*state)) {
     if (const auto known = letters.find(key); known != letters.end()) letters.erase(known);
     return;

@@ -28,7 +28,9 @@ class LetterCounter {
  private:
   struct Letter {
     bool is_in = false;
+    // Whether it is inbound and waits for a retry instead of an operator.
     bool is_tried = false;
+    // The time of its first failure.
     std::string parked;
   };
   struct Adapter {

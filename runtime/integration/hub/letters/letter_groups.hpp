@@ -28,11 +28,14 @@ std::string fault_pointer(std::string_view reason, std::string_view body);
 // because they can be large.
 struct IndexedLetter {
   std::string name;  // The key without the adapter.
+  // The group_id(), and the times of the first failure and of the latest change.
   std::string group, first, last;
   LetterState state = LetterState::parked;
   bool is_inbound = false;
   bool is_behind = false;  // Whether it only waits for an earlier dead letter.
   bool has_whole_body = true;
+  // Whether a replay of its whole group includes it. That is not so if it cannot be replayed, or if
+  // it must be replayed by name as a confirmation.
   bool replays_with_group = true;
 };
 using IndexedLetters = std::vector<std::shared_ptr<const IndexedLetter>>;
@@ -63,6 +66,7 @@ struct LetterGroup {
   std::string adapter, id;
   std::size_t count = 0;
   std::size_t parked = 0;  // How many wait for an operator. The others are being retried.
+  // The earliest failure and the latest change in the group.
   std::string first, last;
   std::string sample;  // The name of the group's oldest dead letter.
 };

@@ -16,8 +16,9 @@ using record::Action;
 
 constexpr std::size_t letters_replayed_max = 100;  // The most dead letters per commit.
 
-// A dead letter that fails again gets a `last` time after the command's, so it is not selected
-// twice.
+// Returns whether the command replays this dead letter. A dead letter that fails again gets a
+// `last` time after the command's, so it is not selected twice. A dead letter that needs
+// confirmation is replayed only if the command names it.
 bool is_due(const CommandRow& command, std::string_view key, const LetterRow& letter) {
   return letter.state == LetterState::parked && letter.is_replayable() &&
          (!letter.needs_confirmation() || text_of(command.arguments, "letter") == key) &&
@@ -74,6 +75,7 @@ Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, Comm
         },
         std::string{reached});
   }
+  // The progress field "released" counts the dead letters that all batches have marked for a retry.
   std::uint64_t released = actions.size();
   const Value* before =
       command.progress.is(json::Type::object) ? command.progress.find("released") : nullptr;

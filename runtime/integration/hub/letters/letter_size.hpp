@@ -1,5 +1,6 @@
-// Defines which message bodies a dead letter can store completely. Other bodies are truncated, so
-// the external system must keep those messages, and the hub passes their list to the adapter.
+// Defines which message bodies a dead letter can store completely. A body that is too large or is
+// not valid UTF-8 is truncated. The external system must then keep the message, so the hub passes
+// the list of such messages to the adapter.
 #pragma once
 
 #include <cstddef>
@@ -43,8 +44,8 @@ class KeepsTruncated {
 
 inline constexpr std::string_view kept_in_parameter = "; kept-in=";
 
-// Records the table in which the adapter leaves the message, so that the dead letter's reason can
-// name it.
+// Records the database table in which the adapter leaves the message, so that the dead letter's
+// reason can name it. The name is appended to the content type as a parameter.
 inline void set_kept_in(RawMessage& message, std::string_view table) {
   message.content_type.append(kept_in_parameter).append(table);
 }

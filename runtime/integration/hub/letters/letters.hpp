@@ -1,13 +1,14 @@
 // Defines dead letters ("letters"): inbound messages, outbound operations and record exports that
 // failed and wait for an operator. They are stored as hub-letters/<adapter>/<in|out|export>/<id>.
-// Their states are:
+// The functions do no I/O. The states of a dead letter are:
 //
-//   parked ───► replay ───► resolved                an inbound message, or a record's export
-//    │  ▲         │ └─────► released ──► resolved   an operation, released until its receipt
-//    │  └─────────┴────────────┘ the retry fails
-//    └────► discarded
+//   parked     It waits for an operator, who can replay or discard it.
+//   replay     An operator has requested a retry.
+//   released   Its outbound operation is queued again, and waits for the receipt.
+//   resolved   The retry has succeeded, or a later message has made it obsolete.
+//   discarded  An operator has given it up.
 //
-// The functions do no I/O.
+// A failed retry returns the dead letter to the state `parked`.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +22,15 @@
 
 namespace mainstay::integration {
 
-// The cause of a dead letter. `drift` means that the structure of the messages has changed.
-// `behind` means that the message waits for an earlier dead letter with the same ordering key.
-// `sequence` means that the message appears older than the stored record.
+// The cause of a dead letter:
+//
+//   transient   A temporary failure has occurred too often.
+//   conflict    It contradicts data that is already stored.
+//   refused     The mapping, the record store or the external system has rejected it.
+//   unparsable  The message cannot be decoded, or its type has no mapping.
+//   drift       The structure of the messages has changed.
+//   behind      The message waits for an earlier dead letter with the same ordering key.
+//   sequence    The message appears older than the stored record.
 enum class LetterClass : std::uint8_t {
   transient,
   conflict,
@@ -47,9 +54,9 @@ inline bool is_open(LetterState state) {
   return state <= LetterState::released;
 }
 
-// The prefix of LetterRow::barrier if a replay would overwrite a later change. It is followed by a
-// revision. Replaying this dead letter by name, but not in bulk, may overwrite the changes up to
-// that revision.
+// If a replay would overwrite a later change to a record, it fails and sets LetterRow::barrier to
+// this prefix followed by the current revision. An operator confirms by replaying the dead letter
+// again, by name instead of in bulk. That replay may overwrite the changes up to that revision.
 inline constexpr std::string_view confirm_barrier = "confirm:";
 
 struct LetterRow {
@@ -85,8 +92,9 @@ struct LetterRow {
   bool needs_confirmation() const { return barrier.starts_with(confirm_barrier); }
   // A truncated inbound message can be replayed, because the source reads it again.
   bool is_replayable() const { return has_whole_body() || direction == "in"; }
-  // Returns whether the dead letter reports that a record's derived fields could not include some
-  // facts (derived.hpp). It then has no message or operation.
+  // Returns whether the dead letter only reports that the hub could not count some related records,
+  // such as an order's shipments, when it computed a record's derived fields. It then has no
+  // message or operation.
   bool is_about_facts() const { return direction == "export" && mapping.empty(); }
 };
 

@@ -35,6 +35,7 @@ class OpenLetters {
   // failure and the row key.
   using OfSubject = std::map<std::pair<std::string, std::string>, Letter>;
 
+  // Returns the records that a dead letter's message would write.
   using Identify = std::function<std::vector<MappedRecord>(const LetterRow&)>;
 
   explicit OpenLetters(const std::string& adapter, Identify identify = {});
@@ -45,6 +46,8 @@ class OpenLetters {
   void take(const std::string& key, LetterRow row);
 
   const OfSubject& of(const std::string& subject) const;
+  // Adds to `subjects` the ordering keys of the dead letters whose messages would write this
+  // record.
   void add_subjects_about(const RecordName& name, std::set<std::string>& subjects) const;
   // Returns the open letter with this key, or null.
   const LetterRow* find(const std::string& key) const;

@@ -1,3 +1,6 @@
+// A preview has three stages. Intake plans the writes of the message. A dry run of the record store
+// shows whether they would be accepted. Each changed record is then passed to the exporters, which
+// plan the outbound operations (effects).
 #include "runtime/integration/hub/letters/replay_preview.hpp"
 
 #include <algorithm>
@@ -52,6 +55,7 @@ class Previewer {
   Previewer(const record::StateReader& view, const Definitions& definitions, WallTime now)
       : view_{view}, definitions_{definitions}, port_{now} {}
 
+  // Previews the replay of a dead letter.
   Result<ReplayPreview> run(const LetterName& name, const LetterRow& letter, bool is_edited) && {
     if (letter.direction == "out") return send_again(letter, is_edited);
     const AdapterDefinition* definition = definition_named(definitions_, name.adapter);
@@ -70,6 +74,7 @@ class Previewer {
     return std::move(preview_);
   }
 
+  // Previews a client's write. Any warning about an adapter makes the outcome unknown.
   ReplayPreview run(const record::Action& action) && {
     Intake::Preview planned;
     planned.inbox.records.emplace_back(action.collection, action.key);
@@ -93,6 +98,8 @@ class Previewer {
  private:
   using Outcome = ReplayPreview::Outcome;
 
+  // Previews an outbound dead letter. If its body was not edited and the operation has had no
+  // effect yet, a replay maps the record again, so the preview shows that document.
   Result<ReplayPreview> send_again(const LetterRow& letter, bool is_edited) {
     EffectRow& effect = preview_.sends.emplace_back();
     effect.adapter = letter.adapter;
@@ -129,6 +136,7 @@ class Previewer {
     return Intake{definition, epoch, *adapter, port_}.preview(view_, std::move(incoming));
   }
 
+  // Previews an inbound dead letter. Writes to the hub's own collections are not shown.
   Result<void> take_in(const AdapterDefinition& definition, const LetterName& name,
                        const LetterRow& letter) {
     if (const auto type = definition.source->types.find(letter.type);
@@ -153,6 +161,7 @@ class Previewer {
     return {};
   }
 
+  // Dry-runs the planned commits, and adds an entry to `writes` for each affected record.
   void try_actions(const Intake::Preview& planned) {
     ActionGroups commits = planned.leading;
     commits.push_back(planned.actions);
@@ -176,6 +185,7 @@ class Previewer {
     }
   }
 
+  // Completes the last entry of `writes`, and adds the operations that the change would cause.
   void add_change(const record::Action& action, const record::ActionResult& result) {
     record::Record written;
     written.value = action.value;
@@ -198,7 +208,8 @@ class Previewer {
              fmt::format("adapter {} could not export the change: {}", exporter->name, *reason)});
   }
 
-  // Returns the reason if the change would become a dead letter.
+  // Adds the operations that one adapter would send for this record version. Returns the reason if
+  // the change would become a dead letter instead.
   std::optional<std::string> add_sends(const AdapterDefinition& definition,
                                        const std::string& collection, const std::string& key,
                                        const record::Record& record) {
@@ -214,6 +225,8 @@ class Previewer {
     return reason;
   }
 
+  // Previews the dead letter of a failed export. Its `type` is the record's collection, and its
+  // `subject` is the record's key.
   void export_again(const AdapterDefinition& definition, const LetterRow& letter, bool is_edited) {
     const std::string result_key = letter_key(letter.adapter, "export", letter.id + "@result");
     if (const auto result = find_letter(view_, result_key);
@@ -240,6 +253,8 @@ class Previewer {
     preview_.reason = reason;
   }
 
+  // Warns if this node lacks the adapter's definition. If `compares` is set, it also warns if the
+  // node that runs the adapter has a different definition.
   void warn_about_definition(const std::string& name, const AdapterHealth& health, bool compares) {
     const AdapterDefinition* own = definition_named(definitions_, name);
     if (own != nullptr && compares && !health.definition_hash.empty() &&

@@ -20,8 +20,10 @@ struct ReplayPreview {
   enum class Outcome : std::uint8_t {
     accepted,
     fails,
-    sends,    // An operation would be sent, and the external system decides the result.
-    unknown,  // Other operations may be sent too, for example because of derived fields.
+    sends,  // An operation would be sent, and the external system decides the result.
+    // The result cannot be predicted, for example because derived fields may cause further
+    // operations.
+    unknown,
   };
   struct Write {
     std::string collection, key;
@@ -31,7 +33,7 @@ struct ReplayPreview {
 
   Outcome outcome = Outcome::accepted;
   std::string kind, reason;  // The class and reason of the dead letter, if it would fail.
-  std::string pointer;       // The result of fault_pointer() for that reason.
+  std::string pointer;  // The JSON pointer to the value in the body that `reason` names, or "".
   std::vector<Write> writes;
   std::vector<EffectRow> sends;
   std::vector<cluster::CodedText> warnings;

@@ -9,11 +9,14 @@
 
 namespace mainstay::integration {
 
-// The name of a receipt field and of a notice kind. The value true means that the response does not
-// prove that the operation was applied, and that a lookup has not found it yet. The hub then
-// acknowledges the operation and stores a notice under its key. The adapter withdraws the notice
-// when it finds the operation. The value false means that the lookup found it immediately. In both
-// cases, the lookup counts towards the rate limit.
+// An adapter sets this field in a receipt if the external system's response does not prove that the
+// operation was applied, so that the adapter has to look the operation up:
+//
+//   false  The lookup found the operation immediately.
+//   true   The lookup has not found it yet. The hub treats it as delivered, but stores a
+//          notice for an operator. The adapter withdraws the notice when it finds the operation.
+//
+// In both cases, the lookup counts towards the rate limit. The notice's kind has the same name.
 inline constexpr const char* unconfirmed_operation = "unconfirmed_operation";
 
 // Returns another operation of the same type that the hub has acknowledged, if it finds one.
@@ -24,7 +27,8 @@ using FindApplied = std::function<Result<std::optional<Effect>>(const Effect&)>;
 class TestsLookups {
  public:
   virtual ~TestsLookups() = default;
-  // The adapter may call `find` only during apply() and lookup().
+  // Gives the adapter the function that finds such an operation. The adapter may call `find` only
+  // during apply() and lookup().
   virtual void take_applied(const FindApplied& find) = 0;
 };
 
@@ -37,6 +41,8 @@ class FindsKeys {
   virtual Result<bool> has_key(const Effect& effect) = 0;
 };
 
+// Returns whether the external system has an operation with this key. It uses lookup() unless the
+// adapter implements FindsKeys.
 inline Result<bool> knows_key(Adapter& adapter, const Effect& effect) {
   if (auto* finder = dynamic_cast<FindsKeys*>(&adapter)) return finder->has_key(effect);
   TRY_ASSIGN(const auto found, adapter.lookup(effect));

@@ -50,9 +50,11 @@ Millis calls_of_peer(const record::StateReader& view, const std::string& adapter
   return Millis{row ? json::number_at(*row, "lasts_ms") : 0};
 }
 
-// Uses the newest commit's timestamp, because unlike this node's clock it never lags the clock that
-// measures the lease. After a clock has been set back, that timestamp stands still far in the
-// future, and the wall clock is used instead.
+// The last renewal was at `until` minus the lease time, and the window ends `call_window` later.
+//
+// The current time is taken from the newest commit, because this node's clock could lag the clock
+// that measures the lease. If a clock has been set back, commit timestamps stand still beyond the
+// end of the lease, and the wall clock is used instead.
 std::optional<Millis> call_window_left(const record::StateReader& view, WallTime now) {
   const record::Pairing pairing = record::read_pairing(view);
   if (!has_call_window(pairing) || MUTANT(region_call_window_ignored)) return std::nullopt;
@@ -63,8 +65,9 @@ std::optional<Millis> call_window_left(const record::StateReader& view, WallTime
   return until - Millis{pairing.times.lease_ms} + call_window - time;
 }
 
-// The take-over follows `silence_ms` without contact with the peer. The peer's lease is at most
-// half that long and began before the silence, so the silence can be subtracted from the wait.
+// The peer's last call ends at most `call_window` + `lasts` after its last renewal. That renewal
+// was before the contact was lost, and the take-over followed `silence_ms` later. The silence can
+// therefore be subtracted from the wait.
 std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
                                           const AdapterDefinition& definition, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);
@@ -74,6 +77,9 @@ std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
       record::find_value(view, record::system_collection::regions, record::automatic_key)
           .value_or(json::Value{});
   const std::uint64_t silence_ms = json::number_at(taken, "silence_ms");
+  // Use the short wait only if the peer certainly observed the window. That requires the short
+  // times, a peer release that supports them, a call timeout of at most the default, and the same
+  // call duration.
   if (silence_ms > record::arbiter_silence_ms || silence_ms != pairing.times.silence_ms ||
       json::number_at(taken, "peer_version") < record::region_times_version ||
       definition.effects.call_timeout > EffectsDefinition{}.call_timeout ||

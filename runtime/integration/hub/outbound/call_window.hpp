@@ -1,7 +1,10 @@
-// Bounds how long the calls of a lost region can still take effect in an external system. With an
-// arbiter and a short lease, a region starts a call only within a short window after a renewal of
-// its lease. Most of the call's maximum duration has then passed when the peer takes over, which
-// shortens the peer's wait. See docs/decisions/0021-hub-in-two-regions.md.
+// After a take-over (automatic failover), the surviving region must wait until no call of the lost
+// region can still take effect in an external system. These functions shorten that wait.
+//
+// The primary region holds a lease, which it renews regularly. If the pair has an arbiter and a
+// short lease, a region starts a call only within a few seconds of a renewal. That period is the
+// call window. A failed region stops renewing, so most of a call's maximum duration has passed by
+// the time that the peer takes over. See docs/decisions/0021-hub-in-two-regions.md.
 //
 // Each region announces its maximum call duration in the row hub-states/%calls/<adapter>/<region>.
 // The functions only read the view and return writes.

@@ -1,8 +1,10 @@
-// The part of Exporter that finds missed deletions. An export that is stopped for longer than the
-// history is retained misses the deletions of that period. They are detected as orphans: outbound
-// operations whose source record no longer exists. A record can also disappear because its
-// collection was dropped, so each case becomes a dead letter, and an operator decides whether to
-// send the deletion.
+// The part of Exporter, the worker that turns record changes into outbound operations (effects),
+// that finds missed deletions. An export that is stopped for longer than the history is retained
+// misses the deletions of that period. They are detected as orphans: outbound operations whose
+// source record no longer exists.
+//
+// A record can also disappear because its collection was dropped. Each orphan therefore becomes a
+// dead letter, and an operator decides whether to send the deletion.
 #include <algorithm>
 #include <charconv>
 
@@ -19,6 +21,7 @@ namespace {
 
 constexpr std::size_t effects_per_step = 1'000;
 
+// Builds a stand-in for a deleted record's tombstone, which has expired.
 record::Record tombstone_at(const record::StateReader& view, record::Version version,
                             WallTime now) {
   record::Record record;
@@ -43,8 +46,8 @@ bool shows_unsent_content(const record::Action& action) {
   return letter && letter->kind == to_string(LetterClass::conflict) && is_open(letter->state);
 }
 
-// Returns whether the record was purged after this operation. An operation after the purge belongs
-// to a recreated record.
+// Returns whether the record was purged (archived and removed) after this operation, so that it is
+// not an orphan. An operation after the purge belongs to a recreated record.
 bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
   const auto mark = purge_mark(view, effect.source_collection, effect.source_key);
   return mark && effect.source_order() <= order_of(placement::region_role(view), *mark);
@@ -52,6 +55,8 @@ bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
 
 }  // namespace
 
+// Scans the next batch of operations, and stores the newest one of each missing record in
+// `orphans_`. Returns whether the scan has ended.
 bool Exporter::find_orphans(const record::StateReader& view) {
   std::size_t examined = 0;
   view.scan_records(hub::effects, epoch_.adapter + "/", std::string{catch_up_key_},
@@ -73,8 +78,8 @@ bool Exporter::find_orphans(const record::StateReader& view) {
 
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
-  // An instruction export gets only a notice, because a withdrawal needs the record's last content,
-  // which is gone.
+  // An export that takes instructions builds its cancellation from the record's last content, which
+  // is gone. It therefore gets only a notice.
   const std::string name = newest.source_collection + "/" + newest.source_key;
   if (std::ranges::any_of(definition_.exports, [&newest](const ExportDefinition& one) {
         return one.takes_instruction && one.collection == newest.source_collection;
@@ -86,7 +91,8 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
                    " was sent and has been deleted, possibly while the export was stopped. Check "
                    "that the external system has withdrawn it"}}))
       actions.push_back(std::move(action));
-  // If the newest operation already was the deletion, mapping the deletion again plans nothing.
+  // Preview the export of the deletion, without changing the counters. If the newest operation
+  // already was the deletion, the preview plans nothing.
   const ExporterCounts counts = counts_;
   const auto planned = preview(view, newest.source_collection, newest.source_key,
                                tombstone_at(view, newest.source_version, port_.wall()));
@@ -108,6 +114,7 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
   ++counts_.parked;
 }
 
+// Runs one step: it first completes the scan, and then reports the orphans in batches.
 Result<Step> Exporter::report_expired_deletions() {
   std::vector<record::Action> actions;
   auto orphan = orphans_.end();
@@ -126,6 +133,9 @@ Result<Step> Exporter::report_expired_deletions() {
   return written == Step::ended ? written : Step::worked;
 }
 
+// Returns the record that the replay of an export's dead letter must export. For a missed deletion,
+// this is a stand-in tombstone. The dead letter's `type` and `subject` are the collection and the
+// key.
 std::optional<record::Record> Exporter::record_of(const record::StateReader& view,
                                                   const std::string& key,
                                                   const LetterRow& letter) const {

@@ -34,9 +34,13 @@ bool has_good_parts(const Value& job) {
   return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
 }
 
-// Returns whether the system that owns the order has recorded deliveries that the receiver has not
-// reported.
+// Returns whether a closed order was delivered, at least in part, without the receiver's knowledge.
+// That is assumed if a line shows more as shipped in the order's own system than the hub has
+// counted. It is also assumed if the receiver has reported no shipment, and either the order's
+// system has shipped by itself or nothing is shipped or under way.
 bool has_shipped_elsewhere(const ExportPlan& plan, const Value& order) {
+  // `has_own` refers to a shipment from the receiver, and `has_other` to a shipment from the
+  // order's system that is not a copy.
   bool is_under_way = false, has_own = false, has_other = false;
   scan_by(plan.view, "shipments", "order", text_of(order, "order"), "",
           [&](std::string_view key, const Value& shipment, const record::Record&) {
@@ -70,6 +74,7 @@ json::Array topic_values(const AdapterDefinition& definition, const std::string&
   for (const Value& dispatch : items_at(definition.settings, "dispatch")) {
     if (text_of(dispatch, "type") != type) continue;
     const std::string topic = text_of(dispatch, "topic");
+    // A placeholder is a JSON pointer in braces, as in "jobs/{/line}".
     for (auto at = topic.find("{/"); at != topic.npos; at = topic.find("{/", at + 1)) {
       const std::string pointer = topic.substr(at + 1, topic.find('}', at) - at - 1);
       if (const Value* value = json::find(document, pointer)) values.push_back(*value);
@@ -122,6 +127,7 @@ bool ExportChange::was_reported() const {
   const Value row = report_row();
   if (letter_state_of(row).value_or(LetterState::resolved) != LetterState::resolved)
     return !flag_at(row, "waiting");
+  // A notice without a detail is a withdrawal, which causes a write only if the notice exists.
   return !notice_changes(plan.view, plan.adapter, {{"doubtful_export", notice_name()}}).empty();
 }
 
@@ -136,6 +142,7 @@ bool ExportChange::is_waiting() const {
 bool ExportChange::is_replayed() const {
   if (cause == ExportCause::review) return false;
   if (cause != ExportCause::preview) return letter_state_of(report_row()) == LetterState::replay;
+  // A preview counts as a replay if it is for the stored version and the dead letter is open.
   const auto stored = plan.view.find_record(plan.version.collection, plan.version.key);
   return stored && stored->revision == plan.version.record.revision && has_open_letter();
 }
@@ -189,8 +196,9 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
     if (!sent || sent->source_collection != collection || sent->source_key == plan.version.key)
       continue;
     const auto other = find_value(plan.view, collection, sent->source_key);
-    // If the other record was withdrawn in the meantime, this older version would wrongly count as
-    // delivered.
+    // This version has been waiting, and the other record has meanwhile sent a later operation
+    // under the same key. This version would then wrongly count as delivered, even if the other
+    // record has been withdrawn.
     const bool is_overtaken = is_waiting() && covers(plan.view, *sent, plan.version.record);
     if (is_overtaken || (other && !is_called_off(*other) && other->find(field) != nullptr &&
                          text_of(*other, field) == text_of(plan.version.value(), field)))
@@ -203,6 +211,7 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
 
 Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
   if (definition.kind != "mqtt" || plan.version.collection != "production_orders") return {};
+  // Keep only the operations that were sent for an earlier version, and whose topic has changed.
   std::erase_if(earlier.effects, [&](const MappedEffect& one) {
     const auto next = std::ranges::find(now.effects, one.key, &MappedEffect::key);
     return !one.revisions || next == now.effects.end() ||
@@ -291,6 +300,7 @@ ExportReport ExportChange::unsent_change(bool can_be_sent) const {
 
 ExportReport ExportChange::check_closed_order() const {
   const Value order = plan.version.value();
+  // Whether less was received or cancelled than was ordered.
   const auto is_short = [](const Value& line) {
     const auto settled =
         line_amount(line, "/received").plus(line_amount(line, "/extension/cancelled"));
@@ -355,6 +365,8 @@ void ExportChange::file(const ExportReport& report) const {
   Value row = report_row();
   const LetterState state = letter_state_of(row).value_or(LetterState::resolved);
   const HlcStamp written = plan.version.record.stamp;
+  // The dead letter stores the timestamp of the version that it reports, in a form that sorts as
+  // text. A version that the other region has already reported is skipped.
   const std::string stamp = fmt::format("{:016}.{:010}", written.millis, written.counter);
   if (may_be_known && text_of(row, "stamp") >= stamp) return;
   const auto store = [&](LetterState next) {
@@ -362,6 +374,8 @@ void ExportChange::file(const ExportReport& report) const {
     row.set("stamp", Value::string(stamp));
     plan.add(put_action(hub::letters, report_key(), row));
   };
+  // An earlier report stays, and returns to the operator if it was replayed. Only a waiting dead
+  // letter is resolved.
   if (report.kind == Kind::unchanged) {
     if (is_open(state) && flag_at(row, "waiting")) return store(LetterState::resolved);
     if (is_replayed()) store(LetterState::parked);
@@ -370,6 +384,8 @@ void ExportChange::file(const ExportReport& report) const {
   const bool is_known = text_of(row, "reason") == report.reason && cause != ExportCause::preview;
   if (is_known && (state == LetterState::parked || state == LetterState::discarded)) return;
   const bool waits = report.kind == Kind::waiting;
+  // The report becomes a dead letter if its kind is `waiting`. With the kind `letter`, it does so
+  // only if the change is live or a dead letter is already open. Any other report becomes a notice.
   if (!waits && !(report.kind == Kind::letter && (is_open(state) || is_live()))) {
     note(report.reason);
     if (is_open(state)) store(LetterState::resolved);

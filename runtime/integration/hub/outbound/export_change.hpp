@@ -1,9 +1,14 @@
-// ExportChange holds the context for passing one record version through one [[export]], and stores
-// a report if the change cannot be sent correctly.
+// ExportChange holds the context for passing one record version through one [[export]], whose
+// mapping turns the version into outbound operations (effects). It stores a report for an operator
+// if the change cannot be sent correctly.
 //
 // Each pair of record and mapping has at most one report. For a change that has just happened, the
-// report is a dead letter. For an older change it is a notice, so that neither an upgrade nor a
-// resync raises alerts. Nothing here commits: all writes are added to the plan.
+// report is a dead letter. For an older change it is a notice, which raises no alert, so that an
+// upgrade or a resync stays quiet. Nothing here commits: all writes are added to the plan.
+//
+// The "receiver" is the external system. A "withdrawal" is an operation that cancels a document
+// there. A "job" is a production order. An operation with "revisions" is sent once per state of its
+// object, under the keys "<key>/1", "<key>/2" and so on.
 #pragma once
 
 #include <functional>
@@ -40,13 +45,13 @@ class ExportChange {
   // The version that the export handled last, if known.
   const std::optional<RecordVersion>& before;
   ExportCause cause;
-  bool may_be_known;  // The other region may have handled it already.
+  bool may_be_known;  // Whether the other region may already have handled this version.
   Send send;
 
   // Returns whether `before` is an earlier version, and the change is not a replay.
   bool follows_before() const;
-  // Returns whether the version comes from the same message as `before`, through another inbound
-  // mapping.
+  // Returns whether the version comes from the same inbound message as `before`, but through
+  // another mapping.
   bool is_remapped() const;
   // Returns whether the version differs from `before` only in derived fields.
   bool is_derived() const;
@@ -56,42 +61,54 @@ class ExportChange {
   bool was_reported() const;
   // Whether an operator has replayed a dead letter that asks for a decision.
   bool is_approved() const;
+  // Whether the report is a dead letter that the export retries by itself.
   bool is_waiting() const;
   // Whether an operator has replayed the report's dead letter.
   bool is_replayed() const;
-  // Returns the preceding version if it satisfies `fits`. If `may_skip` is set or the export may
-  // have skipped versions, returns the newest earlier version that does.
+  // Searches the record's history for a version that satisfies `fits`. Normally only the directly
+  // preceding version is tested. Up to 100 versions are tested, newest first, if `may_skip` is set
+  // or follows_before() is false.
   std::optional<RecordVersion> last_version(const std::function<bool(const RecordVersion&)>& fits,
                                             bool may_skip = false) const;
 
   // Returns the newest operation that this record has caused under the key of `effect`.
   std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
-  // Returns whether such an operation exists, unless it is the only one and an operator has
-  // discarded it.
+  // Returns whether operation_of() finds an operation. A discarded operation counts only if earlier
+  // revisions preceded it.
   bool was_sent(const MappedEffect& effect) const;
   // Returns whether the receiver holds this content, which means that no change or withdrawal was
   // sent after it.
   bool receiver_holds(const Mapped& mapped) const;
-  // Returns why a revision would replace another document that has the same number, or "".
+  // Returns a reason if another record with the same document number has already been sent under
+  // one of these operation keys, so that this record would overwrite it in the receiver. Otherwise
+  // returns "".
   std::string number_clash(const Mapped& mapped) const;
-  // Returns the operations in `earlier` that sent a production order to a different MQTT topic than
-  // `now` would.
+  // If a production order has moved to another MQTT topic, returns the operations that sent it to
+  // the old topic. `earlier` and `now` are the mapping's outputs for the previous and the current
+  // version.
   Mapped left_behind(Mapped earlier, const Mapped& now) const;
-  // Returns a report if the output of a production order cannot be confirmed as mapped.
+  // Returns a report if a production order's output (its produced quantity) needs an operator. That
+  // is the case if it was sent and then corrected to 0, or if sending it would restart an order
+  // whose release was revoked. `map_before` maps the previous version.
   std::optional<ExportReport> check_output(const Mapped& now,
                                            const std::function<Mapped()>& map_before) const;
 
   std::string record_name() const;
+  // Returns the report for a sent record that was cancelled, but that the mapping cannot withdraw.
+  // It is a dead letter if `is_new` is set or a dead letter is already open, and otherwise a
+  // notice.
   ExportReport unsent_withdrawal(bool is_new) const;
   // Returns the notice for an order that was not sent because work on it had already begun.
   ExportReport unsent_rest() const;
-  // Returns the report for a later version of an order that was reported with unsent_rest().
+  // Returns the report for a later version of an order that was not sent because work on it had
+  // begun. `can_be_sent` is false if the order has been stopped since then.
   ExportReport unsent_change(bool can_be_sent) const;
   // Returns a notice if a sent order is closed but the receiver may still be working on it.
   ExportReport check_closed_order() const;
+  // Adds the notice that a production order has moved to another MQTT topic.
   void note_moved_job() const;
-  // For a mapping that sends line totals, returns a notice if the operations omit a lot of the
-  // delivery.
+  // Returns a notice if the delivery has shipped a lot whose number appears in none of the
+  // operations. This happens with a mapping that sends only the total of each line.
   ExportReport unsent_lots(const json::Value& delivery, const Mapped& mapped) const;
   // Adds the writes that store the report to the plan.
   void file(const ExportReport& report) const;
@@ -101,6 +118,7 @@ class ExportChange {
   std::string report_key() const;
   json::Value report_row() const;
   bool is_live() const;
+  // Stores the report as a notice. An empty `detail` withdraws the notice.
   void note(const std::string& detail) const;
 };
 
@@ -118,6 +136,8 @@ ExportReport export_instruction(const ExportChange& change);
 Result<ExportReport> export_record(const ExportChange& change);
 // Returns whether an export without a filter could send one partner's documents to another partner.
 bool may_reach_other_partners(const ExportDefinition& exported);
+// Adds a notice if another adapter has sent the same record under the same operation key, so that
+// two partners have received it.
 void note_other_partners(const ExportChange& change);
 
 }  // namespace mainstay::integration

@@ -15,8 +15,9 @@ using record::Action;
 
 namespace {
 
-// After a restore, versions continue in a much higher range. The range is stripped, because such
-// numbers do not fit into the fields of external systems.
+// After a restore, a record's versions continue at a much higher multiple of `version_range_step`.
+// Such numbers do not fit into the fields of external systems, so only the remainder is exported.
+// It still counts the record's writes.
 record::Version exported_version(const record::Record& record) {
   return record.version < record::restored_revisions / 2
              ? record.version
@@ -38,9 +39,10 @@ bool has_same_effects(const Mapped& first, const Mapped& second) {
                     });
 }
 
-// Returns whether the mapping may treat deletions specially. A mapping can fail on a missing field
-// before it reads /_record/removed, so it is tested on the record's earlier values with that flag
-// set.
+// Returns whether the mapping may treat deletions specially. A deletion has no fields, so a mapping
+// can fail on it before it reads the flag /_record/removed. The mapping is therefore run on the
+// record's earlier values, with and without that flag. If the outputs differ, or if this cannot be
+// determined, the result is true.
 bool may_describe_deletion(const ExportPlan& plan) {
   auto earlier = version_before(plan.view, plan.version);
   if (!earlier) return true;
@@ -84,6 +86,7 @@ bool ExportPlan::is_ignored_deletion() const {
   empty.record.value = Bytes{std::string{"{}"}};
   const auto deleted = map(version), emptied = map(empty);
   if (deleted && emptied) return has_same_effects(*deleted, *emptied);
+  // If the mapping fails on both with the same error, a further test is needed.
   return !deleted && !emptied && deleted.error().message == emptied.error().message &&
          !may_describe_deletion(*this);
 }
@@ -110,7 +113,7 @@ void ExportPlan::add(Action action) const {
 
 void ExportPlan::note(const Notice& notice) const {
   // An earlier version in the same step may have planned a write to the same notice, which is
-  // removed first.
+  // removed first. The dummy text "?" forces a write, which reveals the key of the notice's row.
   if (std::ranges::find(actions, hub::states, &Action::collection) != actions.end())
     for (const Action& row : notice_changes(view, adapter, {{notice.kind, notice.document, "?"}}))
       std::erase_if(actions, [&row](const Action& planned) {

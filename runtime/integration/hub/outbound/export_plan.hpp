@@ -1,4 +1,5 @@
-// ExportPlan builds the input of an export mapping, and collects the rows that the export has
+// An export turns the changes of one collection into outbound operations (effects), through a
+// mapping. ExportPlan builds the input of that mapping, and collects the rows that the export has
 // planned but not yet committed.
 #pragma once
 
@@ -17,8 +18,11 @@ struct Notice;
 
 // The reason why an export processes a record version.
 enum class ExportCause : std::uint8_t {
+  // The version was read from the change feed.
   feed,
+  // The version was found by a scan of the collection.
   catch_up,
+  // An operator has replayed its dead letter.
   replay,
   retry,    // Its dead letter was waiting for an order or an item.
   review,   // It is only checked, and nothing is sent.
@@ -37,6 +41,8 @@ struct ExportPlan {
   const RecordVersion& version;
   WallTime now;
 
+  // Runs the mapping on a version. `revision` is the serial number of the operation among those for
+  // the same object, which the mapping may include in its output.
   Result<Mapped> map(const RecordVersion& input, std::uint64_t revision = 0) const;
   // Whether the version is a deletion, and the mapping treats it like any empty record.
   bool is_ignored_deletion() const;
@@ -46,8 +52,10 @@ struct ExportPlan {
   std::optional<EffectRow> effect(const std::string& key) const;
   // Adds a write, replacing any planned write to the same row.
   void add(record::Action action) const;
+  // Plans the write that stores or withdraws a notice for an operator.
   void note(const Notice& notice) const;
 
+  // Returns a dead letter for this version, without storing it.
   LetterRow letter(LetterClass kind, std::string reason) const;
 };
 
