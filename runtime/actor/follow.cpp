@@ -1,3 +1,17 @@
+// Terms that this file uses:
+//
+// - A version is one stored state of a record. Its revision is the number of its commit in this
+//   region, and its stamp is its hybrid logical clock time, which is the same in both regions.
+// - The floor is the revision up to which commits have expired from the change feed.
+// - A rule's `deleted` is the method that tells an actor that it has lost a record.
+// - A retired rule is a rule that was removed from the definition. It is a predecessor of an added
+//   rule with the same collection and method, which is its successor.
+// - A reload is the load after a gap in the feed. It delivers only the records that have changed.
+// - An echo is a write that stores a record's unchanged value, and that an actor made in response
+//   to an earlier change of that record.
+// - A notice is a warning for an operator, which is stored as a dead letter.
+//
+// MUTANT(...) is false except in tests, where it switches on a deliberate bug.
 #include "runtime/actor/follow.hpp"
 
 #include <algorithm>
@@ -39,6 +53,8 @@ constexpr std::size_t page_records_max = 2'000;
 constexpr const char* purge_marks = "hub-purged";  // A purge writes here as it deletes records.
 constexpr const char* hub_inbox = "hub-inbox";     // Adapters record each inbound message here.
 
+// Returns whether two rules follow the same collection and call the same method. Their key fields
+// may differ.
 bool has_same_target(const FollowRule& one, const FollowRule& other) {
   return one.collection == other.collection && one.method == other.method;
 }
@@ -56,7 +72,9 @@ class Following::Page {
         collection_{mail::collection_of(kind_)},
         position_{std::move(position)} {}
 
-  // Adds messages for the changes in `found`. Returns false if the very first change must wait.
+  // Adds messages for the changes in `found`. It stops when the page is full or a change must wait,
+  // and sets the position to just before that change. Returns false if the very first change must
+  // wait.
   bool route(const std::vector<FollowRule>& rules, const cluster::Changes& found) {
     position_.done = found.up_to;
     routing_ = rules;
@@ -72,20 +90,28 @@ class Following::Page {
       for (const FollowRule& rule : rules) add(rule, change, version, false);
       routed.push_back(std::move(version));
     }
+    // For each origin region, remember the stamp of the last routed version. After a take-over, the
+    // other region uses these stamps to skip the versions that were routed here.
     for (const record::Record& version : routed)
       if (may_advance_stamp(version)) position_.stamps[version.origin_region] = version.stamp;
     return true;
   }
 
+  // Loads the next existing records for `rule`, in key order, until the page is full. After the
+  // last record, the rule is marked as loaded.
   void load(const FollowRule& rule) {
     const std::string id = id_of(rule);
     const std::string after = position_.loading == id ? position_.after : "";
     const bool is_reload = position_.reloading.contains(id);
+    // Collect the rule's predecessors. Those that really had this method come first. An entry that
+    // another rule has continued (`has_heir`) counts only if that same rule was added again.
     for (const auto& [old, routed] : position_.retired) {
       if (is_reload || !has_same_target(rule_of(old), rule) || (routed.has_heir && old != id))
         continue;
       predecessors_.emplace(routed.had_other_method ? predecessors_.end() : predecessors_.begin(),
                             rule_of(old), routed);
+      // Warn once, at the start of the load, if the same rule has returned or if a predecessor's
+      // progress is unknown. The actors may then miss records or get them twice.
       const bool is_unknown = routed.done.revision == 0 && routed.stamps.empty();
       if (position_.loading != id && (old == id || is_unknown)) notices_.add(Topic::returned, rule);
     }
@@ -105,12 +131,14 @@ class Following::Page {
     position_.loaded.insert(id);
     position_.reloading.erase(id);
     position_.retired.erase(id);
-    // Keep the old rules unless their actors got `deleted`, because those rules may return.
+    // Forget the predecessors only if their actors have received `deleted`. Otherwise those actors
+    // still count the records, which matters if such a rule is added again.
     if (rule.deleted.empty() || !is_last_successor(rule)) return;
     for (const auto& [old, routed] : predecessors_)
       if (!predecessors_.front().second.had_other_method) position_.retired.erase(id_of(old));
   }
 
+  // Returns whether routing has reached the newest revision.
   bool is_current() const { return position_.done.revision >= view_.counters().revision; }
 
   // Reports a gap in the feed as a dead letter, which stays until an operator discards it.
@@ -131,6 +159,7 @@ class Following::Page {
     put(mail::dead_letter_of(std::move(row), now));
   }
 
+  // Returns the page's command, with the notices and the updated position added.
   Step finish() && {
     for (const FollowRule& rule : position_.doubtful_heirs) notices_.add(Topic::heir, rule);
     for (const mail::Row& letter : notices_.letters(view_, kind_)) put(letter);
@@ -140,6 +169,8 @@ class Following::Page {
 
  private:
   using Topic = FollowNotices::Topic;
+  // A change that is being delivered for one rule. `version` is the record after the change.
+  // `is_initial` is true if the record is loaded and does not come from the feed.
   struct Delivery {
     const FollowRule& rule;
     const cluster::Change& change;
@@ -149,19 +180,23 @@ class Following::Page {
 
   bool is_full() const { return names_.size() >= page_messages_max || bytes_ >= page_bytes_max; }
 
+  // Returns the key of the actor that the rule selects for the record with the key `record`.
   std::string actor_key(const FollowRule& rule, const std::string& record,
                         const json::Value& value) const {
     return rule.key.empty() ? record
                             : mail::followed_key(view_, kind_, rule.collection, rule.key, value);
   }
 
+  // Returns whether the version was written in the other region.
   bool is_foreign(const record::Record& version) const {
     return version.origin_region != 0 && version.origin_region != pairing_.self;
   }
 
-  // A region that returns after a take-over may have routed its last changes itself, and its
-  // messages arrive after those changes. Such a change therefore waits until replication has come
-  // within one lease period of that region's clock.
+  // Returns whether a change from the other region must not be routed yet. A region that returns
+  // after a take-over may have routed its last changes itself, and its messages are replicated
+  // after those changes. Routing such a change at once could deliver it twice. It therefore waits
+  // until replication has come within one lease period of that region's clock, or until that region
+  // falls silent.
   bool must_wait(const record::Record& version) const {
     return is_foreign(version) && pairing_.awaits_return() &&
            version.revision > pairing_.taken_at &&
@@ -170,13 +205,15 @@ class Following::Page {
            !MUTANT(actor_late_change_routed_at_once);
   }
 
-  // Returns whether the version's entire commit is routed and its stamp is not in the future.
+  // Returns whether the version's stamp may be saved in `position_.stamps` as routed. This requires
+  // that its entire commit is routed and that the stamp is not in the future.
   bool may_advance_stamp(const record::Record& version) const {
     return version.revision <= position_.done.revision &&
            version.stamp.millis <=
                std::max(view_.counters().stamp.millis, pairing_.stamp_floor.millis);
   }
 
+  // Returns the record as it was at `revision`, or an empty Record (revision 0) if there is none.
   record::Record version_at(const std::string& collection, const std::string& key,
                             record::Revision revision) const {
     return record::record_at(view_, collection, key, revision)
@@ -194,6 +231,7 @@ class Following::Page {
     return commit_;
   }
 
+  // Returns the index of the record's change within its commit, or 0 if that commit has expired.
   std::uint64_t position_in_commit(const std::string& collection, const std::string& key,
                                    record::Revision revision) {
     if (revision <= view_.counters().floor) return 0;
@@ -236,13 +274,17 @@ class Following::Page {
   // as a result, the former actor receives `deleted`, just as if the record's key had changed.
   void migrate_record(const FollowRule& rule, cluster::Change change,
                       const record::Record& stored) {
-    // Adding the feed position keeps the messages of successive rule changes in order.
+    // The position is part of the message's sort key. Adding the routed revision in the higher bits
+    // makes the messages of a later rule change sort after those of an earlier one.
     change.position += (position_.done.revision & 0xffff'ffff) << 12;
     const std::string key = change.removed ? "" : actor_key(rule, change.key, change.value);
+    // The actors that need no `deleted`, because a current rule still gives them the record or
+    // because the loop below has already handled them.
     std::set<std::string> settled;
     for (const FollowRule& other : rules_)
       if (has_same_target(other, rule) && !change.removed)
         settled.insert(actor_key(other, change.key, change.value));
+    // True if the record's actor has already received this version through a predecessor.
     bool has_arrived = false;
     for (const auto& [old, routed] : predecessors_) {
       const record::Record held = last_routed(routed, change, stored);
@@ -250,8 +292,13 @@ class Following::Page {
       const std::string former = value ? actor_key(old, change.key, *value) : "";
       if (!mail::check_key(former)) continue;
       has_arrived = has_arrived || (former == key && held.revision == stored.revision);
-      const bool is_own = old.key == rule.key;  // This load removes that old rule when it ends.
+      // True if the predecessor is this same rule, which was removed and added again. Its entry in
+      // `retired` is erased when this load ends, so no later load could notify its actors.
+      const bool is_own = old.key == rule.key;
       if (!(is_own || is_last_successor(rule)) || !settled.insert(former).second) continue;
+      // A predecessor with another method may be unrelated to this rule. Its actor gets `deleted`
+      // only if this rule would have selected the same actor for the value that was delivered. In
+      // all other cases, an operator gets a notice.
       if (!rule.deleted.empty() &&
           (!routed.had_other_method || former == actor_key(rule, change.key, *value)))
         send({rule, change, stored, !change.removed}, former, rule.deleted, *value);
@@ -261,13 +308,16 @@ class Following::Page {
     if (!change.removed && !has_arrived) add(rule, change, stored, true);
   }
 
+  // Loads one record, whose key is `position_.after`.
   void load(const FollowRule& rule, record::Record stored, bool is_reload) {
-    // The feed delivers later versions, but relies on the actor having the version before them.
+    // A version after the feed position is left to the feed. The record is then loaded only in two
+    // cases, and as it was at the feed position. One is a rule with predecessors, whose actors must
+    // be updated first. The other is an echo.
     const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
     if (stored.revision > newest && !position_.was_routed(stored)) {
       const auto later =
           std::exchange(stored, version_at(rule.collection, position_.after, newest));
-      // The feed skips an echo (a rewrite with the same value), so load the record here.
+      // The feed skips an echo, so the actor would never get the record unless it is loaded here.
       const auto value_of = [](const record::Record& one) {
         return json::parse(one.value.view()).value_or(json::Value{});
       };
@@ -276,16 +326,20 @@ class Following::Page {
           echoed_change(view_, rule.collection + "/" + position_.after, later.revision) != 0;
       if (stored.revision == 0 || (predecessors_.empty() && !is_echo)) return;
     }
+    // A reload skips the versions that were delivered before the gap.
     if (is_reload && (stored.revision <= position_.reload_after || position_.was_routed(stored)))
       return;
     if (!is_reload && may_advance_stamp(stored)) {
       HlcStamp& last = position_.stamps[stored.origin_region];
       last = std::max(last, stored.stamp);
     }
+    // A deleted record matters only if an actor may have received it before, which requires a
+    // reload or a predecessor. Deletions that have expired or were made by a purge are skipped.
     if (stored.tombstone &&
         ((!is_reload && predecessors_.empty()) || stored.revision <= view_.counters().floor ||
          is_purge(stored.revision)))
       return;
+    // A deletion is delivered with the record's last value.
     const Bytes text = stored.tombstone
                            ? version_at(rule.collection, position_.after, stored.revision - 1).value
                            : stored.value;
@@ -306,6 +360,8 @@ class Following::Page {
       migrate_record(rule, std::move(change), stored);
   }
 
+  // Returns whether the commit belongs to a purge, which deletes old records without telling their
+  // actors.
   bool is_purge(record::Revision revision) {
     return std::ranges::any_of(commit_at(revision).changes, [](const record::Change& one) {
       return one.collection == purge_marks;
@@ -323,6 +379,7 @@ class Following::Page {
            version_at(change.collection, change.key, change.revision - 1).revision <= purged;
   }
 
+  // Adds the messages that one rule produces for one change, and any notices about that change.
   void add(const FollowRule& rule, const cluster::Change& change, const record::Record& version,
            bool is_initial) {
     if (rule.collection != change.collection) return;
@@ -354,6 +411,8 @@ class Following::Page {
       notices_.add(Topic::loop, rule, change.key);
   }
 
+  // Adds a message that calls `method` of the actor `to`, unless the other region has already
+  // routed the change.
   void send(const Delivery& delivery, const std::string& to, const std::string& method,
             const json::Value& body) {
     const auto& [rule, change, version, is_initial] = delivery;
@@ -368,14 +427,17 @@ class Following::Page {
                   .sent_millis = millis,
                   .is_initial = is_initial,
                   .caller = std::string{record::with_name(view_, version).author.view()}};
-    // One rule may remove a record from an actor while another adds it, so deletions sort first.
+    // One rule may remove a record from an actor while another adds it. Two digits are therefore
+    // appended to the sort key: 0 for a deletion or 1 otherwise, and then the rule's index.
     if (std::ranges::count(rules_, rule.collection, &FollowRule::collection) > 1)
       row.queue += fmt::format("{:d}{}", method != rule.deleted,
                                std::ranges::find(rules_, id_of(rule), id_of) - rules_.begin());
     if (row.body.size() > mail::body_bytes_max) row.body = "null";
     if (row.name.empty()) return;
     put(row);
-    // A rule may use one method for both changes and deletions, so check which of them this is.
+    // Warn if the actor gets `deleted` although an operator has discarded the message for the
+    // record's previous version. A rule may use one method for both changes and deletions, so the
+    // method's name alone does not identify a deletion.
     if (method == rule.deleted &&
         (change.removed || to != actor_key(rule, change.key, change.value)))
       if (const auto discard = view_.find_record(collection_, mail::discard_name(to, row.sender));
@@ -383,13 +445,20 @@ class Following::Page {
           discard->revision >
               version_at(change.collection, change.key, change.revision - 1).revision)
         notices_.add(Topic::discarded, rule, change.key);
+    // Warn if a change from the other region arrived more than one lease period after it was
+    // written, and one of the actor's timers fired or changed in the meantime.
     const bool is_late = !is_initial && millis > version.stamp.millis + pairing_.times.lease_ms;
     if (is_late && is_foreign(version) && is_passed_by_timer(view_, collection_, to, version))
       notices_.add(Topic::late, rule, to);
   }
 
-  // Returns the queue time for a change that an adapter has reread in a recovery. Its original
-  // arrival time is unknown, so a notice lists the actors with overdue timers for an operator.
+  // Returns the queue time for a change during a recovery, which is the period after a restore or a
+  // take-over in which adapters read lost messages again.
+  //
+  // An adapter's change may originally have arrived before a timer that is now overdue. It is
+  // therefore queued at the due time of the actor's earliest such timer, so that it runs first. Any
+  // other change keeps its time `millis`. The original order is unknown, so a notice lists the
+  // actors with overdue timers for an operator.
   std::uint64_t pass_timers(const FollowRule& rule, const std::string& key,
                             const record::Record& version, std::uint64_t millis) {
     std::uint64_t due = millis;
@@ -402,7 +471,8 @@ class Following::Page {
                            due = std::min(due, mail::millis_of(timer.queue));
                          return true;
                        });
-    // The change must not overtake the actor's other messages.
+    // The change must not overtake the actor's other messages, so it keeps its own time if one of
+    // them is queued after the timer.
     std::uint64_t& newest = newest_messages_[key];
     const auto author = record::decode_author(version.author.view());
     if (due == millis || !author || author->kind != record::AuthorKind::adapter)
@@ -420,8 +490,10 @@ class Following::Page {
     return newest > due ? millis : due;
   }
 
-  // Identifies the inbound message that caused the change, if the hub read it for the first time. A
-  // recovery rereads it under another idempotency key, and the turn must derive the same IDs.
+  // Returns the inbox key and hash of the inbound message that caused the change. Returns "" unless
+  // the same commit created that message's row in the hub's inbox. After a restore, an adapter
+  // rereads the message under another idempotency key. Naming the actor's message after the inbound
+  // message lets the handler produce the same IDs as before.
   std::string inbound_message_of(const cluster::Change& change) {
     if (std::exchange(inbound_revision_, change.revision) != change.revision) {
       inbound_.clear();
@@ -449,8 +521,13 @@ class Following::Page {
     return id_of(rule);
   }
 
-  // Returns the message's name, or "" if the other region has routed the change. The name derives
-  // from the write's idempotency key, so it is the same in both regions even if both got the write.
+  // Returns the message's name, or "" if the other region has routed the change. The name is a hash
+  // of the rule, the record's key and one of the following:
+  //
+  // - The version's stamp, for a loaded record.
+  // - The inbound message, if an adapter made the write.
+  // - Otherwise the write's idempotency key, which is the same in both regions even if the client
+  //   sent the write to both.
   std::string name_for(const std::string& key, const FollowRule& rule,
                        const cluster::Change& change, const record::Record& version,
                        bool is_initial) {
@@ -462,6 +539,8 @@ class Following::Page {
         fmt::format("\n{} {} {}", version.stamp.millis, version.stamp.counter, is_initial);
     if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
     std::string name = named(commit_at(version.revision).operation);
+    // Earlier cluster versions always use the idempotency key (`names_by_message` is false). A name
+    // that is already stored is used in either case, so that a duplicate is recognized.
     if (const std::string message = inbound_message_of(change);
         !message.empty() && !view_.find_record(collection_, name) &&
         (position_.names_by_message || view_.find_record(collection_, named(message))))
@@ -469,6 +548,9 @@ class Following::Page {
     // A handled message leaves a tombstone, which is kept longer than the change is in the feed.
     const auto known = view_.find_record(collection_, name);
     if (!known && !names_.contains(name)) return name;
+    // The name is taken. If that row is older than the change by more than the clocks can differ,
+    // it belongs to an earlier write. Otherwise the other region may have stored it for this
+    // change.
     const bool is_older =
         known && known->stamp.millis + record::peer_clock_ahead_ms_max < version.stamp.millis;
     if (!is_older && (is_foreign(version) || version.revision <= position_.overlap)) return {};
@@ -491,8 +573,10 @@ class Following::Page {
   const Recovery recovery_ = read_recovery(view_);
   FollowPosition position_;
   record::Commit commit_;  // A cache of the last commit that was looked up.
+  // The rules that route() was called with.
   std::vector<FollowRule> routing_;
   record::Command command_;
+  // The names of the rows that `command_` stores.
   std::set<std::string> names_;
   std::vector<std::string> skipped_;
   FollowNotices notices_;
@@ -525,6 +609,9 @@ Result<Following::Step> Following::next(const record::StateReader& view, bool ro
     step.routed = view.counters().revision;
     return step;
   }
+  // The position is also stored in a replicated collection, which must be declared first. The
+  // constant `serial_turns_version` is the first cluster version with that collection and with
+  // retired rules.
   if (routes && version >= record::serial_turns_version &&
       !view.find_collection(replicated_follow_positions))
     return Step{record::declare_rows(replicated_follow_positions,
@@ -556,6 +643,8 @@ Following::Step Following::retire_last_rules(const record::StateReader& view) {
   return step;
 }
 
+// Returns the next page while a rule still lacks the existing records. An unfinished load or a
+// reload comes first.
 Result<Following::Step> Following::load(const record::StateReader& view,
                                         const FollowPosition& position) const {
   Page page{view, *this, position};
@@ -579,6 +668,7 @@ Result<Following::Step> Following::load(const record::StateReader& view,
   return std::move(page).finish();
 }
 
+// Routes the next page of changes once all rules are loaded, and reports how far routing has come.
 Result<Following::Step> Following::follow_feed(const record::StateReader& view, bool routes,
                                                FollowPosition position) {
   TRY_ASSIGN(const auto found, cluster::changes_after(view, position.done, collections_,
@@ -589,6 +679,8 @@ Result<Following::Step> Following::follow_feed(const record::StateReader& view, 
     if (Page page{view, *this, std::move(position)}; page.route(rules_, found))
       step = std::move(page).finish();
   step.routed = found.changes.empty() ? found.up_to.revision : found.changes.front().revision - 1;
+  // A `routed_before` of 0 holds back all timers. This applies if the next change belongs to a
+  // recovery, and so may precede any timer, or if part of the feed is still unread.
   if (!found.changes.empty())
     step.routed_before = read_recovery(view).includes(found.changes.front().revision)
                              ? 0

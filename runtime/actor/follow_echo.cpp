@@ -15,12 +15,16 @@ namespace {
 constexpr int echo_turns_max = 16;
 constexpr record::Version loop_changes_min = 50;
 
-// A turn's commit removes the message that the turn handled, which identifies the commit's cause.
+// Returns whether the change removes an actor's message, whose key starts with 'm'. The commit of a
+// turn (one run of a handler) removes the message that it handled, which identifies the commit's
+// cause.
 bool is_handled_message(const record::Change& change) {
   return change.kind == record::ChangeKind::remove && change.key.starts_with('m') &&
          change.collection.starts_with(mail::collection_of(""));
 }
 
+// Returns the removal of the message that the commit `revision` handled. Returns nullopt if the
+// commit is not an actor's turn or has expired from the change feed.
 std::optional<record::Change> handled_message(const record::StateReader& view,
                                               record::Revision revision) {
   std::optional<record::Change> found;
@@ -44,6 +48,8 @@ record::Revision causing_change(const record::StateReader& view, record::Revisio
     const auto stored = record::record_at(view, removal->collection, removal->key, revision - 1)
                             .value_or(std::nullopt);
     if (!stored) break;
+    // For a message that an actor sent, continue at the sender's commit. Any other message reports
+    // a followed change, and its `sender` is the name of the changed record.
     revision = stored->created_revision;
     if (mail::is_sent(removal->key)) continue;
     const mail::Row change = mail::row_of(removal->key, stored->value.view());
@@ -60,8 +66,9 @@ record::Revision echoed_change(const record::StateReader& view, const std::strin
   return causing_change(view, revision, [&](const std::string& one) { return one == followed; });
 }
 
-// An endless loop either creates records or gives one record many versions. It is therefore enough
-// to trace creations and every 50th version.
+// An endless loop either keeps creating records or gives one record many versions. To save work,
+// the causes are therefore traced only for a creation and for every 50th version of a record. A
+// chain of 50 changes counts as a loop.
 bool is_in_loop(const record::StateReader& view, const cluster::Change& change,
                 const record::Commit& commit) {
   if ((change.previous && change.version % loop_changes_min != 0) ||

@@ -111,6 +111,8 @@ void list_in_notice(mail::Row& notice, const std::vector<std::string>& keys, std
   notice.failed_millis = now;
   notice.attempts += keys.size();
   json::Value listed = json::parse(notice.body).value_or(json::Value{});
+  // A dead letter's ID derives from its `queue`, which is empty for a notice that is not stored
+  // yet. The ID is renewed below by giving `queue` a later time.
   bool has_news = notice.queue.empty();
   for (const std::string& key : keys) {
     if (!listed.is(json::Type::array)) listed = json::Value::array({});
@@ -137,6 +139,7 @@ std::vector<mail::Row> FollowNotices::letters(const record::StateReader& view,
   for (const auto& [about, keys] : keys_) {
     const auto [topic, text] =
         notice_about(about.first, rule_of(about.second), keys.empty() ? "" : keys.back());
+    // The actor key "*" marks a row that belongs to no particular actor.
     const std::string name =
         mail::message_name("*", fmt::format("{}-{:x}", topic, crc32c(about.second)));
     mail::Row& row = rows.emplace_back(mail::find(view, kind, name).value_or(mail::Row{name}));

@@ -23,17 +23,27 @@ void list_in_notice(cluster::mail::Row& notice, const std::vector<std::string>& 
 
 class FollowNotices {
  public:
-  // The subjects of notices. notice_about() in follow_notices.cpp has the explanation of each.
+  // The subjects of notices.
   enum class Topic : std::uint8_t {
+    // A removed rule was added again, or the progress of a replaced rule is unknown.
     returned,
+    // Several added rules could continue a removed rule, and the first was chosen.
     heir,
+    // The feed position did not survive a change of the primary region.
     lost,
+    // A handler keeps writing records whose changes call it again.
     loop,
+    // A record yields no valid actor key, and was not delivered.
     invalid_key,
+    // A record has moved to another actor, and its former actor was not told.
     left,
+    // A purged record was written again, so its actor may count it twice.
     purged,
+    // An actor is told of a deletion, although an operator discarded the record's last change.
     discarded,
+    // A change from the other region arrived after the actor's timer had fired or changed.
     late,
+    // An adapter has reread a lost message for an actor with overdue timers.
     recovered
   };
 
@@ -46,6 +56,7 @@ class FollowNotices {
                                           const std::string& kind) const;
 
  private:
+  // The keys to list, by topic and rule ID.
   std::map<std::pair<Topic, std::string>, std::vector<std::string>> keys_;
 };
 

@@ -75,6 +75,7 @@ FollowPosition position_in(const json::Value& row) {
   return position;
 }
 
+// Returns the row's position in terms of both regions' revisions.
 record::FeedMark mark_in(const json::Value& row) {
   return {small_number_at(row, "region"), number_at(row, "revision"), small_number_at(row, "peer"),
           number_at(row, "peer_revision")};
@@ -86,6 +87,8 @@ record::FeedMark mark_in(const json::Value& row) {
 void translate(FollowPosition& position, const record::StateReader& view, const json::Value& row,
                record::Revision arrived) {
   const record::Revision resumed = record::resume_after(view, mark_in(row));
+  // The stored revisions are the other region's. Those that cannot be converted become 0, which
+  // means unknown.
   if (resumed != position.done.revision) {
     position.done = {resumed, 0};
     position.reload_after = 0;
@@ -134,11 +137,15 @@ FollowRule rule_of(const std::string& id) {
   return {id.substr(0, method - 1), id.substr(key), id.substr(method, key - method - 1), ""};
 }
 
+// A stored rule that is missing from `rules` was removed. An added rule with the same collection
+// and key field is its "heir". This counts as a rename of the method, so the heir continues with
+// the removed rule's progress.
 void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
   std::set<std::string> known = loaded;
   known.insert(reloading.begin(), reloading.end());
   if (!loading.empty()) known.insert(loading);
   std::vector<FollowRule> added = rules;
+  // After this, `known` holds only the removed rules, and `added` only the added rules.
   std::erase_if(added, [&known](const FollowRule& rule) { return known.erase(id_of(rule)) != 0; });
   for (const std::string& id : known) {
     is_old = has_other_rules = true;
@@ -164,11 +171,13 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
           !known.contains(id_of({old.collection, old.key, rule.method, ""})))
         retired[id_of({old.collection, old.key, rule.method, ""})] = {routed, true};
   }
+  // An heir is doubtful only if another added rule has the same collection and key field.
   std::erase_if(doubtful_heirs, [&added](const FollowRule& heir) {
     return std::ranges::none_of(added, [&heir](const FollowRule& rule) {
       return rule.collection == heir.collection && rule.key == heir.key;
     });
   });
+  // Drop the retired rules with the oldest positions.
   while (retired.size() > retired_rules_max)
     retired.erase(
         std::ranges::min_element(retired, {}, [](const auto& one) { return one.second.done; }));
@@ -179,6 +188,8 @@ std::string renamed_method(const record::StateReader& view, const std::string& k
                            const std::string& method) {
   FollowPosition position = read_follow_position(view, kind, {});
   position.adopt(rules);
+  // `keys` holds the key fields of the removed rules that called `method`. `heirs` holds the
+  // methods of the current rules with one of these key fields.
   std::set<std::string> keys, heirs;
   for (const auto& [id, retired] : position.retired)
     if (const FollowRule old = rule_of(id); old.collection == collection && old.method == method)
@@ -197,20 +208,24 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
                                     const cluster::FeedPosition& seen) {
   const record::Counters counters = view.counters();
   const record::Pairing pairing = record::read_pairing(view);
+  // `own` is the row that stays in this region, and `shared` is the replicated row.
   const auto own = view.find_record(follow_positions, kind).value_or(record::Record{});
   const auto shared =
       view.find_record(replicated_follow_positions, kind).value_or(record::Record{});
+  // `was_away` means that the other region may have been the primary since `own` was saved.
+  // `has_moved` means that it may also have routed changes, so that `own` is out of date.
   const bool was_away =
       own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
   const bool has_moved =
       was_away && (shared.revision != 0 || !has_peer_left_alone(view, kind, own.revision));
-  // Release 0.7.0 does not update the replicated row, so that row is stale if either region has run
-  // this release.
+  // Release 0.7.0 does not update the replicated row. That row is therefore stale if it is older
+  // than `own`, or if the other region's release predates the row.
   const bool is_shared_stale =
       shared.revision < own.revision ||
       (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);
   const record::Record& stored = has_moved ? shared : own;
   const auto row = json::parse(stored.value.view());
+  // Without a usable row, start at the newest revision with no rule loaded.
   if (!row || (has_moved && is_shared_stale)) {
     FollowPosition fresh;
     fresh.done = {counters.revision, 0};
@@ -224,6 +239,8 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
   }
 
   FollowPosition position = position_in(*row);
+  // Save the position again if the primary region has changed, if a limit at the top of this file
+  // is exceeded, or if the replicated row is behind.
   position.is_old =
       was_away || counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
       counters.revision > stored.revision + position_revisions_max ||

@@ -21,10 +21,14 @@ inline constexpr const char* replicated_follow_positions = "hub-follows";
 
 // Describes which versions of records a rule has delivered.
 struct RoutedVersions {
+  // The position in the change feed up to which all changes have been routed.
   cluster::FeedPosition done;
-  // Regions number their commits differently, so a region that takes over restarts a little early.
-  // Up to the revision `overlap`, it skips each change whose stamp is not newer than the entry in
-  // `stamps` for the change's origin region.
+  // These two fields prevent duplicates after a take-over. Regions number their commits
+  // differently, so the region that takes over resumes a little too early in its own feed.
+  //
+  // For each region in which records are written, `stamps` holds the timestamp of the last version
+  // that was routed. Up to the revision `overlap`, a change is skipped unless it is newer than that
+  // timestamp.
   std::map<std::uint32_t, HlcStamp> stamps = {};
   record::Revision overlap = 0;
 
@@ -35,14 +39,16 @@ struct RoutedVersions {
 // A rule that was removed from the definition, with the progress that it had made. A revision of 0
 // means that this progress is unknown.
 struct RetiredRule : RoutedVersions {
-  // True if the removed rule had another method, and so may be unrelated to the rule that replaces
-  // it.
+  // True if the removed rule really had another method than the ID of this entry says. adopt()
+  // files such a copy under the method of each added rule that may be its replacement.
   bool had_other_method = false;
   // True if a rule with another method has taken over its progress. The entry then matters only if
   // the rule is added again.
   bool has_heir = false;
 };
 
+// The progress of all rules of one kind. Rules are identified by id_of(), which returns "COLLECTION
+// METHOD KEY".
 struct FollowPosition : RoutedVersions {
   std::set<std::string> loaded = {};  // The rules that have received all existing records.
   std::string loading = {};           // The rule that is currently receiving them.
@@ -72,7 +78,8 @@ struct FollowPosition : RoutedVersions {
   void adopt(const std::vector<FollowRule>& rules);
 };
 
-// The inverse of id_of().
+// Parses a rule ID of the form "COLLECTION METHOD KEY". The ID does not contain the rule's
+// `deleted` method, so that field is empty.
 FollowRule rule_of(const std::string& id);
 
 // Returns the current name of a follow rule's `method` after a rename. Returns `method` itself if

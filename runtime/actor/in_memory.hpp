@@ -15,6 +15,7 @@
 
 namespace mainstay::actor {
 
+// A clock that advances only when the caller changes `millis`.
 struct SteppedClock final : sys::Clock {
   MonotonicTime monotonic() const override { return MonotonicTime{Millis{millis}}; }
   WallTime wall() const override { return WallTime{Millis{millis}}; }
@@ -34,6 +35,7 @@ class MemoryRecords : public Records {
   record::ClusterVersion version() override { return cluster_version; }
 
   const record::StateReader& state() const { return *state_; }
+  // Commits the command at the cluster time `millis`, as a log entry of its own.
   Result<record::Outcome> apply(record::Command command, std::uint64_t millis) {
     const std::uint64_t index = state_->counters().applied_index + 1;
     if (command.operation.empty()) command.operation = "entry-" + std::to_string(index);
@@ -53,6 +55,7 @@ class MemoryRecords : public Records {
   record::Declarations declarations_;
 };
 
+// Runs a kind's C++ handlers directly in the calling thread.
 class LocalProgram final : public Program {
  public:
   LocalProgram(Kind kind, Json settings) : kind_{std::move(kind)}, settings_(std::move(settings)) {

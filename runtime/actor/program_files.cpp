@@ -21,7 +21,8 @@ namespace fs = std::filesystem;
 constexpr std::size_t program_directories_max = 10'000;
 constexpr std::uintmax_t program_data_bytes_max = 16 * limits::mib;
 
-// Python runs this code at startup. It redirects imports from the working directory to the copy.
+// Python runs this code at startup as part of a sitecustomize module. It redirects imports from the
+// installed directory to the node's copy of the program.
 constexpr std::string_view import_redirection = R"(import os, sys
 installed, copy, hooks = os.getcwd(), os.path.dirname(os.path.dirname(__file__)), sys.path_hooks[:]
 def find_in_copy(path):
@@ -35,8 +36,8 @@ def find_in_copy(path):
 sys.path_hooks.insert(0, find_in_copy)
 )";
 
-// Records the files that a Python program uses before it imports mainstay_actor, which then takes
-// over the list.
+// Python code that records the files that a program uses before it imports the client library
+// mainstay_actor. That library then takes over the list.
 constexpr std::string_view early_file_notes = R"(import sys, time
 events = sys._mainstay_events = []
 sys._mainstay_began = time.time()
@@ -48,8 +49,9 @@ def note(event, arguments):
             events.append((event, arguments))
 sys.addaudithook(note)
 )";
-// Also records attempts to stat a missing file, because Python has no audit event for a test such
-// as os.path.exists. Only the startup check of a program uses this.
+// Python code that also records attempts to stat a missing file, because Python has no audit event
+// for a test such as os.path.exists. It is used only when the node starts a changed program as a
+// trial.
 constexpr std::string_view missing_file_notes = R"(import functools, os
 def note_missing(stat, path, **options):
     try:
@@ -61,8 +63,8 @@ os.stat = functools.partial(note_missing, os.stat)
 for functions in os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks:
     functions.add(os.stat)
 )";
-// Runs the host's own sitecustomize module too, because the check must start the program exactly as
-// a worker does.
+// Python code that runs the host's own sitecustomize module, which the generated module would
+// otherwise hide. The trial start must behave exactly like the start of a worker.
 constexpr std::string_view host_customization = R"(import os
 sys.path.remove(os.path.abspath(os.environ.pop("PYTHONPATH")))
 own = sys.modules.pop("sitecustomize")
@@ -87,7 +89,7 @@ std::vector<fs::directory_entry> entries_of(const sys::Path& directory) {
   return entries;
 }
 
-// Returns "" for a path outside the directory.
+// Returns `path` relative to `directory`, or "" if it lies outside.
 std::string name_within(const sys::Path& directory, const sys::Path& path) {
   const sys::Path name =
       (directory / path).lexically_normal().lexically_relative(directory.lexically_normal());
@@ -136,6 +138,8 @@ void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::str
     const auto& [directory, lead] = open.front();
     std::error_code error;
     if (!visited.insert(fs::canonical(directory, error)).second) continue;
+    // Data files count only if they are protected, which means that another user owns them and this
+    // process cannot write to them. A worker thus cannot have written them.
     const bool takes_data = prefix.empty() && sys::is_protected(directory);
     for (const fs::directory_entry& entry : entries_of(directory)) {
       const std::string name = entry.path().filename().string();
@@ -145,6 +149,8 @@ void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::str
             (takes_data && is_plain_data(entry, lead.empty()) && sys::is_protected(entry.path())))
           add_program_file(files, lead + name, entry.path());
       } else if (!fs::exists(entry.path() / "pyvenv.cfg", error)) {
+        // Only a directory without pyvenv.cfg is searched. That file marks a Python virtual
+        // environment.
         open.emplace_back(entry.path(), lead + name + "/");
       }
     }
@@ -163,6 +169,8 @@ Result<Hash128> hash_program_file(const sys::Path& path) {
   }
 }
 
+// Creates a symbolic link in `copy` for each entry of `directory` that is not part of the program.
+// `below` is the relative path of the subdirectory to process.
 void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
                       const sys::Path& copy, const sys::Path& below) {
   for (const fs::directory_entry& entry : entries_of(directory / below)) {
@@ -179,9 +187,11 @@ void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
   }
 }
 
-// Returns whether the copy must be the working directory, because the installed data files differ
-// from the files that the copy was checked with. Files that a worker creates in the copy would be
-// lost, so subdirectories and missing files count only if workers cannot write to `directory`.
+// Returns whether the copy must be the working directory, because a data file in the copy differs
+// from the installed file or is no longer installed.
+//
+// Files that a worker creates in the copy would be lost. If workers can write to `directory`, the
+// function is therefore stricter and counts only changed files at the top level.
 bool needs_own_data(const sys::Path& directory, const sys::Path& copy,
                     const std::vector<std::string>& command) {
   std::error_code error;
@@ -205,6 +215,8 @@ bool needs_own_data(const sys::Path& directory, const sys::Path& copy,
 ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command) {
   ProgramFiles files;
   add_program_tree(files, directory, "");
+  // True after the word that names the program, which is "-m" or the first existing file. Later
+  // words are the program's arguments.
   bool has_program = false;
   for (const std::string& word : command) {
     if (&word == command.data() && command.size() > 1 && is_interpreter(word)) continue;
@@ -260,6 +272,8 @@ Result<void> copy_program(const ProgramFiles& files, const sys::Path& copy) {
 
 namespace {
 
+// Rewrites `command` to run the copy. Words that name a copied file are replaced with its path in
+// the copy, except for the module name after "-m". Python's imports are redirected to the copy too.
 std::vector<std::string> command_in_copy(const sys::Path& directory, const sys::Path& copy,
                                          std::vector<std::string> command, bool is_frozen) {
   bool is_module = false;
@@ -321,6 +335,8 @@ Result<void> freeze_program(const sys::Path& directory, ProgramFiles files,
   for (const std::string& path : data) {
     std::error_code error;
     const std::string name = name_within(fs::canonical(directory, error), path);
+    // Skip files that are outside the directory, hidden, already part of the program, or unsuitable
+    // for copying.
     if (name.empty() || ("/" + name).find("/.") != std::string::npos ||
         (files.contains(name) && !files.at(name).is_only_watched) ||
         !is_plain_data(fs::directory_entry{directory / name, error}, false))

@@ -1,8 +1,11 @@
-// Determines which files make up a durable actor's program, and hashes and copies them.
+// Determines which files make up a durable actor's program, and hashes and copies them. The node
+// keeps a copy of the last version that started successfully, and runs that copy while the
+// installed files are broken. The installed files are in `directory`, next to the kind's definition
+// file.
 //
-// Workers may write into their definition's directory, and there is no record of who wrote a file.
-// A file therefore counts as part of the program only if the command runs it, if its name marks it
-// as code, or if the node's user cannot have written it.
+// Workers may write into that directory, and there is no record of who wrote a file. A file
+// therefore counts as part of the program only if the command runs it, if its name marks it as
+// code, or if the node's user cannot have written it.
 #pragma once
 
 #include <map>
@@ -44,16 +47,17 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
                                       const sys::Path& copy, std::vector<std::string> command);
 
 // Wraps `command` so that a Python program reports every file that it reads at startup, regardless
-// of the order of its imports. This needs a helper module, which the function writes to the
-// directory `directory`.
+// of the order of its imports. This needs a helper module, which the function writes to
+// `directory`. Unlike elsewhere, that is a directory of the node and not the definition's
+// directory.
 std::vector<std::string> noting_start_data(const sys::Path& directory,
                                            std::vector<std::string> command);
-// Returns a stamp that changes when a file that the program reads at startup changes. The stamp of
-// a directory also covers the names in it.
+// Returns a text that changes whenever the file at `path` changes. For a directory, it also changes
+// with the names of the entries. It is used to watch the files that a program reads at startup.
 std::string start_data_stamp(const sys::Path& path);
-// Copies the program together with the files in `data`, except for credentials and large files, and
-// links to the rest of `directory`. Does nothing if there is no data file to copy. Errors:
-// io_error.
+// Makes a "frozen" copy, which still starts if the installed data files break. It holds the program
+// and the files in `data`, except for credentials and large files, and links to the rest of
+// `directory`. Does nothing if there is no data file to copy. Errors: io_error.
 Result<void> freeze_program(const sys::Path& directory, ProgramFiles files,
                             const std::vector<std::string>& data, const sys::Path& copy);
 // Returns the command that runs a copy made by freeze_program(), with the copy as its working

@@ -11,8 +11,12 @@
 
 namespace mainstay::actor {
 
-// This reads the rows that the hub keeps for verification after a restore
-// (runtime/integration/hub/verification.hpp).
+// After a restore or a take-over, each adapter verifies its data against its external system. The
+// hub tracks this in two rows of `hub-commands`, whose field `open` is set until the work has
+// ended:
+//
+//   ADAPTER/restore/sweep   the full resync, which reads all past messages again
+//   ADAPTER/restore/doubt   the verification as a whole
 Recovery read_recovery(const record::StateReader& view) {
   constexpr const char* commands = "hub-commands";
   Recovery recovery{record::last_restore(view.counters().revision)};
@@ -20,6 +24,8 @@ Recovery read_recovery(const record::StateReader& view) {
   // and a take-over must complete without an operator.
   constexpr std::uint64_t take_over_wait_ms_max = 300'000;
   const record::Pairing pairing = record::read_pairing(view);
+  // A take-over counts if it came after the last restore and the pairing, and if this region has
+  // been the primary ever since.
   const bool is_take_over = pairing.taken_at > std::max(recovery.first, pairing.paired_at) &&
                             pairing.taken_at == pairing.primary_since;
   const bool awaits_take_over =
@@ -36,10 +42,11 @@ Recovery read_recovery(const record::StateReader& view) {
         const bool is_of_restore = text_of(sweep, "asked_by") == "restore";
         if (!is_of_restore && !is_take_over) return true;
         recovery.last = std::max(recovery.last, stored.revision);
+        // Do not wait for an adapter that is paused, unless the restore itself paused it.
         if (flag_at(placed, "paused") && text_of(placed, "paused_by") != placement::by_restore)
           return true;
-        // After a take-over, the adapter requests the resync itself when it starts, so the request
-        // may not exist yet.
+        // After a take-over, an adapter with a stored source position requests the resync itself
+        // when it starts. The resync is thus awaited even before its row has been written.
         const bool is_due = awaits_take_over && stored.revision < recovery.first &&
                             record::find_value(view, "hub-positions", adapter + "/source");
         const bool is_running =

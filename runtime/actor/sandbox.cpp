@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t rounds_max = 100'000;
 
+// Returns the result's value, or throws its error as Sandbox::Refused.
 template <class T>
 T accepted(Result<T> result) {
   if (!result) throw Sandbox::Refused{result.error()};
@@ -64,6 +65,8 @@ struct Sandbox::Impl {
     throw std::runtime_error{"the actors never stop sending messages"};
   }
 
+  // Passes a call to its shard, and advances the clock until the reply arrives or the call times
+  // out. Returns the reply's JSON text.
   std::string request(wire::ActorCall call) {
     const auto running = kinds.find(call.kind);
     if (running == kinds.end())
@@ -113,6 +116,7 @@ Sandbox::~Sandbox() = default;
 
 void Sandbox::start(const Kind& kind, Json settings) {
   accepted(mail::check_kind(kind.name()));
+  // The parser requires a program, although the sandbox never starts a process.
   settings.set("program", Json::array({Json::string("sandbox")}));
   const Settings parsed = accepted(parse_settings(settings));
   impl_->kinds.erase(kind.name());

@@ -21,6 +21,7 @@ struct FollowRule {
   std::string deleted;  // The method to call for a deletion. If it is empty, deletions are ignored.
 };
 
+// Returns the ID under which the rule's progress is stored. It does not include `deleted`.
 inline std::string id_of(const FollowRule& rule) {
   return rule.collection + " " + rule.method + " " + rule.key;
 }

@@ -168,10 +168,12 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       hold_call(own);
       continue;
     }
+    // Such a turn needs a command of its own. If the batch has turns, it waits for the next batch.
     batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
     auto [turn, ahead] = prepare(group, draft, item);
+    // False if the turn has already run in a group.
     const bool takes_time = ahead.last.is(json::Type::null);
     const Result<bool> ran =
         item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
@@ -450,6 +452,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
         report_.timer_lateness =
             std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
     }
+    // A timer (name prefix 't') that set a timer with no later due time must not starve calls.
     if (item.name.starts_with('t') && item.timer_millis <= item.millis)
       for (Item& waiting : box.items) waiting.passes_timers = true;
     item.reply.revision = item.extent.revision(outcome);

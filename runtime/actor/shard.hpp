@@ -4,7 +4,21 @@
 //
 // It holds only the work that is ready to run, so an idle actor uses no memory, and the Shard can
 // be destroyed at any time without losing stored work. It does no I/O of its own and is not
-// thread-safe. "Mail" means an actor's stored messages.
+// thread-safe.
+//
+// Terms:
+//
+// - "Mail" means an actor's stored messages.
+// - A call is a client's request, which exists only in memory until its turn. Its result is stored
+//   as a receipt, which answers any retry. An asynchronous call is only stored as a message.
+// - A followed change is a change to a record in a collection that the kind subscribes to. Routing
+//   turns it into a message.
+// - A Draft collects the reads and writes of turns. Each read becomes a condition of the commit,
+//   and a turn "conflicts" if such a condition fails.
+// - An actor is blocked if its first stored message cannot run. Calls then overtake its messages.
+// - A group is a set of turns that the program runs in advance, in one round trip.
+//
+// The implementation has three files:
 //
 //   shard.cpp         runs turns
 //   shard_group.cpp   sends several turns to the program at once
@@ -42,6 +56,7 @@ class Shard {
  public:
   using Respond = std::function<void(wire::ActorReply)>;
   struct Submission {
+    // Identifies the command in the call to finish().
     std::uint64_t ticket = 0;
     record::Command command;  // The caller must assign the operation ID.
   };
@@ -102,8 +117,11 @@ class Shard {
     wire::ActorReply reply = {};
     Counts counts = {};
     std::string warning = {};
+    // The due time of the earliest timer that the turn has set.
     std::uint64_t timer_millis = never_millis;
+    // False if the handler did not run, for example because a stored receipt answered the call.
     bool has_run = false;
+    // The turn's place in the batch's command, which tells whether the turn was committed.
     Draft::Extent extent = {};
     // True if the call stops waiting for timers, because a timer keeps firing without advancing its
     // due time.
@@ -118,6 +136,7 @@ class Shard {
   struct Mailbox {
     std::deque<Item> items;
     std::size_t submitted = 0;  // This many items at the front are in a batch.
+    // The number of consecutive commits that failed with a conflict.
     std::uint32_t conflicts = 0;
     Millis pause{0};    // The delay before the next turn.
     Millis backoff{0};  // The last delay that `obstacle` has caused.
@@ -130,9 +149,11 @@ class Shard {
   struct Batch {
     std::vector<Box> boxes;
     std::size_t turns = 0;
+    // True once the batch accepts no further turns.
     bool is_closed = false;
     MonotonicTime closes_at;
   };
+  // The draft for one turn, and the turn's result if it has already run in a group.
   struct Prepared {
     Draft draft;
     TurnAhead ahead;
@@ -141,33 +162,55 @@ class Shard {
   struct SlotScan;
 
   std::uint64_t now_millis() const { return sys::millis_of(clock_.wall()); }
+  // Returns the mailbox with this name, and creates it if necessary.
   Box mailbox(std::string_view key);
   bool is_blocked(std::string_view key) const;
+  // Fails if the shard cannot accept the call, because it is not usable or is overloaded.
   Result<void> admit(const wire::ActorCall& call) const;
   void fill(Batch& batch, Draft& draft, Group& group, Box box);
   static mail::Row message_of_call(const Item& item);
+  // Returns whether the stored row still matches the loaded item and may run. Since the scan, the
+  // row may have become a receipt or a dead letter, or a timer may have been set to another time.
   bool is_due(const Item& item, const mail::Row& message) const;
-  // These three functions return false if the turn must be retried soon. An error means that the
-  // turn is blocked.
+  // run_call() handles a client's call. If the call has a stored row, it is a retry and gets the
+  // stored result. run_stored() handles a stored message or timer. Both use attempt() to run the
+  // handler.
+  //
+  // All three return false if the turn must be retried soon. An error means that the turn is
+  // blocked.
   Result<bool> run_call(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> run_stored(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
+  // Stores the reply to a message whose sender has asked for one, as a message to that sender.
   Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
   Result<void> make_dead_letter(Item& item, mail::Row message, Draft& draft);
   Result<void> overtake_letters(const Item& item, const mail::Row& message, Draft& draft) const;
   std::string describe(const mail::Row& message) const;
   void complete(Mailbox& box, const record::Outcome& outcome);
+  // Prepares the mailbox's submitted turns to run again after their command has failed.
+  // `is_refusal` means that the state machine rejected the command, so it certainly did not commit.
+  // `was_alone` means that the command held only one turn. The action depends on the error:
+  //
+  // - After a conflict, the turns run again at once.
+  // - After a permanent rejection of several turns, each runs alone, to find the one at fault.
+  // - After a permanent rejection of a single turn, the error becomes that turn's result. If
+  //   storing this result is rejected too, the turn is blocked.
+  // - A full disk blocks the turn, and so does `wrong_region` for a single turn.
+  // - After any other error, the turns run again after a short pause.
   void repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone);
   void let_calls_pass(Mailbox& box) const;
   void obstruct(Mailbox& box, const Error& error);
+  // Removes the item from the counters or from `loaded_`. The caller removes it from its mailbox.
   void forget(const Item& item);
   bool awaits_timer(Box box, Draft& draft) const;
   bool awaits_mail(Box box, Draft& draft);
   bool pass_barrier();
   void hold_call(Mailbox& box);
+  // Returns the send time in a stored message, or 0 if the message does not exist.
   std::uint64_t sent_millis(const std::string& name) const;
   bool is_after(const Item& item, std::uint64_t due) const;
   void yield_to_timer(Mailbox& box, std::uint64_t due);
+  // Puts the mailbox into `ready_` or `sleeping_`, or deletes it if it is empty.
   void schedule(Box box);
   void wake(std::string_view key);
   void warn(std::string text);
@@ -192,6 +235,7 @@ class Shard {
   Program& program_;
   const sys::Clock& clock_;
   Following following_;
+  // Generates the sort keys of the messages that this shard stores.
   Sequence sequence_;
 
   Mailboxes mailboxes_;
@@ -219,16 +263,23 @@ class Shard {
   std::uint64_t tickets_ = chore_kinds;
   std::vector<std::string> skipped_;  // The records that the pending routing command skips.
 
+  // The time since which this shard has waited for the first shard to use the same follow rules.
   std::optional<MonotonicTime> rules_differ_since_;
   std::string rule_problem_;
+  // `is_loading_` is true while a follow rule receives the existing records. No message may run
+  // then.
   bool is_set_up_ = false, is_behind_feed_ = false, is_loading_ = false;
+  // The index, among this shard's slots, at which the last scan started.
   std::uint32_t scans_ = 0;
   record::Revision routed_ = 0;  // All followed changes up to this revision have been routed.
-  // One read barrier serves all calls that have arrived before it.
+  // A read barrier waits until the replica has every acknowledged write. One barrier serves all
+  // calls that have arrived before it. These fields hold the number of barriers and the revision at
+  // the last one.
   std::uint64_t barriers_ = 0;
   record::Revision barrier_revision_ = 0;
   // The slots (hash buckets of actors) that had messages at the last barrier.
   std::bitset<mail::slots> barrier_slots_;
+  // After a failed barrier, no other is attempted before this time.
   MonotonicTime barrier_after_;
   // True if blocked actors have used up the limit on loaded messages, so that no more can be
   // loaded.

@@ -18,6 +18,7 @@ constexpr std::size_t group_bytes_max = 128 * limits::kib;
 
 }  // namespace
 
+// Returns the message for the item's turn, or nullopt if the turn cannot be part of a group.
 std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft) const {
   if (item.group_ticket != 0 || item.rejection) return std::nullopt;
   if (item.call && (item.call->is_async || !program_.can_group(item.call->method) ||
@@ -57,6 +58,7 @@ Shard::Group Shard::run_group(Draft& draft) {
     bytes += state->size() + message->body.size();
     requests.push_back(turn_request(options_.kind, *message, *state, now));
     items.push_back(&item);
+    // The key is the ticket that the loop below assigns to the item.
     group.emplace(group_tickets_ + items.size(), Prepared{std::move(turn), {{}, now}});
   }
   if (items.size() < 2) return {};
@@ -68,6 +70,8 @@ Shard::Group Shard::run_group(Draft& draft) {
   return group;
 }
 
+// Returns the item's draft and result from the group if they are still valid. Otherwise returns an
+// empty draft, so that the turn runs again.
 Shard::Prepared Shard::prepare(Group& group, Draft& draft, const Item& item) {
   auto found = group.extract(item.group_ticket);
   if (found && (found.mapped().draft.is_current() || MUTANT(actor_group_result_outdated)))

@@ -4,8 +4,10 @@
 // commit, that of a timer is its due time, and that of a call is its arrival. The sender makes no
 // difference. Calls overtake other inputs only if the actor is blocked.
 //
-// Actors are hashed into slots, and each shard owns some of the slots. "Mail" means stored
-// messages, and the "window" is the set of stored items that are loaded into memory.
+// Actors are hashed into slots, and each shard owns some of the slots. An index sorts the stored
+// rows by their `queue`, which consists of the row's type ("lane"), its slot and its time. The
+// "window" is the set of stored items that are loaded into memory. A "sent" message comes from a
+// client or an actor, and not from a followed change.
 #include <algorithm>
 #include <bitset>
 #include <utility>
@@ -35,9 +37,10 @@ constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
 constexpr Millis held_call_pause{5}, held_call_margin{100}, failed_barrier_pause{100};
 constexpr Millis rules_agree_within{30'000};
 
-// Returns the shard's slots that have rows in `lane`. A seek in an empty slot must skip all
-// recently erased rows up to the next stored row. Each seek here therefore also rules out all slots
-// before its result.
+// Returns the shard's slots that have rows of the type `lane`. An index seek in an empty slot is
+// slow, because it must skip all recently erased rows up to the next stored row. The function
+// therefore remembers the row that a seek found (`next`), and needs no seek for the slots before
+// it.
 std::bitset<mail::slots> used_slots(const record::StateReader& view, const ShardOptions& options,
                                     mail::Lane lane) {
   std::bitset<mail::slots> used;
@@ -88,7 +91,9 @@ std::set<std::string> ids_of_rules(const std::vector<FollowRule>& rules) {
   return ids;
 }
 
-// Returns the adapter that is still rereading lost messages which may precede this timer, or "".
+// Returns the adapter for which this timer must wait, or "". After a restore or a take-over,
+// adapters read lost messages again, and these may have arrived before a timer that was set
+// earlier. `recovery` caches the state of that process.
 std::string awaited_by_timer(const record::StateReader& view, const std::string& collection,
                              std::string_view name, std::optional<Recovery>& recovery) {
   if (!recovery) recovery = read_recovery(view);
@@ -107,6 +112,8 @@ struct Shard::SlotScan {
   std::uint64_t timers_before = 0;
   // For each actor, the time of its first item that was not loaded.
   std::map<std::string, std::uint64_t, std::less<>> left_out = {};
+  // The latest time among the messages that the scan has passed, and the name of the last sent
+  // message among them.
   std::uint64_t newest_message = 0;
   std::string last_sent = {};
 
@@ -167,6 +174,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   if (options_.shard == 0 && !chores_[sweeping].is_in_flight)
     chores_[sweeping].commands = sweep(view);
 
+  // A timer may fire only if it is due, and all followed changes before it have been routed.
   std::uint64_t timers_before = std::min(current_millis, now_millis()) + 1;
   if (!MUTANT(actor_timer_overtakes_change))
     timers_before = std::min(timers_before, step ? step->routed_before : 0);
@@ -189,9 +197,10 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
 }
 
 // Chooses the follow rules that this shard uses. Only the first shard turns followed changes into
-// messages. During an update, the other shards wait until it has their rules. If the update was
-// rejected, that never happens, so they adopt the first shard's rules. Returns a problem
-// description after a long wait, and otherwise "".
+// messages. During an update of the definition, the other shards wait until the first shard has the
+// same rules as they do. If a node has rejected the update, the rules would differ forever, so they
+// adopt the first shard's rules instead. Returns a problem description after a long wait, and
+// otherwise "".
 std::string Shard::agree_on_rules(const record::StateReader& view) {
   if (options_.shard == 0 || options_.follow.empty()) return {};
   FollowPosition position = read_follow_position(view, options_.kind, {});
@@ -249,10 +258,13 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   struct Found {
     std::string name;
     std::uint64_t millis = 0;
+    // The message may load only after routing has reached this revision.
     record::Revision awaited = 0;
   };
   std::multimap<std::string, Found> found;  // The key is the message's sort position.
   const auto is_full = [this] { return is_loading_ || loaded_.size() >= window_messages_max; };
+  // Moves the messages with sort keys up to `last` from `found` to their mailboxes. Returns false
+  // if the window is full or a message must wait for routing.
   const auto load_up_to = [&](std::string_view last) {
     while (!found.empty() && (found.begin()->first <= last || found.size() > window_messages_max)) {
       const auto& [sort_key, first] = *found.begin();
@@ -272,10 +284,11 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   const auto on_message = [&](std::string_view queue, std::string_view name) {
     const std::string_view key = mail::address_of(name).key;
     Found one{std::string{name}, mail::millis_of(queue)};
-    // Stamps stay in the future for a while after a clock has been corrected, so use the send time
-    // instead.
+    // The queue time comes from the cluster's logical clock, which stays in the future for a while
+    // after a wall clock has been set back. Use the send time in that case.
     if (one.millis > now && mail::is_sent(name))
       one.millis = std::min(one.millis, sent_millis(one.name));
+    // The first message of an actor that is not blocked is the oldest, so it determines the lag.
     if (!has_measured && !is_blocked(key)) {
       has_measured = true;
       if (const auto stored = view.find_record(collection_, name))
@@ -297,10 +310,13 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   };
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot.number), on_message);
   if (is_complete) load_up_to(queue_prefix(mail::Lane::message, slot.number + 1));
+  // No timer may overtake a message that was not loaded.
   for (const auto& [sort_key, one] : found)
     slot.timers_before = std::min(slot.timers_before, one.millis);
 }
 
+// Loads a slot's due timers into the mailboxes. If a timer cannot be loaded, the actor's later
+// messages are unloaded, so that they do not overtake it.
 void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
   const std::uint64_t newest_message =
       std::max(slot.newest_message, slot.last_sent.empty() ? 0 : sent_millis(slot.last_sent));
@@ -317,6 +333,7 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
                               Millis{now_millis()} - Millis{std::max(due, stored->stamp.millis)});
     const bool must_wait = due >= slot.timers_before || loaded_.size() >= window_items_max;
     if (must_wait) next_timer_millis_ = std::min(next_timer_millis_, due);
+    // Timers that must wait matter only as long as a loaded message could overtake them.
     if (++rows > slot_rows_max || (must_wait && due >= newest_message)) return false;
     const auto older = slot.left_out.find(key);
     if (is_blocked(key) || (older != slot.left_out.end() && older->second <= due)) return true;
@@ -345,13 +362,16 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
 // Adds a stored message to its actor's mailbox. Returns false if the actor's later messages must
 // wait for another scan.
 bool Shard::add_message(std::string_view key, Item item) {
+  // The message is already loaded. If it is the last item of a blocked actor, no later message may
+  // be added.
   if (loaded_.contains(item.name))
     return !is_blocked(key) || mailbox(key)->second.items.back().name != item.name;
   Mailbox& box = mailbox(key)->second;
   if (box.items.size() >= key_items_max && !box.items.back().call) return false;
   auto position = box.items.end();
-  // A retried dead letter is inserted before the blocked message if it is older, because that
-  // message may be waiting for it.
+  // A blocked actor accepts only a message that is older than its blocking message, such as a
+  // retried dead letter. The older message goes first, because the blocking message may depend on
+  // it.
   if (!box.obstacle.empty()) {
     if (box.submitted != 0) return false;
     --position;
@@ -451,6 +471,7 @@ bool Shard::pass_barrier() {
 bool Shard::awaits_mail(Box box, Draft& draft) {
   Item& item = box->second.items[box->second.submitted];
   if (!item.call || item.call->key != box->first || item.has_mail || is_clogged_) return false;
+  // The call needs a read barrier that began after its arrival.
   if (item.barriers == barriers_ && !pass_barrier()) return true;
   if (item.awaited == 0) item.awaited = barrier_revision_;
   if (options_.follow.empty() && !barrier_slots_[mail::slot_of(box->first)]) return false;
@@ -468,8 +489,9 @@ bool Shard::awaits_mail(Box box, Draft& draft) {
   return is_behind && !draft.peek(collection_, item.name).value_or(false);
 }
 
-// Delays the call at the front of the mailbox. Stored items move ahead of it, because the input
-// that the call waits for is one of them or comes after them.
+// Delays the call at the front of the mailbox, which must wait for an earlier message or timer. The
+// loaded messages and timers that it may be waiting for move ahead of it. If there are none, the
+// mailbox pauses until a scan loads them. Shortly before its deadline, the call fails instead.
 void Shard::hold_call(Mailbox& box) {
   const auto is_stored = [](const Item& one) { return !one.call; };
   auto last = std::ranges::find_if(box.items, is_stored);
@@ -488,8 +510,9 @@ void Shard::hold_call(Mailbox& box) {
     box.pause = held_call_pause;
 }
 
-// Returns the commands that remove expired receipts. A receipt expires together with the store's
-// idempotency keys of the same revision, so a clock jump or a long stop never removes it early.
+// Returns the commands that remove expired receipts. A receipt expires when its revision falls
+// below the store's retention floor, at which the idempotency keys expire too. Comparing revisions
+// instead of times ensures that a clock jump or a long stop never removes it early.
 std::deque<record::Command> Shard::sweep(const record::StateReader& view) const {
   const record::Revision floor = view.counters().floor;
   std::deque<record::Command> commands;
@@ -512,6 +535,8 @@ void Shard::finish_chore(std::uint64_t ticket, const std::optional<Error>& error
   chore.is_in_flight = false;
   if (error) chore.commands.clear();
   chore.problem.clear();
+  // Conflicts, unknown outcomes and overload are not reported, because the next scan retries the
+  // chore.
   if (error && ticket != sweeping && error->code != Errc::precondition_failed &&
       error->code != Errc::outcome_unknown && error->code != Errc::busy)
     chore.problem = "the cluster rejected a write: " + error->message;

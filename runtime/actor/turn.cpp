@@ -1,3 +1,6 @@
+// The name of a stored timer starts with 't', which is how this file tells timers from other
+// messages. A timer's `sent_millis` is its due time. A warning for an operator (a "notice") is
+// stored as a dead letter with the actor key "*".
 #include "runtime/actor/turn.hpp"
 
 #include <algorithm>
@@ -32,6 +35,8 @@ constexpr std::uint64_t history_gap_ms_max = 600'000;
 constexpr std::size_t error_bytes_max = 1'000;
 constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
 
+// Returns a record's JSON text as a string, which is how the protocol carries documents. A missing
+// record becomes "null".
 json::Value document_of(const Bytes& value) {
   return json::Value::string(value.empty() ? "null" : std::string{value.view()});
 }
@@ -54,6 +59,8 @@ TurnResult ended(TurnResult::End end, Errc code, std::string_view message) {
   return {end, {code, well_formed(beginning_of(message, error_bytes_max))}};
 }
 
+// Converts an error into a turn's result. not_ready postpones the turn, and any other error rejects
+// the message.
 TurnResult stopped_by(const Error& error) {
   using End = TurnResult::End;
   return ended(error.code == Errc::not_ready ? End::postponed : End::refused, error.code,
@@ -70,6 +77,8 @@ class Execution {
         draft_{draft},
         key_{mail::address_of(message.name).key} {}
 
+  // `last` is the program's final message if the turn has already run in a group. If it is null,
+  // the turn runs here.
   TurnResult run(Result<json::Value> last) {
     using End = TurnResult::End;
     const auto state = draft_.get(context_.kind, key_);
@@ -96,7 +105,8 @@ class Execution {
  private:
   using Value = json::Value;
 
-  // The first error ends the turn, even if the handler catches it.
+  // Answers a read request of the program. The first error ends the turn, even if the handler
+  // catches it.
   Value respond(const Value& asked) {
     if (!error_) {
       auto response = read(asked);
@@ -107,6 +117,8 @@ class Execution {
   }
 
   Result<Value> read(const Value& asked) {
+    // A request carries the handler's effects so far. They are applied first, so that the handler
+    // reads its own writes.
     TRY(apply_effects(asked));
     TRY_ASSIGN(const std::string collection, collection_in(asked));
     const std::string what = text_of(asked, "read");
@@ -173,6 +185,8 @@ class Execution {
     return at;
   }
 
+  // Applies the program's final message, which holds the remaining effects, the reply and any
+  // changed state.
   Result<void> finish(const Value& last) {
     TRY(apply_effects(last));
     if (last.find("reply") != nullptr) {
@@ -271,6 +285,7 @@ class Execution {
     return {};
   }
 
+  // Sets or cancels a timer. The part of its name before the first '/' is the method to call.
   Result<void> timer(bool is_set, const Value& effect) {
     const std::string name = text_of(effect, "name");
     if (name.size() > timer_bytes_max || !record::check_record_key(name))
@@ -284,11 +299,15 @@ class Execution {
     if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
       return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
     row.queue = mail::timer_queue(key_, row.sent_millis);
-    // A retried dead letter counts as arriving at the current time, not at its original send time.
+    // A timer is backdated if it was already overdue when the current message arrived. A retried
+    // dead letter has a `former_queue`. Unless it is a timer, it counts as arriving at the current
+    // time and not at its original send time.
     row.is_backdated = message_.former_queue.empty() || message_.name.starts_with('t')
                            ? row.sent_millis + backdated_ms_min < message_.sent_millis
                            : row.sent_millis < context_.now_millis;
     result_.timer_millis = std::min(result_.timer_millis.value_or(due_millis_max), row.sent_millis);
+    // Count how often in a row a timer's handler sets an overdue timer without advancing the due
+    // time.
     if (message_.name.starts_with('t') && row.sent_millis <= message_.sent_millis &&
         row.sent_millis < context_.now_millis)
       row.repeats = message_.repeats + 1;
@@ -310,6 +329,7 @@ class Execution {
     if (message_.is_backdated)
       draft_.put(collection, name,
                  to_text(mail::receipt_of(message_, "null", context_.now_millis)));
+    // Only a synchronous call has no `queue`, because it is not stored before its turn.
     const bool is_query = message_.queue.empty() && effects_ == 0 && last.find("state") == nullptr;
     const bool is_own =
         message_.name.starts_with('t') || message_.sender == context_.kind + "/" + key_;
@@ -374,6 +394,7 @@ class Execution {
     return {};
   }
 
+  // Returns a validated row for a message or timer. The caller sets its name and its `queue`.
   static Result<mail::Row> outgoing(std::string method, const Value& effect) {
     mail::Row row{.name = {}, .method = std::move(method), .body = text_of(effect, "value")};
     TRY(mail::check_method(row.method));
@@ -387,8 +408,9 @@ class Execution {
   template <class NameOf>
   Result<std::string> unused_name(const std::string& collection, const NameOf& name_of) {
     std::string cause = derived_id(context_.kind, message_);
-    // The prefix is added only after the upgrade is finalized. Until then, the other region may run
-    // the same turn with release 0.7.0 and must derive the same ID.
+    // The ID starts with a prefix that identifies the actor, but only after the upgrade is
+    // finalized (has_steps()). Until then, the other region may run the same turn with release
+    // 0.7.0, which has no prefix, and both must derive the same ID.
     if (draft_.has_steps()) {
       const std::string prefix = cluster::effect_prefix(context_.kind, key_);
       cause.replace(0, prefix.size(), prefix);

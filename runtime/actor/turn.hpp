@@ -43,9 +43,10 @@ class Program {
   virtual json::Array run_group(json::Array&& /*turns*/) { return {}; }
 };
 
-// Generates the sort order of the messages that one runner sends. A runner has seen the stamps of
-// all commits of its predecessors. A sender's messages therefore keep their order when its shard
-// moves, even if the nodes' clocks differ.
+// Generates the sort order of the messages that one shard sends. The order starts with the newest
+// commit timestamp that was passed to witness(). A shard that moves to another node first sees the
+// commits that it made on the previous node. A sender's messages therefore keep their order, even
+// if the nodes' clocks differ.
 class Sequence {
  public:
   void witness(HlcStamp stamp) { stamp_ = std::max(stamp_, stamp); }
@@ -56,6 +57,7 @@ class Sequence {
   std::uint64_t count_ = 0;
 };
 
+// The increments of the handler's own counters, by name.
 using Counts = std::map<std::string, std::uint64_t>;
 
 struct TurnResult {

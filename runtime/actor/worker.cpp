@@ -75,6 +75,8 @@ void Worker::log_output(std::string_view line) {
 
 Result<void> Worker::tend(const Launch& launch) {
   if (running_) {
+    // Poll without waiting. An idle process sends nothing, so any result other than a timeout means
+    // that it has exited or violated the protocol.
     const auto unasked = running_->receive(line_bytes_max, {});
     if (unasked || unasked.error().code != Errc::deadline_exceeded)
       log_(LogLevel::warn, end_running(unasked ? Errc::invalid_argument : unasked.error().code));
@@ -108,6 +110,7 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
     const bool is_retry_due =
         retry_after_ != Millis{0} && sys::monotonic_now() - started_at_ >= retry_after_;
     const bool is_new = launch.serial != launched_.serial;
+    // A newer launch without a command stops the running process.
     if (launch.command.empty() && launch.serial > launched_.serial) running_.reset();
     if (launch.command.empty() || (running_ && !is_new && !is_retry_due)) return {};
     if (is_new) retry_after_ = Millis{0};
@@ -198,6 +201,8 @@ Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
     if (!message) return ended_by(message.error().code);
     const std::string end = text_of(*message, "end");
     if (end == "out_of_memory") return ended_by(Errc::storage_full);
+    // A message without `end` is a read request. After one read, the method is never grouped again
+    // in this process.
     is_groupable_.try_emplace(text_of(turn, "method"), accepts_groups_).first->second &=
         !end.empty();
     if (!end.empty()) return message;

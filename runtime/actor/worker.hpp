@@ -39,6 +39,7 @@ class Worker final : public Program {
   Result<void> tend(const Launch& launch);
   // Starts a process and waits for its handshake, or until `goes_on` returns false.
   Result<void> try_out(const std::function<bool()>& goes_on);
+  // Returns true if no process is ready, or if a replacement is starting.
   bool is_starting() const { return !running_ || starting_; }
 
   bool is_ready() const override { return running_ != nullptr; }
@@ -53,12 +54,19 @@ class Worker final : public Program {
   const std::vector<std::string>& data_files() const { return data_files_; }
   int pid() const { return running_ ? running_->id() : 0; }
   std::uint64_t restarts() const { return restarts_; }
+  // Describes why the last process ended or why its replacement could not start. It may be empty.
   const std::string& last_end() const { return last_end_; }
 
  private:
+  // Starts a process if one is needed, and waits until `deadline` for its handshake. After the
+  // handshake, that process becomes `running_`. A handshake that is still pending is not an error.
   Result<void> advance_start(const Launch& launch, MonotonicTime deadline = {});
+  // Validates the process's handshake message `hello`, and returns the methods that it lists.
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
   Result<json::Array> exchange_group(json::Array turns);
+  // Stops the running process, and returns a description of its end. `cause` is unavailable if it
+  // has exited, deadline_exceeded for a timeout, storage_full for the memory limit, too_large for
+  // an oversized message, and invalid_argument for a protocol violation.
   std::string end_running(Errc cause);
   void log_output(std::string_view line);
   void log_traceback();
@@ -75,7 +83,9 @@ class Worker final : public Program {
   Launch launched_;   // The launch of the last start.
   std::string hash_;  // The hash of the running process's program.
   MonotonicTime started_at_;
-  Millis retry_after_{0};  // 0 unless the changed program has failed to start.
+  // The delay before another attempt to start a changed program. It is 0 unless that start has
+  // failed.
+  Millis retry_after_{0};
   // The number of consecutive processes that exited soon after their start, outside a turn.
   std::uint32_t early_ends_ = 0;
   std::uint64_t restarts_ = 0;

@@ -36,11 +36,14 @@ constexpr Relation causes_and_effects[] = {
     {"region-link-down region-link-stopped", "region-lag region-unacknowledged"},
 };
 
+// The codes of the findings that can be observed only while their adapter or service is running.
 constexpr std::string_view needs_running_work =
     "adapter-without-node lane-stuck heartbeat-overdue counterpart-left-alone files-unread "
     "files-uncollected reconciliation-old service-stuck service-lagging verification-waits "
     "work-stopped";
 
+// A finding in the first list can replace a finding in the second list, although the earlier
+// problem has not been solved.
 constexpr Relation successors_and_predecessors[] = {
     {"adapter-quarantined service-quarantined", needs_running_work},
     {"service-stuck", "service-lagging work-stopped"},
@@ -48,6 +51,8 @@ constexpr Relation successors_and_predecessors[] = {
     {"region-link-paused", "region-link-down region-link-stopped region-unacknowledged"},
 };
 
+// Returns whether `code` is one of the space-separated words in `codes`. The first search only
+// avoids building strings in the common case.
 bool lists(std::string_view codes, const std::string& code) {
   return codes.find(code) != std::string_view::npos &&
          (" " + std::string{codes} + " ").find(" " + code + " ") != std::string::npos;
@@ -71,17 +76,20 @@ bool are_related(std::span<const Relation> relations, const Problem& first, cons
 // nodes have, and every shard reports a problem of its actor kind.
 bool is_same_finding(const Problem& one, const Problem& other) {
   if (one.code != other.code) return false;
+  // Two shards' findings are duplicates only if they have no count, because each shard's count can
+  // grow separately.
   if (one.subject.starts_with("service "))
     return extent_of(other) == 0 && whole_subject(one) == whole_subject(other);
   if (lists("actor-restarting alerts-invalid", one.code))
     return !one.evidence.empty() && one.evidence == other.evidence;
+  // The remaining case is the expiry of the same CA or API certificate.
   const std::string kind = text_of(one.params, "certificate");
   return (kind == "ca" || kind == "api") && kind == text_of(other.params, "certificate") &&
          text_of(one.params, "expires") == text_of(other.params, "expires");
 }
 
-// Returns whether `part` reports the restarts of a component of the failing service. Such
-// components are named NAME/PART.
+// Returns whether `part` reports that an internal component of the failing service keeps
+// restarting. The parameter `actor` names that component as SERVICE/COMPONENT.
 bool is_failing_part(const Problem& service, const Problem& part) {
   if (part.code != "actor-restarting" ||
       !lists("program-cannot-start service-stuck service-quarantined", service.code))
@@ -91,6 +99,7 @@ bool is_failing_part(const Problem& service, const Problem& part) {
          "service " + placement::definition_name(actor.substr(0, actor.find('/')));
 }
 
+// Returns whether the current finding `next` may be hiding the earlier finding `problem`.
 bool takes_place_of(const Problem& next, const Problem& problem) {
   // If a different node is down, the cluster still cannot tolerate another failure.
   if (problem.code == "one-failure-from-no-quorum" && next.code == problem.code) return true;
@@ -127,10 +136,12 @@ bool conceals(const doctor::Diagnosis& diagnosis, const Problem& problem) {
 std::uint64_t extent_of(const Problem& problem) {
   // These findings count events since the previous check, so their counts do not measure growth.
   if (lists("writes-unknown strangers-at-the-door wrong-cluster", problem.code)) return 0;
+  // A later repair has a later time, and so counts as a worsening.
   if (problem.code == "node-repaired") return number_at(problem.params, "time_ms");
   // A backlog grows with every ordinary document, so it counts as worse only when it doubles.
   if (problem.params.find("pending") != nullptr)
     return static_cast<std::uint64_t>(std::bit_width(number_at(problem.params, "pending")));
+  // A finding has only some of these parameters, and the missing ones add 0.
   return number_at(problem.params, "count") + items_at(problem.params, "down").size() +
          (flag_at(problem.params, "stopped") ? 1 : 0);
 }

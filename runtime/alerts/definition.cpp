@@ -35,6 +35,7 @@ bool has_control(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
 }
 
+// Returns whether `text` is not empty and has only letters, digits and characters of `punctuation`.
 bool consists_of(std::string_view text, std::string_view punctuation) {
   return !text.empty() && std::ranges::all_of(text, [punctuation](char c) {
     return is_alphanumeric(c) || punctuation.find(c) != std::string_view::npos;
@@ -93,6 +94,7 @@ void read_email(DefinitionTable& table, const sys::Path& directory, Channel& cha
     table.problem("server", "expected a host and a port, such as \"mail.example.org:587\"");
   enum class Tls : std::uint8_t { starttls, implicit, none };
   const auto mode = static_cast<Tls>(
+      // The words are in the order of `Tls`. Port 465 is the standard port for implicit TLS.
       read_choice(table, "tls", server && server->port == 465 ? "implicit" : "starttls",
                   {"starttls", "implicit", "none"}));
   channel.requires_tls = mode != Tls::none;
@@ -133,6 +135,7 @@ Result<Channel> read_channel(const std::string& file, const json::Member& member
   channel.name = member.first;
   if (channel.name.empty() || channel.name.size() > name_bytes_max || has_control(channel.name))
     table.problem("", fmt::format("the name must be one line of 1 to {} bytes", name_bytes_max));
+  // The words are in the order of `ChannelKind`.
   channel.kind = static_cast<ChannelKind>(read_choice(
       table, "kind", "", {"email", "webhook", "dingtalk", "wecom", "feishu", "heartbeat"}));
   (channel.kind == ChannelKind::email ? read_email : read_web)(table, directory, channel);
@@ -215,9 +218,16 @@ Result<DefinitionPtr> load_definition(const std::string& services_directory) {
   return DefinitionPtr{};
 }
 
+// Returns a function that reloads the definition. If the file is invalid, the function returns the
+// error, so that the caller keeps its previous definition.
+//
+// If no valid definition has been loaded, however, the caller would have no channels at all. The
+// function then returns the valid channels of the file as a partial definition. It does so once for
+// each distinct partial definition, and returns the error on later calls.
 std::function<Result<DefinitionPtr>()> definition_loader(std::string services_directory) {
   struct Known {
     std::mutex mutex;
+    // True if the last successful load returned a definition.
     bool is_complete = false;
     DefinitionPtr partial;
   };

@@ -37,11 +37,15 @@ struct Definition {
   std::string name;         // If it is empty, messages use the name of the cluster.
   std::string console_url;  // If it is empty, messages link to the node that sends them.
   bool chinese = false;
+  // A warning must last this long before it is reported, and a critical finding half as long.
   Millis delay = std::chrono::minutes{1};
+  // The interval between reminders of a critical finding. Warnings are repeated at most daily.
   Millis repeat = std::chrono::hours{4};
+  // The codes of the findings that are never reported.
   std::vector<std::string> ignore;
   std::vector<Channel> channels;  // This includes any heartbeat channel.
 
+  // Returns how often the node checks for findings, which is a sixth of `delay`, from 0.5 to 10 s.
   Millis check_interval() const;
   bool operator==(const Definition&) const = default;
 };

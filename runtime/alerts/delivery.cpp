@@ -40,7 +40,9 @@ std::size_t keep_response(char* data, std::size_t size, std::size_t count, void*
   const std::string_view line{data, size * count};
   auto& [rejection, codes, curl] = *static_cast<SmtpResponses*>(kept);
   const int code = digits_at(line, 0, 3);
+  // A '-' after the code marks a line that is not the last of its response.
   if (line.size() > 3 && line[3] != '-') codes.push_back(code);
+  // Code 354 means that the server is ready for the mail's content.
   if (code == 354 && curl != nullptr)
     curl->set(CURLOPT_SERVER_RESPONSE_TIMEOUT, static_cast<long>(mail_time_max.count() / 1'000));
   if (rejection.empty() && code >= 400 && code != 500 && code != 502)
@@ -60,6 +62,7 @@ std::string mail_url(const Channel& channel) {
   return channel.url + "/" + greeting_name(host, channel.from);
 }
 
+// Makes one attempt to send the mail, using the SMTP login `mechanisms`.
 Delivery submit_mail(const Channel& channel, const Message& message, const std::stop_token& stop,
                      const char* mechanisms, bool& is_login_denied) {
   const std::string mail = mail_of(channel, message);
@@ -69,6 +72,7 @@ Delivery submit_mail(const Channel& channel, const Message& message, const std::
   prepare(curl, channel, stop);
   curl.set(CURLOPT_URL, mail_url(channel).c_str());
   curl.set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
+  // A message without notices is a test message.
   curl.set(
       CURLOPT_TIMEOUT_MS,
       static_cast<long>((message.notices.empty() ? test_mail_time_max : mail_time_max).count()));

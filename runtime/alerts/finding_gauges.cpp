@@ -21,6 +21,7 @@ std::string public_subject(const doctor::Problem& problem) {
 void FindingGauges::show(const Reading& reading, metrics::Registry& registry) {
   auto ended = std::exchange(shown_, {});
   for (const doctor::Problem& problem : reading.diagnosis.problems)
+    // A node that is catching up omits the findings that depend on up-to-date records.
     if (reading.is_current || !needs_current_records(problem.code))
       shown_.insert(
           {problem.code, std::string{to_string(problem.severity)}, public_subject(problem)});

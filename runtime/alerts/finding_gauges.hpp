@@ -1,5 +1,5 @@
-// Publishes the doctor's current findings as the gauge metric mainstay_finding. The class is not
-// thread-safe.
+// Publishes the doctor's current findings as the gauge metric mainstay_finding. The doctor is the
+// node's health check, and a finding is a problem that it reports. The class is not thread-safe.
 #pragma once
 
 #include <array>

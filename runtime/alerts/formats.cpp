@@ -32,6 +32,8 @@ constexpr std::size_t chat_text_bytes_max = 9'000;
 // words. RFC 2047 limits a line with an encoded word to 76 characters, and forbids splitting a
 // character between words.
 std::string subject_field(std::string_view title) {
+  // 39 bytes give 52 base64 characters. With the 12 delimiter characters and "Subject: ", the line
+  // has 73.
   constexpr std::size_t word_bytes_max = 39;
   if (title.find("=?") == std::string_view::npos &&
       std::ranges::all_of(title, [](unsigned char c) { return c < 0x80; }))
@@ -64,6 +66,7 @@ std::string hmac_base64(std::string_view key, std::string_view text) {
 }
 
 json::Value webhook_body(const Message& message) {
+  // The names are in the order of the values of Notice::status.
   constexpr std::array statuses{"firing", "reminder", "resolved"};
   json::Array items;
   for (const Notice& notice : message.notices) {
@@ -172,6 +175,8 @@ WebRequest request_of(const Channel& channel, const Message& message) {
 // error message is therefore quoted, and never the whole body.
 std::string rejection_in(const Channel& channel, long status, const std::string& body) {
   const bool feishu = channel.kind == ChannelKind::feishu;
+  // A chat service returns a JSON result code, in which 0 means success. Feishu calls it `code` or
+  // `StatusCode`, and DingTalk and WeCom call it `errcode`.
   const json::Value reply = json::parse(is_chat(channel) ? body : "").value_or(json::Value{});
   const json::Value* code = reply.find(feishu ? "code" : "errcode");
   if (code == nullptr && feishu) code = reply.find("StatusCode");

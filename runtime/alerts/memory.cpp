@@ -37,9 +37,11 @@ Memory::Memory(std::string_view text, WallTime now) {
   if (const json::Value* sent = saved.find("sent")) sent_ = *sent;
 }
 
-// The stop time is the time of the last check that found the work running. Earlier releases kept
-// the traces of removed definitions forever. Work that is already removed at the node's first check
-// therefore gets the time 0, which raises no alert.
+// The stop time is the time of the last check that found the work running.
+//
+// Work also counts as stopped if its definition was removed but its rows remain. Earlier releases
+// kept such rows forever, so the removal may be very old. Work that is already removed at the
+// node's first check therefore gets the time 0, which raises no alert.
 void Memory::observe(const std::vector<doctor::StoppedWork>& stopped, WallTime now) {
   Stops next;
   for (const doctor::StoppedWork& work : stopped) {

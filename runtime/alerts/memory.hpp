@@ -25,7 +25,8 @@ class Memory {
   // history. If the text still has "running" set, the previous process counts as crashed.
   Memory(std::string_view text, WallTime now);
 
-  // Records the stopped work that a complete run of the doctor's checks has found.
+  // Records the adapters and services that the doctor (the node's health check) has found stopped.
+  // Call it only after a complete run of the checks.
   void observe(const std::vector<doctor::StoppedWork>& stopped, WallTime now);
   // Adds the number of recent crashes and the stop times to `status`.
   void add_to(doctor::AlertStatus& status, WallTime now) const;
@@ -33,6 +34,8 @@ class Memory {
   // return null.
   json::Value take_sent();
 
+  // Returns the JSON text to save. `sent` is the current record of sent alerts. Until take_sent()
+  // has been called, the previous process's record is saved instead.
   std::string text(const json::Value& sent, bool is_running) const;
 
  private:

@@ -139,6 +139,8 @@ std::string fitted_text(const Message& message, std::size_t bytes_max, bool is_c
     std::string text = compose(message, listed, detailed);
     if (is_chat) text = without_markup(text);
     if (text.size() <= bytes_max || detailed == 0) return beginning_of(text, bytes_max);
+    // Drop the details of one notice. If only the first notice still has details, drop a headline
+    // instead, as long as there are others.
     --(detailed == 1 && listed > 1 ? listed : detailed);
   }
 }
@@ -150,6 +152,7 @@ std::string one_line(std::string_view text, std::size_t bytes_max) {
   std::string line;
   for (std::size_t at = 0; at < valid.size() && line.size() <= bytes_max;) {
     const CodePoint point = code_point_at(valid, at);
+    // U+2028 and U+2029 are the Unicode line and paragraph separators.
     const bool breaks = point.is_control() || point.value == 0x2028 || point.value == 0x2029;
     append_utf8(line, breaks ? 0x20 : point.value);
     at += point.bytes;
@@ -167,6 +170,7 @@ std::string summary_of(const doctor::Problem& problem, bool chinese) {
 std::string runbook_link(const Message& message, const doctor::Problem& problem) {
   std::string runbook = doctor::runbook_of(problem.code, problem.params);
   if (message.console_url.empty()) return runbook;
+  // For example, "docs/page.md#section" becomes "CONSOLE/#/manual/page/section".
   const std::size_t hash = runbook.find('#');
   return message.console_url + "/#/manual/" + sys::Path{runbook.substr(0, hash)}.stem().string() +
          (hash == std::string::npos ? "" : "/" + runbook.substr(hash + 1));

@@ -17,7 +17,7 @@ struct Notice {
   Status status = Status::firing;
   // Identifies the alert. It is the same on all nodes and in all notices about the alert.
   std::string id;
-  std::string summary;      // The result of summary_of().
+  std::string summary;      // A one-line description of the problem, in the message's language.
   doctor::Problem problem;  // In a `resolved` notice, only the code, severity and subject are set.
 };
 
@@ -35,6 +35,8 @@ struct Message {
 std::string one_line(std::string_view text, std::size_t bytes_max);
 
 std::string summary_of(const doctor::Problem& problem, bool chinese);
+// Returns the link to the problem's runbook page in the web console. Without a console, it returns
+// the page's path in the documentation.
 std::string runbook_link(const Message& message, const doctor::Problem& problem);
 std::string title_of(const Message& message);
 

@@ -33,7 +33,8 @@ bool is_failing(const doctor::ChannelStatus& status) {
   return status.failed_ms != 0 && !status.problem.empty();
 }
 
-// Returns true if every channel fails on all peers that are settled (see is_settled()).
+// Returns true if every channel fails on all settled peers. A node is settled if it has observed
+// all findings for long enough to be a reliable sender.
 bool settled_peers_reach_nobody(const Definition& definition,
                                 const std::map<NodeId, doctor::AlertStatus>& peers) {
   bool has_failure = false;
@@ -95,6 +96,7 @@ Result<DefinitionPtr> Notifier::reload() {
   changed_ = now;
   definition_ = *loaded;
   for (auto& [name, outbox] : outboxes_) outbox.status = {};
+  // A deferred mail without notices is dropped. Its recipients may no longer be in the definition.
   for (Deferred& mail : deferred_) mail.message.notices.clear();
   lock.unlock();
   // The loader may have left out an invalid channel. Loading again returns that channel's error.
@@ -113,6 +115,7 @@ void Notifier::read() {
     faults_ = std::move(faults);
   }
   const bool was_current = parts_.is_current();
+  // Diagnose at once when the node has caught up for the first time.
   const bool is_first = was_current && !std::exchange(was_ever_current_, true);
   if (!is_first && now - diagnosed_ < check_interval()) return;
   lock.unlock();
@@ -161,6 +164,7 @@ void Notifier::notify() {
   if (const std::uint64_t free = survey.own().disk_free_bytes; survey.own().disk_total_bytes != 0)
     disk_.observe(now, free - std::min(free, parts_.disk_reserve_bytes));
   const Millis interval = check_interval();
+  // If the full diagnosis hangs, fall back to the nodes' status reports.
   if (now - diagnosed_ >= interval + lateness_max && now - observed_ >= interval)
     observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
   if (!definition_) return;
@@ -230,8 +234,9 @@ bool Notifier::is_sender(const std::string& channel, const Peers& peers) const {
   return std::ranges::none_of(peers, [&](const auto& peer) {
     const auto at = peer.second.channels.find(channel);
     if (at == peer.second.channels.end()) return false;
-    // If this node is unsettled, it may send when the settled peers fail. An unsettled peer is
-    // never preferred in this way, because it may not have observed the finding.
+    // Normally a settled peer ranks above an unsettled node. If this node is unsettled and the
+    // peer's deliveries fail, the peer loses that advantage, so that this node can try. An
+    // unsettled peer is never promoted in this way, because it may not have observed the finding.
     const bool is_preferred = peer.second.settled && (is_settled() || !is_failing(at->second));
     return rank(at->second, is_preferred, peer.first) < own;
   });
@@ -286,6 +291,7 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
   // If no channel works, the heartbeat is withheld. A missing heartbeat is then the only remaining
   // way to raise an alarm.
   if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
+  // A node that is not settled may not have tried to send yet, so it relies on its peers' results.
   if (is_heartbeat && !is_settled() && settled_peers_reach_nobody(*definition_, peers)) return;
   const Message message = message_of(*definition_, outbox.notices);
   if (!is_heartbeat) log_info("alerts", "sending to {}: {}", channel.name, title_of(message));
@@ -353,7 +359,8 @@ void Notifier::test(const std::function<void(Result<json::Value>)>& done) {
   is_testing_ = true;
 }
 
-// A failure is reported directly to the caller, so only a success changes the channel's status.
+// Sends a test message to every channel, and returns the results. A failure is reported directly to
+// the caller, so only a success changes the channel's status.
 Result<json::Value> Notifier::send_samples() {
   const auto loaded = reload();
   if (!loaded) return fail(Errc::invalid_argument, loaded.error().message);

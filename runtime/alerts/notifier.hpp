@@ -1,8 +1,10 @@
-// Runs the doctor's checks regularly, and sends a node's alerts. The notifier depends on neither
-// the replicated log nor the disk, so it keeps working when they fail.
+// Runs the doctor (the node's health check) regularly, and sends alerts about its findings. The
+// notifier depends on neither the replicated log nor the disk, so it keeps working when they fail.
 //
 // All nodes track the findings, but only one node sends to each channel. If its delivery fails, the
-// next node tries. During a network partition, each side has its own sender.
+// next node tries. During a network partition, each side has its own sender. Heartbeat channels are
+// the exception. Every node calls them regularly, so that an external monitor notices when the
+// calls stop.
 #pragma once
 
 #include <deque>
@@ -40,6 +42,7 @@ struct NotifierParts {
   std::function<doctor::Diagnosis()> diagnose;
   // The remaining functions must not block.
   std::function<doctor::Survey()> survey;
+  // Returns whether the node has a leader and has all recent changes.
   std::function<bool()> is_current;
   std::function<std::future<Delivery>(const Channel&, const Message&, const std::stop_token&)> send;
 };
@@ -108,6 +111,9 @@ class Notifier {
   mutable std::mutex mutex_;  // It guards all members below, and is never held during I/O.
   DefinitionPtr definition_;
   std::string definition_error_;
+  // The times of the next reload, of the load that first found a definition, of the definition's
+  // last change, of the last full diagnosis, of the last observed Reading (which may be a fallback
+  // diagnosis), and of the last call of notify().
   MonotonicTime next_load_, defined_, changed_, diagnosed_, observed_, notified_;
   // True if the last Reading came from an up-to-date node that could also read its records.
   bool sees_all_ = false;

@@ -99,6 +99,8 @@ bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId n
       std::ranges::count(doctor::cluster_conditions(), problem.code, &doctor::Condition::name) +
           std::ranges::count(doctor::node_conditions(), problem.code, &doctor::Condition::name) ==
       0;
+  // An unchecked node hides the problems of that node. Other unchecked data hides all problems that
+  // are found in the records.
   const auto hides = [&](const doctor::Unchecked& gap) {
     if (gap.reason == "backup_pending") return problem.code.starts_with("backup-");
     return gap.node ? gap.node == node : needs_records;
@@ -121,10 +123,12 @@ doctor::Problem bare_problem(std::string code, bool critical, std::string subjec
   return problem;
 }
 
-// A notice is "owed" to a channel if it became due but has not been delivered. Alert::sent marks
-// this with an extra entry, whose key is this prefix plus the channel's name. No real channel name
-// has the prefix. The entry is dated just after the last delivery, so the next delivery supersedes
-// it.
+// A notice is "owed" to a channel if it became due but has not been delivered. If the problem ends
+// before the delivery, the channel still gets a `resolved` notice, and so learns of it.
+//
+// Alert::sent marks an owed notice with an extra entry, whose key is this prefix plus the channel's
+// name. No real channel name has the prefix. The entry is dated just after the last delivery, so
+// the next delivery supersedes it.
 constexpr char owed_prefix = '\n';
 
 bool is_owed(const auto& sent, const std::string& channel) {
@@ -268,6 +272,7 @@ std::optional<Tracker::Pending> Tracker::next_notice(const Alert& alert, const C
     return Pending{Status::resolved, *alert.gone_for, definition.delay};
   if (!alert.present) return std::nullopt;
   const Millis delay = delay_of(alert.problem, definition);
+  // The channel has not been told of this alert, or its addresses have changed since.
   if (!is_open || at->second.receiver != receiver_of(channel)) {
     if (is_explained(alert, channel, definition, now)) return std::nullopt;
     return Pending{Status::firing, alert.lasted, delay};
@@ -287,6 +292,8 @@ std::vector<Notice> Tracker::due(const Channel& channel, const Definition& defin
   bool is_due = false;
   for (const auto& [id, alert] : alerts_) {
     const auto next = next_notice(alert, channel, definition, now);
+    // A notice that has waited a quarter of its time is sent early, together with a notice that is
+    // due.
     if (!next || next->waited < next->wait / 4) continue;
     is_due = is_due || next->waited >= next->wait;
     const doctor::Problem& problem = alert.problem;

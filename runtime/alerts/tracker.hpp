@@ -1,4 +1,6 @@
-// Decides which notices each alert channel must receive, and when. The class does no I/O and is not
+// Decides which notices each alert channel must receive, and when. An alert tracks one finding of
+// the doctor (the node's health check). A notice tells a channel that the alert has begun or grown
+// (`firing`), continues (`reminder`) or has ended (`resolved`). The class does no I/O and is not
 // thread-safe.
 //
 // Every node measures for itself how long a finding has been present or absent. The record of sent
@@ -50,9 +52,11 @@ class Tracker {
   struct Sent {
     std::uint64_t time_ms = 0;
     bool resolved = false;
-    std::string receiver;  // The result of receiver_of() for the channel at the time of sending.
-    // The lowest size of the problem (see extent_of()) since the notice. Release 0.7.0 reports
-    // none.
+    // A hash of the channel's addresses at the time of sending. If they change, the alert is sent
+    // again.
+    std::string receiver;
+    // The lowest size of the problem, such as a number of dead letters, since the notice. A larger
+    // size causes another notice. Entries from release 0.7.0 have no size.
     std::optional<std::uint64_t> extent;
     // The number of notices about this alert that were sent shortly before this notice.
     std::uint64_t updates = 0;
@@ -66,8 +70,10 @@ class Tracker {
     Millis lasted{};
     // The time since the problem ended. It has a value only if the evidence proves the end.
     std::optional<Millis> gone_for;
+    // The last notice to each channel, by channel name. tracker.cpp also keeps bookkeeping entries
+    // here, whose keys start with a control character.
     std::map<std::string, Sent> sent;
-    // The size of the problem as last returned by extent_of(). It is UINT64_MAX before that.
+    // The size of the problem at the last reading that had it. It is UINT64_MAX before that.
     std::uint64_t extent = UINT64_MAX;
 
     void resize(std::uint64_t to);
@@ -78,12 +84,16 @@ class Tracker {
     Millis waited, wait;
   };
 
+  // Updates the alert for one reading. `step` is the time since the previous reading.
   void advance(Alert& alert, bool present, Millis step, const Reading& reading,
                const Definition& definition);
   bool is_explained(const Alert& alert, const Channel& channel, const Definition& definition,
                     WallTime now) const;
+  // Returns the next notice about the alert for this channel, or nullopt if none is coming.
   std::optional<Pending> next_notice(const Alert& alert, const Channel& channel,
                                      const Definition& definition, WallTime now) const;
+  // Returns whether an entry of Alert::sent is still needed. Its channel must exist, and a
+  // `resolved` entry expires after an hour.
   static bool is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
                       WallTime now);
 

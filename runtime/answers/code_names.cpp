@@ -11,10 +11,14 @@ namespace mainstay::answers {
 
 namespace {
 
-// Returns the distinct key prefixes of the collection. A key is a code, optionally preceded by the
-// name of an external system and a slash. Once the scan has found a prefix, it skips all other keys
-// with that prefix. After `single_steps_max` steps, it also skips ranges of keys that cannot start
-// with an adapter's name.
+// Returns the distinct key prefixes of the collection, followed by "" for keys without a prefix. A
+// key is a code, optionally preceded by the name of an external system and a slash, as in
+// "erp/M-17".
+//
+// Each step reads one key. After "erp/M-17", the next step skips all keys that start with "erp/".
+// Keys without a prefix would cost one step each. After `single_steps_max` steps, such a key is
+// therefore cut after its first character that cannot occur in a system's name, and all keys with
+// that beginning are skipped. For example, "M-17" skips all keys that start with "M".
 std::vector<std::string> key_prefixes_of(const record::StateReader& view, const char* collection) {
   constexpr int single_steps_max = 32, steps_max = 1000;
   std::vector<std::string> prefixes;
@@ -32,6 +36,7 @@ std::vector<std::string> key_prefixes_of(const record::StateReader& view, const 
     const std::size_t slash = after.find('/');
     const bool skips = step > single_steps_max && (foreign == 0 || slash == std::string::npos);
     const std::size_t last = skips ? foreign : slash;
+    // This also covers npos. The next step then reads the following key.
     if (last >= limits::record_key_bytes_max - 1) continue;
     after.resize(last + 1);
     if (!skips) prefixes.push_back(after);

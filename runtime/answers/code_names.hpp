@@ -33,8 +33,11 @@ class CodeNames {
  private:
   struct Collection {
     const char* name;
+    // The field of a record that holds the display name.
     const char* field;
+    // The key prefixes in use, such as "erp/" and "". They are found on first use.
     std::optional<std::vector<std::string>> key_prefixes = {};
+    // The names that were looked up, by code. An unknown name is "".
     std::unordered_map<std::string, std::string> names = {};
   };
   Collection* collection_of(std::string_view field);

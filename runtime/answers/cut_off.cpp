@@ -18,11 +18,13 @@ Result<CutOff> cut_off_of(const std::string& at, const std::string& zone) {
                                             "'zone' to the plant's zone, such as Asia/Shanghai");
   CutOff cut_off;
   TRY_ASSIGN(cut_off.zone, integration::find_zone(zone.empty() ? time->zone : zone));
+  // A date, or a month that was completed above, has only its two hyphens as separators.
   const bool is_date = time->separators.size() == 2;
   if (is_month)
     time->date += months{1};
   else if (is_date)
     time->date = sys_days{time->date} + days{1};
+  // A given time belongs to the period, so the exclusive end is 1 ms later.
   cut_off.until = cut_off.moment_of(*time) + Millis{is_date ? 0 : 1};
   return cut_off;
 }

@@ -13,6 +13,7 @@ struct CutOff {
   Millis until{};             // The exclusive end of the period, as Unix time.
   integration::ZonePtr zone;  // The time zone for times that have no UTC offset.
 
+  // Returns the Unix time of `time`, using `zone` if it has no UTC offset.
   Millis moment_of(const TimeParts& time) const {
     if (!time.zone.empty()) return time.unix_time();
     const auto seconds = std::chrono::floor<std::chrono::seconds>(time.unix_time());

@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::size_t conditions_max = 8;
 
+// Compares a stored string with the condition. The string also matches a wanted boolean in any
+// letter case, and a wanted number with the same value if neither has an exponent.
 Filter::Match holds_text(const Filter::Condition& condition, const std::string& text) {
   using enum Filter::Match;
   if (text == condition.text ||
@@ -23,9 +25,12 @@ Filter::Match holds_text(const Filter::Condition& condition, const std::string& 
       (text + condition.text).find_first_of("eE") != std::string::npos ||
       json::Value::number(text) != condition.value)
     return no;
+  // A whole number such as "10.00" is a clear match. A fraction with other digits, such as "1.10"
+  // for 1.1, is doubtful.
   return text.find_first_not_of(".0", text.find('.')) == std::string::npos ? yes : doubtful;
 }
 
+// Returns the best match of the condition among the values that `pointer` selects below `at`.
 Filter::Match holds(const Filter::Condition& condition, Raw at, std::string_view pointer) {
   using enum Filter::Match;
   if (at.source().empty()) return no;
@@ -60,6 +65,7 @@ bool rules_out(const json::Value& root, std::string_view pointer) {
       continue;
     }
     if (!type.empty() && type != "object") return true;
+    // A closed object allows only the properties that it lists.
     const bool is_closed = !flag_at(*schema, "additionalProperties", true) &&
                            schema->find("patternProperties") == nullptr;
     schema = json::find(*schema, "/properties" + json::step_to(step));

@@ -6,6 +6,7 @@ namespace mainstay::answers {
 
 namespace {
 
+// Returns true for a reversal or a return.
 bool takes_back(const LotMove& move) {
   return !move.reverses.empty() || move.reason == "return";
 }
@@ -23,6 +24,8 @@ Flow flow_at(const std::string& location, const std::string& item, const std::st
 }  // namespace
 
 bool begins_lot(const LotMove& move) {
+  // A change of the lot number is a relabeling. If the source has no lot, this holds only if the
+  // goods were on hand, which is what the sides up to `stock` mean.
   if (move.from.lot != move.to.lot && (!move.from.lot.empty() || move.from.side <= Side::stock))
     return true;
   if (takes_back(move) || move.reason == "count") return false;
@@ -49,8 +52,10 @@ void LotAccounts::add(const LotMove& move, bool is_source, const Flow& flow, con
     begins_at_supplier_ = move.from.side == Side::supplier && move.from.lot == move.to.lot;
   }
   if (end.type == Side::untyped) book(Side::untyped, end.location, flow, change);
+  // Locations of unknown type (`untyped`) also count as stock.
   if (end.type <= Side::stock) book(Side::stock, "", flow, change);
   if (end.type == Side::transit) book(Side::transit, "", flow, change);
+  // Goods that go to a supplier for one of these reasons are not expected to come back.
   const bool is_given_up = takes_back(move) || move.reason == "receipt" ||
                            move.reason == "correction" || move.reason == "opening";
   if (end.side == Side::supplier && (is_source || !is_given_up))
@@ -65,6 +70,7 @@ Flows LotAccounts::left_at_suppliers() {
   });
   std::map<std::pair<std::string, std::string>, Flow> away;
   for (const Exchange& one : exchanges_) {
+    // The first receipt is the lot's purchase, and does not bring back goods that were sent out.
     if (one.change.is_negative() && std::exchange(begins_at_supplier_, false)) continue;
     Flow& flow = away[{one.location, one.unit}];
     flow = flow_at(one.location, has_rest(flow) ? flow.item : one.item, one.unit,

@@ -1,7 +1,11 @@
 // Checks that the stock moves of one lot add up, as part of a product recall. The ledger must show
-// the lot's origin, and each quantity must end somewhere that the recall can account for. No
-// account may give out more than it received. The quantities that went to production and to
-// customers are compared with documents in lot_balance.hpp. This code does no I/O.
+// the lot's origin, and each quantity must end somewhere that the recall can account for. The
+// quantities that went to production and to customers are compared with documents in
+// lot_balance.hpp. This code does no I/O.
+//
+// An account holds the lot's balance in one kind of place (a Side): in stock, in transit or in
+// production. No account may give out more than it received. A Flow is a quantity of the lot, and
+// its `rest` is the part that is still unexplained.
 #pragma once
 
 #include <map>
@@ -22,8 +26,9 @@ bool begins_lot(const LotMove& move);
 class LotAccounts {
  public:
   using Moment = std::pair<WallTime, record::Revision>;
-  // The quantities that the check could not account for. In each Flow, `document` holds the
-  // location, if the finding concerns a single location.
+  // The quantities that the check could not account for: negative balances, balances at locations
+  // of unknown type, and goods that went to suppliers and did not return. In each Flow, `document`
+  // holds the location, if the finding concerns a single location.
   struct Findings {
     Flows overdrawn, untyped, at_suppliers;
   };
@@ -59,6 +64,7 @@ class LotAccounts {
   std::map<std::tuple<Side, std::string, std::string, std::string>, Decimal> balances_;
   std::vector<Exchange> exchanges_;
   Moment first_arrival_{WallTime::max(), 0};
+  // The first time that goods of the lot were found, which is a move from a `loss` location.
   WallTime first_find_ = WallTime::max();
   bool has_moves_ = false, is_opening_stock_ = false, begins_at_supplier_ = false;
 };

@@ -1,3 +1,7 @@
+// Each comparison is a series of offset() calls, from the most specific match to the least
+// specific. For example, offset(moves, lines, by(&Flow::document)) matches flows with the same
+// document and item. The Label without(&Flow::document) matches by item alone, but only flows that
+// name no document.
 #include "runtime/answers/lot_balance.hpp"
 
 #include <algorithm>
@@ -68,6 +72,7 @@ void net_moves(Flows& moves, Flows& corrections) {
   offset(moves, without(&Flow::document, without(&Flow::order)), corrections, by(&Flow::item));
 }
 
+// How merged() combines the `rest` of several flows.
 enum class Merge : char { sum, largest, smallest };
 
 // Combines the flows that have the same label, document, item and unit into one flow.
@@ -100,6 +105,7 @@ std::set<std::string> documents_of(const Flows& flows) {
 }  // namespace
 
 Decimal rounded_sum(const Decimal& sum) {
+  // A value with fewer than twelve places contains no converted quantity, and stays exact.
   if (sum.scale() < 12) return sum;
   Decimal::Units step = 1;
   for (unsigned scale = 6; scale < sum.scale(); ++scale) step *= 10;
@@ -112,11 +118,15 @@ Flows ProductionBook::uses() {
   const std::set<std::string> reporting = documents_of(reported);
   std::erase_if(planned, [&](const Flow& flow) { return reporting.contains(flow.document); });
   append(finished, planned);
+  // Compute each job's reported use. The lines of one report add up, and a running total counts
+  // with its largest reading. Each step may report the same material again, so the largest step
+  // counts.
   Flows listed = merged(std::move(reported), Merge::sum, &Flow::key);
   listed = merged(std::move(listed), Merge::largest, &Flow::counter);
   listed = merged(std::move(listed), Merge::sum, &Flow::step);
   unbooked = merged(listed, Merge::largest, &Flow::document);
   for (Flow& flow : unbooked) flow.amount = flow.rest;
+  // `spare` becomes the issued material that no report has used up.
   Flows spare = issues;
   offset(spare, unbooked, by(&Flow::document));
   const auto lacks_report = [&](const Flow& flow) {
@@ -125,6 +135,7 @@ Flows ProductionBook::uses() {
   is_unreported = std::erase_if(spare, lacks_report) != 0;
   offset(spare, unbooked, by(&Flow::item));
   has_leftovers = std::ranges::any_of(spare, has_rest);
+  // Material that left the job again, as a product or unused, is not at the production line.
   Flows back = made;
   offset(spare, back, by(&Flow::document));
   offset(spare, unused, by(&Flow::item));
@@ -132,6 +143,7 @@ Flows ProductionBook::uses() {
   // belong to no job.
   std::erase_if(spare, [](const Flow& flow) { return flow.document.empty(); });
   at_line = std::move(spare);
+  // A job's documented use is the larger of its reports and the quantity in its order.
   append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
   listed = merged(std::move(listed), Merge::largest, &Flow::document);
   Flows credits = listed;
@@ -140,6 +152,7 @@ Flows ProductionBook::uses() {
   direct = unbooked;
   for (const Flow& credit : credits)
     if (!reporting.contains(credit.document)) direct.push_back(credit);
+  // A job's total use is its documented use plus the issues that exceed it.
   append(issues, listed);
   // A rework job returns the lot under the same lot number, which reduces its net use.
   offset(issues, made, by(&Flow::document));
@@ -185,6 +198,8 @@ Flows DeliveryBook::balance() {
   append(returns, corrections);
   std::erase_if(returns, std::not_fn(has_rest));
 
+  // Match the departures with shipment lines: by shipment, then by order, and then by item alone if
+  // either side has no such reference.
   offset(departures, delivered, by(&Flow::document));
   offset(departures, delivered, &Flow::document);  // Two systems may use different item codes.
   offset(departures, without(&Flow::document, by(&Flow::order)), delivered, by(&Flow::order));
@@ -195,7 +210,10 @@ Flows DeliveryBook::balance() {
 
   const std::set<std::string> documented = documents_of(delivered),
                               moved = documents_of(departures);
+  // A shipment whose goods have moved is no longer waiting, even if its status says so.
   std::erase_if(waiting, [&](const Flow& flow) { return moved.contains(flow.document); });
+  // A remaining departure is an excess if its shipment has delivered lines. Goods that were passed
+  // on or returned under the same shipment reduce the excess.
   Flows excess, taken_back = returns;
   for (Flow& flow : std::exchange(departures, {}))
     (documented.contains(flow.document) ? excess : departures).push_back(std::move(flow));

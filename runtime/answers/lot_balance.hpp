@@ -2,6 +2,9 @@
 // reports and shipments. A ledger always balances with itself, so only this comparison proves that
 // a product recall has found every use of the lot. This code does no I/O.
 //
+// The comparison offsets matching quantities against each other. For example, a move of 10 and a
+// shipment line of 7 leave the move with a `rest` of 3, which is unexplained.
+//
 // A "job" is a production order. An "issue" is a stock move of material into production.
 #pragma once
 
@@ -20,12 +23,16 @@ struct Flow {
   std::string key, item;
   std::string document;  // The number of the shipment or the production order, or "".
   std::string order, customer, status, time;
-  // Set only for a stock move. `to` is empty if the target is a customer's location.
+  // These fields are set only for a stock move. `from` and `to` are its locations, but `to` is
+  // empty if the target is a customer's location. `reverses` is the key of the move that it
+  // corrects.
   std::string from, to, reverses;
   // Flows with the same document and counter are readings of one running total.
   std::string counter;
   std::string step;  // The step of the job. Each step may report the same material again.
+  // True for a departure to a customer whose target is nevertheless a stock location.
   bool ends_in_stock = false;
+  // The quantity and the unit as the record states them.
   std::optional<Decimal> stated;
   std::string stated_unit;
   // All flows of an item have the same unit, unless a conversion factor is missing.
@@ -53,7 +60,8 @@ struct ProductionBook {
   // The fields below are results, which uses() sets.
   // Reported material that has no matching issue. `amount` is the job's reported total.
   Flows unbooked;
-  // Material used without an issue: `unbooked`, plus the order's excess for jobs without reports.
+  // Material used without an issue. This is `unbooked`, plus the quantities that orders without
+  // reports list beyond their issues.
   Flows direct;
   Flows at_line;  // Material that was issued to a job, and neither reported as used nor returned.
   // True if the reports show that issued material is still in production.

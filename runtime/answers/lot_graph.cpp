@@ -18,6 +18,7 @@ void read_move_data(Raw data, LotMove& move) {
   });
 }
 
+// Returns true if an input line states a quantity of zero.
 bool lists_nothing(Raw input) {
   const auto quantity = Decimal::parse(input["quantity"].text());
   return quantity && quantity->is_zero();
@@ -26,6 +27,7 @@ bool lists_nothing(Raw input) {
 // Sets the `side` of both ends. The types of the two locations take precedence. The move's reason
 // assigns a side only if neither location already has that type.
 void infer_sides(LotMove& move) {
+  // A reversal runs in the opposite direction of the move that its reason describes.
   LotMove::End& source = move.reverses.empty() ? move.from : move.to;
   LotMove::End& target = move.reverses.empty() ? move.to : move.from;
   const auto assume = [&](LotMove::End& end, Side side) {
@@ -216,6 +218,8 @@ LotMove LotGraph::meaning_of(const record::StateReader& view, std::string_view k
   return move;
 }
 
+// Records a move out of production as output of its job. The reversal of such a move subtracts from
+// that output.
 void LotGraph::add_output(const LotMove& move, const Move& entry) {
   const bool is_undone = move.from.side != Side::production;
   if (is_undone && (move.to.side != Side::production || move.reverses.empty())) return;
@@ -234,6 +238,7 @@ void LotGraph::add_output(const LotMove& move, const Move& entry) {
   at->second = at->second.plus(quantity).value_or(quantity);
 }
 
+// Records material that a job received or gave back, and goods that a supplier delivered for a job.
 void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& entry,
                        const record::Record& stored) {
   if (move.from.side == Side::supplier && !move.job.empty() && !move.to.lot.empty()) {
@@ -242,6 +247,7 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
     if (move.reason != "return")
       at->second = at->second.plus(entry.quantity()).value_or(at->second);
   }
+  // Only a move with exactly one end in production is an issue or the return of one.
   const bool is_issue = move.to.side == Side::production;
   if (is_issue == (move.from.side == Side::production) || move.reason == "production") return;
   const char* end = is_issue ? "from" : "to";
@@ -289,6 +295,8 @@ void LotGraph::add_reversal(const record::StateReader& view, std::string_view ke
   rest = rest.minus(entry.quantity()).value_or(rest);
   originals_.emplace(key, move.reverses);
   keep_(sizeof rest + key.size() + 2 * move.reverses.size());
+  // Remember the lot of a reversed move. For a reversed receipt, also remember the period in which
+  // the goods were booked under that lot.
   if (move.from.lot.empty()) return;
   Period& withdrawn = reversed_lots_[move.from.lot];
   if (move.to.side != Side::supplier) return;
@@ -355,6 +363,8 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
   if (has_lot && !move.shipment.empty()) add_shipped(move, entry, item);
 }
 
+// Records three kinds of event with their times: an arrival without a lot number, a lot's first
+// departure to a customer, and a find or write-off.
 void LotGraph::add_arrival(const LotMove& move, const Move& entry, const std::string& item,
                            const record::Record& stored) {
   if (!move.reverses.empty() || move.reason == "opening") return;
@@ -396,6 +406,7 @@ bool LotGraph::is_supplied_by_customer(const LotMove& move, const std::string& i
   return at < known.first_departure && !known.bought.contains(item) && !products_.contains(item);
 }
 
+// Adds a move to or from a customer to its shipment's net quantity. Returns do not reduce it.
 void LotGraph::add_shipped(const LotMove& move, const Move& entry, const std::string& item) {
   const bool leaves = move.to.side == Side::customer;
   if (!leaves && (move.from.side != Side::customer || move.reason == "return")) return;
@@ -505,6 +516,7 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
   const std::set<const Job*> planned(uses.planned.begin(), uses.planned.end());
   const std::set<const Job*> reported(uses.reported.begin(), uses.reported.end());
   const std::set<const Job*> moved(uses.moved.begin(), uses.moved.end());
+  // The jobs for which only the order mentions the item, and without a lot.
   for (const Job* user : uses.listed) {
     Period active = user->events;
     if (user->is_dated || active.is_empty()) active.add(user->stated);
@@ -512,6 +524,7 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
         !reported.contains(user) && !moved.contains(user) && !uses.bare.contains(user->number))
       users.insert(user->number);
   }
+  // The jobs with a report or an issue that names no lot.
   for (const auto& [number, bare] : uses.bare) {
     const bool has_bare_move = bare.issued > Decimal{};
     if ((!bare.is_reported && !has_bare_move) ||
@@ -519,11 +532,13 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
       continue;
     const Job* user = jobs_.contains(number) ? &jobs_.at(number) : nullptr;
     const bool is_reported = reported.contains(user), is_moved = moved.contains(user);
+    // Skip the job if its lot is known after all. That is so if only its reports or only its issues
+    // lack the lot and the other kind names one, or if only its order names a lot.
     if ((is_reported && !bare.is_reported) || (is_moved && !has_bare_move) ||
         (planned.contains(user) && !is_reported && !is_moved))
       continue;
-    if (!number.empty())
-      users.insert(number);
+    if (!number.empty()) users.insert(number);
+    // An issue without a job counts only if no order or report names a lot of this item.
     else if (planned.empty() && reported.empty())
       users.insert(uses.bare_move);
   }

@@ -65,6 +65,7 @@ void doubt_types(LotMove& move, const Move& entry);
 class LotGraph {
  public:
   struct Lot {
+    // The lot's items, and the lot numbers that its goods were relabeled as.
     std::set<std::string> items, relabeled_as;
     // The lots of the same item that were relabeled as this lot.
     std::set<std::string> former_numbers;
@@ -85,12 +86,14 @@ class LotGraph {
     bool went_to_supplier = false;
   };
   struct Job {
+    // The items that the job makes, and the product lots that its order or reports name.
     std::set<std::string> items, lots;
     std::string number, planned_lot;
     Period events;  // The period that covers the job's reports and moves.
     // The order's start and end. Without them, it is any time up to the order's commit.
     Period stated;
     bool is_dated = false;
+    // True if the order states a start or an end.
     bool is_shared = false;  // True if production orders for different items have this number.
     // The net quantity of each lot that came out of production. `made` counts the moves with the
     // reason "production", and `moved_out` counts the moves with other reasons.
@@ -102,6 +105,8 @@ class LotGraph {
     std::map<std::pair<std::string, std::string>, Decimal> received;
     bool has_started = false, has_steps = false, has_output_without_lot = false;
   };
+  // The kinds of record that mention a lot, as indexes into `collections`. A production report
+  // counts as `reports` for its material and as `reported_outputs` for its product.
   enum Collection : char { jobs, reports, moves, reported_outputs, receipts };
   static constexpr const char* collections[] = {"production_orders", "production_reports",
                                                 "stock_moves", "production_reports", "receipts"};
@@ -123,13 +128,17 @@ class LotGraph {
   void add_move(const record::StateReader& view, std::string_view key, const Move& entry,
                 const record::Record& stored);
 
+  // Returns the move's lots, locations, reason and references. A reversal takes its reason and
+  // references from the original move, where that has them.
   LotMove meaning_of(const record::StateReader& view, std::string_view key, const Move& entry);
   const Locations& locations() const { return locations_; }
   bool knows(const std::string& name) const {
     return lots_.contains(name) || reversed_lots_.contains(name);
   }
+  // These two functions create the entry if it does not exist.
   Lot& lot(const std::string& name);
   Job& job(const std::string& number);
+  // Returns the lots that the job produced.
   std::set<std::string> outputs_of(const std::string& number);
   // Returns the lots that the job received and moved out again in full, other than as a return. The
   // job may have processed them.
@@ -139,9 +148,10 @@ class LotGraph {
   // Returns true if a receipt from a customer brings material that the customer provides, rather
   // than returned goods.
   bool is_supplied_by_customer(const LotMove& move, const std::string& item, WallTime at);
-  // For a move that writes goods off, returns the lots under which the same goods may have been
-  // booked in again. If `looks_back` is set, the reverse also applies. For a move that books found
-  // goods in, the result is then the used lots under which they may have been written off.
+  // Finds lots that may hold the same goods under another number. For a move that writes goods off,
+  // returns the lots under which they may have been booked in again. For a move that books found
+  // goods in, returns the used lots under which they may have been written off, but only if
+  // `looks_back` is set.
   std::set<std::string> counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                         bool looks_back) const;
   // Returns the used lots that may be earlier numbers of this lot. Such a lot was either relabeled
@@ -174,6 +184,7 @@ class LotGraph {
   // result is empty if there are no such moves.
   integration::DatedAmounts shipped_with_lot(const std::string& shipment,
                                              const std::string& item) const;
+  // Returns true if the ledger has any move to a customer.
   bool books_departures() const { return books_departures_; }
   // Returns true if goods that may come from these shipments were returned without a lot number
   // during `period`.
@@ -190,8 +201,10 @@ class LotGraph {
   // The jobs that used one item. Nearly all jobs name the item's lot, and to save memory these are
   // stored only as pointers.
   struct Uses {
+    // The jobs that name a lot of the item in their order, in a report, and in an issue.
     std::vector<const Job*> planned, reported, moved;
     std::vector<const Job*> listed;  // The jobs whose order lists the item without a lot.
+    // The uses without a lot, by job number. The key "" holds the issues that name no job.
     std::map<std::string, BareUse> bare;
     std::string bare_move;  // The key of an issue that names neither a lot nor a job.
   };
@@ -200,6 +213,8 @@ class LotGraph {
   struct Adjustment {
     std::string lot, item;
     Decimal quantity;
+    // A find brings goods in from that location, and a write-off takes goods there. `is_counted`
+    // means that the move's reason is a stock count.
     bool is_find = false, is_counted = false;
   };
 

@@ -1,5 +1,9 @@
 // The LotGraph functions that find other lot numbers under which the goods of one lot may be
 // booked. A recall reports these numbers as possibly affected, but cannot trace them further.
+//
+// For example, a worker may correct a wrong lot number by writing the goods off (a move to a `loss`
+// location) and booking them in again under another number (a "find", which is a move from such a
+// location). A lot has an "origin" if a purchase or a production order explains it.
 #include <algorithm>
 #include <chrono>
 
@@ -8,6 +12,7 @@
 
 namespace mainstay::answers {
 
+// Returns the move as a find or a write-off. Reversals, opening stock and scrap are neither.
 std::optional<LotGraph::Adjustment> LotGraph::adjustment_of(const LotMove& move,
                                                             const Move& entry) {
   const bool is_find = move.from.side == Side::loss;
@@ -19,9 +24,18 @@ std::optional<LotGraph::Adjustment> LotGraph::adjustment_of(const LotMove& move,
                     move.reason == "count"};
 }
 
-// Any stock count writes off some lots and finds others, so a write-off and a find are paired only
-// if at least four of five signs hold. The signs are the same item, the same quantity, a find that
-// is not a count, at most a day between the two, and a found lot without an origin.
+// Returns the lots of the finds that match a write-off or, with `looks_back`, the used lots of the
+// write-offs that match a find. The find must lie between a day before and a month after the
+// write-off.
+//
+// Any stock count writes off some lots and finds others, so the two are paired only if at least
+// four of these five signs hold:
+//
+// - They have the same item.
+// - They have the same quantity.
+// - The find is not from a stock count.
+// - They are at most a day apart.
+// - The found lot has no origin.
 std::set<std::string> LotGraph::counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                                 bool looks_back) const {
   constexpr std::chrono::days day{1}, month{31};
@@ -42,6 +56,9 @@ std::set<std::string> LotGraph::counterparts_of(const LotMove& move, const Move&
   return names;
 }
 
+// Returns the used lots that were relabeled as this lot, directly or in several steps. For a
+// purchased lot, it also returns lots of the same item whose only receipt was reversed during
+// `life`, because the goods may have been received again under this number.
 std::set<std::string> LotGraph::former_lots(const std::string& name, const std::string& item,
                                             const Period& life) {
   std::set<std::string> names;
@@ -60,8 +77,9 @@ std::set<std::string> LotGraph::former_lots(const std::string& name, const std::
   return names;
 }
 
-// Two serial numbers that differ only in letter case are distinct. `has_several` rules out a serial
-// number.
+// Returns true if two similarly spelled lots may be the same lot, which requires a common item.
+// Serial numbers that differ only in letter case are distinct, however. A number is not a serial
+// number if a move has a quantity other than 1 (`has_several`).
 bool LotGraph::may_be_one_lot(const std::string& name, const std::string& other) {
   const Lot &one = lot(name), &two = lot(other);
   return (one.has_several || lower(name) != lower(other)) &&

@@ -1,3 +1,10 @@
+// The trace first builds a LotGraph, which lists the records that mention each lot. It then visits
+// the lots breadth first, starting with the requested lot. For each lot it reads these records,
+// checks that the quantities add up, and "reaches" the output lots of every job that used the lot.
+//
+// A lot's "life" is the period in which it may have been in the plant. A record that names an item
+// but no lot can concern the lot only during its life. A "namesake" is an unrelated purchased item
+// with the same lot number, and is ignored.
 #include "runtime/answers/lot_trace.hpp"
 
 #include <algorithm>
@@ -11,6 +18,7 @@ namespace mainstay::answers {
 
 namespace {
 
+// The time by which a booking may differ from the real event. It widens each life at both ends.
 constexpr std::chrono::days booking_delay{7};
 constexpr Gap untraced_gap{"untraced_lots",
                            "These lots went into a product whose lot is not recorded"};
@@ -22,6 +30,7 @@ constexpr Gap at_line_gap{"left_in_production", nullptr};
 constexpr Gap arrival_gap{"unbooked_arrivals",
                           "More of these lots was made or received than their moves and uses show"};
 constexpr Gap arrival_variance_gap{arrival_gap.code, nullptr};
+// Up to this share (0.05) of a documented arrival may lack a move, and counts as a normal loss.
 constexpr Decimal yield_loss_max{5, 2};
 constexpr Gap supplier_gap{
     "lots_at_suppliers",
@@ -112,6 +121,8 @@ void LotTrace::check_makers(const std::string& lot) {
               lot, item);
 }
 
+// Adds gaps for the places where the goods may have escaped the trace: under another lot number,
+// under another spelling, or in a job that recorded no lot.
 void LotTrace::check_trail() {
   for (const auto& [number, lot] : renumbered_)
     if (!trace_.books.contains(number)) add_gap(renumbered_gap, number, lot);
@@ -161,6 +172,7 @@ Period LotTrace::life_of(const std::string& item) const {
                                                       : known->second;
 }
 
+// Like life_of(), but without an end if unreported material may have stayed at the production line.
 Period LotTrace::life_at_line(const std::string& item) const {
   const Period life = life_of(item);
   return {life.from, unreported_.contains(item) ? WallTime::max() : life.to};
@@ -178,6 +190,9 @@ bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
       [&](Raw lot) { is_named = is_named || spellings_.contains(plain_spelling(lot.text())); });
   Period used = period_of(row["time"].text(), mark);
   if (row["start"].is_string()) used.add(period_of(row["start"].text(), mark));
+  // The mark lists the items that had no lot in the record. Such an item counts if it is affected
+  // and its life overlaps the record's time. An item that only a production order listed
+  // (`listed_by`) does not count if the job has recorded a lot for it.
   row["items"].items([&](Raw item) {
     const Period life = is_of_job ? life_at_line(item.text()) : life_of(item.text());
     is_named = is_named || (trace_.items.contains(item.text()) && life.meets(used) &&
@@ -208,8 +223,11 @@ void LotTrace::convert(const std::string& lot, Flow& flow, const record::Record&
   flow.rest = flow.amount = flow.stated.value_or(Decimal{});
   if (flow.unit == common) return;
   const auto converted = [&]() -> Result<Decimal> {
+    // Converting millionths keeps twelve decimal places instead of six. times({1, 6}) below divides
+    // by a million again.
     TRY_ASSIGN(const Decimal millionths, flow.amount.times({1'000'000, 0}));
     WallTime at = integration::fact_time(flow.time, stored);
+    // If the item's factor has changed, use the pack size with which this lot arrived.
     if (units().has_several_factors(flow.item)) {
       if (const Packs::Size size = packs_.size_of(flow.item, lot, flow.unit, units());
           size.at && !size.is_only_of_stock)
@@ -243,6 +261,7 @@ void LotTrace::add_remainder(const Gap& gap, const std::string& lot, const Flow&
     add_to(trace_.remainders[{&gap, lot, flow.document, flow.item, flow.unit}], flow.rest);
 }
 
+// Adds the lot to the affected lots, unless it is already among them.
 void LotTrace::reach(const std::string& lot) {
   if (trace_.books.try_emplace(lot).second) trace_.lots.push_back(lot);
   spellings_.try_emplace(plain_spelling(lot), lot);
@@ -261,6 +280,7 @@ bool LotTrace::follow() {
     next_record_ = 0;
     return ++followed_ == trace_.lots.size();
   }
+  // Each entry of `records` is one byte for the collection, the key, and a zero byte.
   const auto collection = static_cast<LotGraph::Collection>(known.records[next_record_]);
   const std::string key{&known.records[next_record_ + 1]};
   next_record_ += key.size() + 2;
@@ -278,12 +298,16 @@ bool LotTrace::follow() {
   return false;
 }
 
+// Returns a Flow with the job, time and step of a production report or order, but without a
+// quantity.
 Flow LotTrace::flow_of_job(const std::string& key, Raw document, bool is_report) {
   Flow flow;
   flow.key = flow.counter = key;
   flow.document = document["order"].text();
   if (flow.document.empty()) flow.document = key;
   flow.time = document[is_report ? "time" : "start"].text();
+  // Cumulative reports of one machine, session and step are readings of one counter. Any other
+  // record is a counter of its own.
   if (document["cumulative"].source() == "true")
     flow.counter = document["machine"].text() + '\0' + document["session"].text() + '\0' +
                    document["segment"].text();
@@ -293,6 +317,8 @@ Flow LotTrace::flow_of_job(const std::string& key, Raw document, bool is_report)
   return flow;
 }
 
+// Books the good quantity in a production report as output of the lot. A report that names no lot
+// counts only if the job has no other output lot.
 void LotTrace::read_output(const std::string& lot, const std::string& key,
                            const record::Record& stored) {
   const Raw report{stored.value.view()};
@@ -316,6 +342,7 @@ void LotTrace::read_receipt(const std::string& lot, const std::string& key,
   receipt["lines"].items([&](Raw line) {
     if (line["lot"].text() != lot || is_namesake(lot, line["item"].text())) return;
     Flow& flow = arrivals_.received.emplace_back();
+    // The key's prefix names the system that sent the receipt.
     flow.step = key.substr(0, key.find('/') + 1);
     flow.item = line["item"].text();
     flow.unit = line["unit"].text();
@@ -323,6 +350,8 @@ void LotTrace::read_receipt(const std::string& lot, const std::string& key,
   });
 }
 
+// Books the quantities of the lot that a production report consumed, or that an order lists as
+// input.
 void LotTrace::read_uses(const std::string& lot, const std::string& key,
                          const record::Record& stored, bool is_report) {
   const Raw document{stored.value.view()};
@@ -346,6 +375,7 @@ void LotTrace::read_uses(const std::string& lot, const std::string& key,
   });
 }
 
+// Books one stock move, at each of its ends that has this lot.
 void LotTrace::read_move(const std::string& lot, const std::string& key,
                          const record::Record& stored) {
   trace_.has_moves = true;
@@ -384,11 +414,14 @@ void LotTrace::read_move(const std::string& lot, const std::string& key,
     if (!is_source && (begins_lot(move) || move.from.side == Side::customer))
       arrivals_.moves.emplace_back(flow).document = move.job;
     if (is_source) enter_source(lot, move, flow);
+    // An end without a lot gets no pass of this loop, so it is handled together with the other end.
     if (is_source || move.from.lot.empty()) enter_return(lot, move, flow);
     if (!is_source || move.to.lot.empty()) enter_target(lot, move, flow);
   }
 }
 
+// Determines the lot's origin once all its moves are read, and reports the balances that are
+// negative, at suppliers or at locations of unknown type.
 void LotTrace::close_accounts(const std::string& lot) {
   LotAccounts accounts = std::exchange(accounts_, {});
   Origin& origin = trace_.origins[lot];
@@ -412,6 +445,7 @@ void LotTrace::close_accounts(const std::string& lot) {
 void LotTrace::count_stock(const std::string& lot, Side type, const Flow& flow,
                            const Decimal& change) {
   Totals& totals = trace_.totals[{flow.item, lot, flow.unit}];
+  // The sides up to `stock`, which are `untyped` and `stock`, count as on hand.
   if (type <= Side::stock) add_to(totals.on_hand, change);
   if (type == Side::transit) add_to(totals.in_transit, change);
 }
@@ -435,6 +469,8 @@ void LotTrace::enter_target(const std::string& lot, const LotMove& move, const F
   const bool is_from_contractor =
       !move.job.empty() && graph_.job(move.job).contractors.contains(move.from.location);
   if (move.from.side == Side::production || is_from_contractor) {
+    // Goods that leave production are either products (`made`) or material that the job did not
+    // use. Material that goes straight on to another job also counts as unused.
     const bool is_handed_on = move.to.side == Side::production && move.reason != "production";
     const bool is_unused = !move.reverses.empty() || move.reason == "consumption" ||
                            move.reason == "return" ||
@@ -467,6 +503,7 @@ void LotTrace::enter_return(const std::string& lot, const LotMove& move, const F
   enter_delivery(move.to.side == Side::customer ? book.passed_on : back, move, flow);
 }
 
+// Appends a move to or from a customer to `flows`, with its shipment, order and locations.
 Flow& LotTrace::enter_delivery(Flows& flows, const LotMove& move, const Flow& flow) {
   Flow& entered = flows.emplace_back(flow);
   entered.document = move.shipment;
@@ -491,6 +528,8 @@ void LotTrace::check_plans(const std::string& lot) {
                 plan.document, lot);
 }
 
+// Reports material that was used without an issue, if the ledger still shows stock of it. A use
+// with no issue at all is a gap, and a partial difference is only a variance.
 void LotTrace::check_issues(const std::string& lot, const Flows& unbooked) {
   for (const Flow& use : unbooked) {
     const auto totals = trace_.totals.find({use.item, lot, use.unit});
@@ -522,6 +561,7 @@ void LotTrace::make_comparable(Flows& stated, const Flows& known) {
 bool LotTrace::balance_arrivals(const std::string& lot, const Flows& used) {
   ArrivalBook book = std::exchange(arrivals_, {});
   Origin& origin = trace_.origins[lot];
+  // True if the job reported only scrap, so that there was nothing to put into stock.
   const bool is_dumped = book.has_scrap && book.reported.empty() && used.empty();
   Flows known = used;
   std::erase_if(known, std::not_fn(has_rest));
@@ -555,7 +595,8 @@ void LotTrace::balance_production(const std::string& lot) {
   end_life(lot, balance_arrivals(lot, book.direct) || book.has_leftovers);
   if (book.is_unreported)
     for (const Flow& use : uses) unreported_.insert(use.item);
-  // `converting` made another item with this lot number.
+  // `working` holds the jobs that used the lot. `converting` holds the jobs that made an item with
+  // this lot number which they did not also use, as when a product keeps its material's lot number.
   std::set<std::string> working, converting;
   auto makers = graph_.lot(lot).makers;
   for (const Flow& use : uses) {
@@ -568,8 +609,12 @@ void LotTrace::balance_production(const std::string& lot) {
   for (const Flow& use : uses) follow_use(lot, use, converting.contains(use.document));
 }
 
-// Adds the output lots of the production order in `use` to the recall. If the lot left the order
-// unchanged, its link to the order's other lots is unproven, so those are also reported as a gap.
+// Adds the output lots of the production order in `use` to the recall. `is_converted` means that
+// the order made another item under the same lot number.
+//
+// Some lots are added but also reported as a gap, because their link to this lot is unproven. These
+// are the lots that only passed through the order. They also include all of its outputs if this lot
+// itself left the order unchanged, or if orders for different items share the number.
 void LotTrace::follow_use(const std::string& lot, const Flow& use, bool is_converted) {
   if (use.document.empty()) return add_remainder(untraced_gap, lot, use);
   const LotGraph::Job& job = graph_.job(use.document);
@@ -583,6 +628,8 @@ void LotTrace::follow_use(const std::string& lot, const Flow& use, bool is_conve
     doubtful.insert(outputs.begin(), outputs.end());
   else
     std::erase_if(doubtful, [&](const std::string& one) {
+      // Purchased material that was moved out again is probably just a spare, if the order has a
+      // real product.
       const bool may_be_spare = graph_.lot(one).is_purchased && job.moved_out.contains(one);
       return outputs.contains(one) || (may_be_spare && graph_.has_new_product(use.document));
     });
@@ -592,6 +639,7 @@ void LotTrace::follow_use(const std::string& lot, const Flow& use, bool is_conve
   }
   if (!job.lots.contains(lot) && !is_converted) outputs.erase(lot);
   for (const std::string& output : outputs) reach(output);
+  // Material that went into no recorded lot cannot be traced further.
   if (outputs.empty() || (job.has_output_without_lot && job.lots.empty()))
     add_remainder(untraced_gap, lot, use);
 }

@@ -1,7 +1,9 @@
 // The first stage of a product recall. It follows a lot through production to all lots made from
 // it, and reads the stock moves of each lot that it reaches.
 //
-// A "job" is a production order. A Gap is a reason why the result may be incomplete.
+// A "job" is a production order, and an "issue" is a stock move of material into production. A Flow
+// is a quantity of a lot from one move or document line. A Gap is a reason why the result may be
+// incomplete.
 #pragma once
 
 #include <deque>
@@ -30,8 +32,14 @@ class LotTrace : public Question {
   };
   // The key of a quantity that could not be accounted for: gap, lot, document, item and unit.
   using Remainder = std::tuple<const Gap*, std::string, std::string, std::string, std::string>;
-  // The evidence in the ledger for a lot's origin. A lot needs no evidence (`never_stored`) if it
-  // is only planned, or if it went directly from one job to the next.
+  // The evidence in the ledger for a lot's origin:
+  //
+  // - no_moves: The ledger does not mention the lot.
+  // - never_stored: The lot needs no evidence, because it is only planned or went directly from one
+  //   job to the next.
+  // - missing: The lot has moves, but none shows its arrival.
+  // - opening: The lot began as opening stock.
+  // - proven: A move shows its purchase, production or relabeling.
   enum class Origin : std::uint8_t { no_moves, never_stored, missing, opening, proven };
   struct Trace {
     std::deque<std::string> lots;  // The affected lots, in the order in which they were reached.
@@ -43,6 +51,7 @@ class LotTrace : public Question {
     std::map<std::tuple<std::string, std::string, std::string>, Totals>
         totals;                               // By item, lot and unit.
     std::map<Remainder, Decimal> remainders;  // By gap, lot, document, item and unit.
+    // `is_known` is true if some record mentions the requested lot.
     bool is_known = false, has_moves = false, has_untyped_stock = false;
   };
 
@@ -56,6 +65,7 @@ class LotTrace : public Question {
   // `rest`.
   void convert(const std::string& lot, Flow& flow, const record::Record& stored);
   void add_to(Decimal& sum, const Decimal& more);
+  // Records the flow's `rest`, if it has any, as a quantity that is unaccounted for.
   void add_remainder(const Gap& gap, const std::string& lot, const Flow& flow);
   // Returns true if `item` is a purchased item that has the same lot number as an affected product
   // only by coincidence.
@@ -106,13 +116,17 @@ class LotTrace : public Question {
       spellings_;  // The reached lots, keyed by their plain_spelling().
   std::map<std::tuple<std::string, std::string, std::string>, Decimal>
       factors_;  // The conversion factors used so far, by lot, item and unit.
-  // The results of life_of(), by item. The key "" covers the lots whose item is unknown.
+  // The periods in which the reached lots may have been in the plant, by item. The key "" covers
+  // the lots whose item is unknown.
   std::map<std::string, Period> lives_;
-  // Items of which an unreported remainder may have stayed at the production line.
+  // Items that a job received without reporting their use, so that some may have stayed at the
+  // production line indefinitely.
   std::set<std::string> unreported_;
   // Maps another possible number of a reached lot to that lot.
   std::map<std::string, std::string> renumbered_;
+  // The earliest time at which any reached lot may have been in the plant.
   WallTime first_arrival_ = WallTime::max();
+  // The index in `trace_.lots` of the lot that is being followed.
   std::size_t followed_ = 0;
   // The members below hold the state of the lot that is being followed.
   std::size_t next_record_ = 0;

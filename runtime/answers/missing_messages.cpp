@@ -15,13 +15,16 @@ namespace mainstay::answers {
 
 namespace {
 
-// Only the inbound path is checked, because failing outbound calls do not keep messages from
-// arriving.
+// Returns true if the adapter is stopped or cannot receive all messages. Only the inbound path is
+// checked, because failing outbound calls do not keep messages from arriving.
 bool receives_nothing(const integration::AdapterHealth& health, bool is_recovering) {
   using State = integration::AdapterState;
+  // Two cases do not count: an adapter that was paused and whose definition was removed, and an
+  // adapter that has never run.
   const bool is_retired = health.kind.empty() && health.hosting.placed.paused;
   const bool is_new = health.state == State::no_node && health.hosting.placed.epoch == 0;
   if (is_retired || is_new) return false;
+  // The states are ordered by severity. From `no_node` on, the adapter does not run.
   return health.state >= State::no_node || is_recovering ||
          health.hosting.state == placement::Health::State::stopped ||
          std::ranges::any_of(health.paths, [](const auto& path) {
@@ -46,6 +49,9 @@ Result<json::Value> rows_of_message(const std::string& body) {
   }
 }
 
+// Empties every object in `value` that names a lot, so that only the lines without a lot remain. A
+// field names a lot if its name starts with "lot" or "batch" and its value is not empty or "-". An
+// object with `lines` is a document header, and is kept.
 void drop_lines_with_lot(json::Value& value) {
   const auto is_lot = [](const auto& field) {
     const std::string name = lower(field.first);
@@ -100,13 +106,16 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
 
 bool may_write(const integration::Definitions* definitions, std::string_view adapter,
                const std::string& type, const std::string& collection) {
-  // Dead letters of these types only report a partner's rejection or a suspicious counter value.
-  // They contain no document that is missing from the records.
+  // Dead letters of these types only report a partner's rejection (the EDI acknowledgments TA1, AK9
+  // and UCI) or a suspicious counter value. They contain no document that is missing from the
+  // records.
   for (const char* report : {"TA1", "AK9", "UCI", "counter_doubt"})
     if (type == report) return false;
   const auto* definition =
       definitions == nullptr ? nullptr : integration::definition_named(*definitions, adapter);
   if (definition == nullptr) return true;
+  // An adapter that is defined without a source receives nothing. A dead letter with a type must be
+  // from an earlier definition, whose targets are unknown.
   if (!definition->source) return !type.empty();
   const auto& types = definition->source->types;
   return std::ranges::any_of(types, [&](const auto& one) {
@@ -121,6 +130,7 @@ Subjects::Subjects(const std::set<std::string>& words, bool only_without_lot)
     if (!word.empty()) words_.insert(lower(word));
 }
 
+// Returns true if `text` starts with one of the codes, and no letter or digit follows the code.
 bool Subjects::begins_with_one(std::string_view text) const {
   for (std::size_t size = 1; size <= text.size(); ++size) {
     const auto word = words_.lower_bound(text.substr(0, size));
@@ -142,6 +152,7 @@ bool Subjects::are_named_by(Raw letter) const {
   if (const std::string subject = letter["subject"].text(); subject != letter["id"].text())
     text += '\n' + subject;
   text = lower(text + '\n' + letter["trace"].text());
+  // A code may begin at the start of a word, or after the word's leading zeros.
   bool may_begin = true;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (may_begin && begins_with_one(std::string_view{text}.substr(at))) return true;
@@ -151,6 +162,7 @@ bool Subjects::are_named_by(Raw letter) const {
 }
 
 bool Subjects::may_concern(Raw letter) const {
+  // A dead letter has a `body_hash` only if its body was truncated.
   return words_.empty() || letter["body_hash"].is_string() ||
          letter["class"].text() == to_string(integration::LetterClass::unparsable) ||
          are_named_by(letter);

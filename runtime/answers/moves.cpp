@@ -21,6 +21,7 @@ Raw Move::field(std::string_view name) const {
 }
 
 std::string Move::dimension(std::string_view end, std::string_view name) const {
+  // A dimension with the same value at both ends is stored only once, at the top level.
   const Raw shared = field(name);
   return (shared.is_string() ? shared : field(end)[name]).text();
 }
@@ -88,6 +89,7 @@ std::string reversed_key(std::string_view key, const Move& entry) {
   std::string number = data["extension"]["reverses"].text();
   if (number.empty() && note.starts_with(lead)) number = note.substr(lead.size());
   if (number.empty()) return "";
+  // The original has the same system prefix, such as "erp/", as this entry.
   return std::string{key.substr(0, key.find('/') + 1)} + integration::key_part(number);
 }
 
@@ -117,6 +119,8 @@ std::optional<record::Record> Reversals::original_of(const record::StateReader& 
 bool Reversals::is_out_of_force(std::string_view key, const Decimal& quantity) const {
   if (originals_.contains(key)) return true;
   Decimal rest = quantity;
+  // The flag is true if the entry's reversals reduce the quantity. It alternates at each level,
+  // because the reversal of a reversal restores the quantity.
   std::vector<std::pair<std::string_view, bool>> open{{key, true}};
   while (!open.empty()) {
     const auto [reversed, counts] = open.back();

@@ -42,7 +42,8 @@ bool names_unit(std::string_view dimension);
 // The ledger's own field `reverses` does not allow a partial correction. For that case, mappings
 // put the original's number into `data.extension.reverses` or `data.note`.
 std::string reversed_key(std::string_view key, const Move& entry);
-// A cheap test that avoids parsing the entry. It may return true for an entry that is no reversal.
+// A cheap test that avoids parsing the entry. It searches for the end of the word "reverses", and
+// may return true for an entry that is no reversal.
 inline bool may_be_reversal(const record::Record& entry) {
   return entry.value.view().find("verses") != std::string_view::npos;
 }
@@ -55,6 +56,7 @@ class Reversals {
   // so that the caller can account for the memory.
   bool add(const record::StateReader& view, const std::string& ledger, std::string_view key,
            const record::Record& stored);
+  // Returns the entry that the entry `key` reverses, or nullopt if it is not a reversal.
   std::optional<record::Record> original_of(const record::StateReader& view,
                                             const std::string& ledger, std::string_view key) const;
   // Returns true if the entry is a reversal, or if its whole `quantity` is cancelled by reversals

@@ -571,7 +571,7 @@ class Orders final : public Question {
   const OrderQuery query_;
   std::optional<integration::ItemUnits> units_;
   bool finds_copies_ = false;  // True if `customer_reference` has an index.
-  // Maps an original's key to its copy's key. See note_copy().
+  // Maps an original's key to its copy's key, for the copies that no index finds.
   std::unordered_map<std::string, std::string> copies_;
   // The codes that make a dead letter relevant. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;

@@ -11,6 +11,7 @@ bool Packs::add(const Move& move, WallTime at, const Locations& locations,
   const auto type_at = [&](const char* end) {
     return locations.type_of(move.dimension(end, "location"));
   };
+  // Goods in stock or in transit belong to the plant.
   const auto is_own = [](const std::string& type) {
     return !is_outside(type) || type == "transit";
   };
@@ -20,6 +21,7 @@ bool Packs::add(const Move& move, WallTime at, const Locations& locations,
   const std::string source = type_at("from"), reason = move.field("data")["reason"].text();
   const bool is_back =
       source == "customer" || reason == "return" || move.field("reverses").is_string();
+  // True if existing boxes are only moved or relabelled, and so keep their size.
   const bool keeps_boxes = is_own(source) && is_kept("item") && is_kept("unit");
   const std::size_t known = lots_.size();
   for (const bool is_source : {true, false}) {
@@ -56,6 +58,11 @@ std::set<WallTime> Packs::arrivals_of(const std::string& item, std::set<std::str
   return periods;
 }
 
+// The result depends on the sizes with which the boxes arrived:
+//
+// - If all arrived with one size, that size applies to every move.
+// - Otherwise, if the boxes that are still in stock have one size, it applies to that stock only.
+// - Otherwise no size is known, and each move uses the factor of its own time.
 Packs::Size Packs::size_of(const std::string& item, const std::string& lot, const std::string& unit,
                            integration::ItemUnits& units) const {
   const auto found = lots_.find({item, lot});
@@ -65,16 +72,18 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     return units.total(item, {{Decimal{1, 0}, unit, at}}, base).value_or(Decimal{});
   };
   integration::Amounts left;
-  std::set<std::string> arriving;  // Units.
+  std::set<std::string> arriving;  // The units in which goods have arrived.
   for (const auto& [name, periods] : found->second)
     for (const auto& [at, flows] : periods) {
       left[name] = left[name].plus(flows.net).value_or(flows.net);
       if (!flows.arrived.is_zero()) arriving.insert(name);
     }
+  // A negative balance in some unit means that goods left in another unit than they arrived in.
   const bool is_repacked =
       std::ranges::any_of(left, [](const auto& one) { return one.second.is_negative(); });
   // Goods without a lot are assumed to leave first in, first out, so the newest arrivals remain in
-  // stock.
+  // stock. The two maps hold the sizes of all arrivals and of the arrivals that are still in stock,
+  // each with a period in which the size applied.
   std::map<Decimal, WallTime> arrived, stocked;
   std::set<Decimal> issued_later;
   bool is_doubtful = false;
@@ -91,10 +100,13 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
       is_doubtful = is_doubtful || factor(origin) != factor(at);
     }
   }
+  // Walk from the newest period to the oldest. `rest` is the stock that the arrivals so far do not
+  // cover.
   for (auto period = own.rbegin(); period != own.rend(); ++period) {
     const Decimal size = factor(period->first);
     if (period->second.has_issues) issued_later.insert(size);
     if (period->second.arrived.is_zero()) continue;
+    // The size is doubtful if goods were later moved away while another size applied.
     is_doubtful = is_doubtful || issued_later.size() > issued_later.count(size);
     arrived.emplace(size, period->first);
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);

@@ -1,6 +1,9 @@
 // Determines the pack size (the unit conversion factor) that applies to each lot. A box keeps the
-// size that it had when it arrived, even if the item's factor changes later. The size is derived
-// from all stock moves of the items whose factors have changed. The class starts no threads.
+// size that it had when it arrived, even if the item's factor changes later. For example, a lot
+// that arrived in boxes of 12 still counts 12 per box after the item has changed to boxes of 10.
+//
+// The size is derived from all stock moves of the items whose factors have changed. A "period" is a
+// time span in which an item's factors did not change. The class starts no threads.
 #pragma once
 
 #include <map>
@@ -21,6 +24,7 @@ class Packs {
     std::optional<WallTime> at;
     // True if the size applies only to the remaining stock, because earlier boxes had other sizes.
     bool is_only_of_stock = false;
+    // True if the moves suggest that boxes of different sizes were mixed up.
     bool is_doubtful = false;
   };
 
@@ -31,6 +35,8 @@ class Packs {
                integration::ItemUnits& units) const;
 
  private:
+  // The totals of one lot and unit in one period. `arrived` excludes returns and transfers within
+  // the plant. `net` is the change in stock, and `has_issues` is true if any goods were moved away.
   struct Flows {
     Decimal arrived, net;
     bool has_issues = false;

@@ -54,7 +54,9 @@ std::string unescaped_key(std::string_view part) {
   return key;
 }
 
-// A purge mark remains when its record is imported again, so the record itself must be checked.
+// Returns whether the record that a purge mark describes is still missing. The mark remains when
+// its record is imported again. Its key is the collection's name, a slash and the record's escaped
+// key.
 bool is_still_purged(const record::StateReader& view, const std::string& collection,
                      std::string_view mark_key) {
   const auto row =
@@ -70,6 +72,7 @@ std::string type_of_quarantined(const record::StateReader& view, const std::stri
   std::string name = path.substr(path.rfind('/') + 1), type;
   const std::size_t dot = name.rfind('.');
   if (dot == name.npos) return type;
+  // The hash is at the end of the name, or directly before the extension.
   const std::size_t end = name.size() - dot == hash_bytes ? name.size() : dot;
   if (end < hash_bytes) return type;
   name.erase(end - hash_bytes, hash_bytes);
@@ -97,6 +100,7 @@ Result<bool> Question::advance(const record::StateReader& view, std::size_t budg
 }
 
 void Question::then_scan(std::string collection, Visit visit) {
+  // `after` is the key at which the previous slice stopped. It stays empty when the scan has ended.
   then([this, name = std::move(collection), take = std::move(visit),
         after = std::string{}]() mutable {
     if (!may_read(name)) return true;
@@ -111,6 +115,8 @@ void Question::then_scan(std::string collection, Visit visit) {
 }
 
 void Question::then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit) {
+  // Each call reads one dead letter. The index `open` lists the unresolved dead letters by adapter,
+  // so `adapter` and `after` together are the cursor.
   then([this, take = std::move(visit), adapter = std::string{}, after = std::string{}]() mutable {
     const char* letters = integration::hub::letters;
     const auto collection = view().find_collection(letters);
@@ -354,6 +360,7 @@ std::string Question::body() const {
   if (Value names = names_.found(); names.is(json::Type::object))
     head.set("names", std::move(names));
   std::string out = json::to_text(head);
+  // The rows are already JSON text, so they are spliced in at the object's closing brace.
   out.back() = ',';
   out.append("\"rows\":[").append(rows_).append("]}");
   return out;

@@ -32,8 +32,8 @@ struct Definitions;
 
 namespace mainstay::answers {
 
-// Work is measured in bytes read, and `slice_cost` is the default budget of one slice. Finding a
-// row costs `row_cost`. Parsing a value costs `parse_cost_factor` times its size.
+// The cost of work is measured in bytes read. `slice_cost` is the default budget of one slice.
+// Finding a row costs `row_cost`, and parsing a value costs `parse_cost_factor` times its size.
 inline constexpr std::size_t slice_cost = 4U << 20U, row_cost = 256, parse_cost_factor = 12;
 inline constexpr std::size_t answer_bytes_max = 32U << 20U;
 // The memory limit for the intermediate results of one query, as estimated by keep().
@@ -43,6 +43,7 @@ inline constexpr std::size_t kept_bytes_max = 256U << 20U;
 struct Asker {
   std::function<bool(std::string_view collection)> may_see;
   bool wants_csv = false;
+  // Whether CSV output gets columns such as `item_name` next to its codes.
   bool wants_name_columns = false;
   WallTime now = {};
   // This node's adapter definitions, or null.
@@ -101,7 +102,8 @@ class Question {
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
   // Marks the answer as incomplete if an adapter that writes these collections has stopped, or has
   // a dead letter that may mention one of the codes in `subjects`. If `subjects` is empty, every
-  // dead letter of such an adapter counts.
+  // dead letter of such an adapter counts. With `only_without_lot`, the lines of a dead letter that
+  // name a lot are ignored.
   void then_check_sources(std::vector<std::string> collections,
                           const std::set<std::string>& subjects, bool only_without_lot = false);
   // A purged record leaves a summary, called a mark. This step marks the answer as incomplete if
@@ -142,6 +144,7 @@ class Question {
   void note_names(const json::Value& rows) { names_.note(view(), rows); }
 
  private:
+  // The occurrences of one Gap.
   struct Found {
     std::string text;
     std::map<std::string, std::set<std::string>> names;  // The details of each affected object.
@@ -167,7 +170,7 @@ using QuestionPtr = std::shared_ptr<Question>;
 inline json::Value string_value(std::string_view text) {
   return json::Value::string(std::string{text});
 }
-// A string without trailing zeros after the point.
+// Returns the quantity as a JSON string, without trailing zeros after the decimal point.
 json::Value quantity_value(const Decimal& quantity);
 
 }  // namespace mainstay::answers

@@ -18,16 +18,21 @@ struct StockQuery {
   std::string ledger;
   record::LedgerDeclaration declaration;
   record::Dimensions filters;
+  // The dimensions by which the result is grouped.
   std::vector<std::string> by;
   // The cut-off time and its time zone. An empty `at` selects the current stock.
   std::string at, zone;
+  // True if entries count from their commit, and not from the time that they state.
   bool by_commit_time = false;
+  // True if locations outside the plant, such as suppliers and customers, are included.
   bool all_locations = false;
   bool in_base_units = false;
 };
 Result<QuestionPtr> ask_stock(Asker asker, StockQuery query);
 
 struct OrderQuery {
+  // `status` is the order's stored status, and `progress` is its computed delivery progress. `from`
+  // and `to` limit the order date. `after` is the last key of the previous page.
   std::string customer, status, progress, item, from, to, after;
   std::optional<bool> open;
   std::size_t limit = SIZE_MAX;

@@ -60,6 +60,7 @@ class Raw {
   }
 
  private:
+  // Returns true for the characters between values: a comma, a colon or white space.
   static bool separates(char c) {
     return c == ',' || c == ':' || static_cast<unsigned char>(c) <= ' ';
   }

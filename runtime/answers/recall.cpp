@@ -1,7 +1,8 @@
 // The recall query, which lists the shipments and customers that received a lot or any product made
 // from it. LotTrace finds the affected lots, and this file compares their stock moves with the
-// shipments. The answer is complete only if the whole quantity of each lot is accounted for, from
-// its origin to the customers.
+// shipments. A Flow is the quantity in one move or shipment line, and its `rest` is the part that
+// the other side does not match. Any unexplained quantity adds a "gap", which marks the answer as
+// incomplete.
 //
 // A warehouse's shipment (the "original") can also be stored as a "copy" from the ERP.
 #include <algorithm>

@@ -1,6 +1,9 @@
 // The search query, which finds records by a business number such as an order number. It compares
 // the number with whole keys, with the part of a key after the "system/" prefix, and with indexed
 // values. Names, barcodes, lots and dead letters have no index, so they are found by scanning.
+//
+// The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
+// as incomplete, and gives the reason.
 #include <algorithm>
 
 #include "runtime/answers/missing_messages.hpp"
@@ -86,12 +89,16 @@ class Search final : public Question {
   }
 
  private:
+  // How a record matches, from best to worst: by its whole key, an indexed value, a scanned field,
+  // the text of a dead letter, the beginning of its key, or a part of its name.
   enum class Match : std::uint8_t { key, index, field, rejected, prefix, part };
+  // `index` is the name of the index or field that matched, or "".
   struct Hit {
     Match match;
     std::string collection, key, index;
   };
 
+  // Schedules the search of one collection's keys and indexes.
   void plan(const std::string& collection) {
     searched_.push_back(collection);
     then([this, collection] {
@@ -119,7 +126,10 @@ class Search final : public Question {
   // Checks whether the number is a lot, by searching the stock balances of one more item. Returns
   // true when the lot was found or no items remain.
   bool search_next_item() {
+    // This check is needed only if the scan of all documents would otherwise be skipped.
     if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
+    // A balance's key starts with the item and the lot, each followed by a zero byte. Appending
+    // 0xff skips the remaining balances of the last item.
     const std::string after = last_item_.empty() ? "" : std::exchange(last_item_, {}) + '\xff';
     view().scan_balances("stock_moves", "", after,
                          [this](std::string_view position, const record::Balance&) {
@@ -166,6 +176,8 @@ class Search final : public Question {
       const auto is_in = [stored](std::string_view part) {
         return stored.find(part) != stored.npos;
       };
+      // A quick substring test avoids parsing most documents. It is not reliable if the JSON has
+      // escapes, or for the names in master data, which match regardless of case.
       if (!is_master_data(collection) && !is_in("\\") && std::ranges::none_of(spellings_, is_in))
         return;
       spend(fields.size() * stored.size());
@@ -196,12 +208,14 @@ class Search final : public Question {
     return name == name_ ? Match::field : Match::part;
   }
 
+  // Keeps one hit more than the limit, so that list() can report that there are more.
   void add_scanned(Hit hit) {
     if (scanned_[{hit.collection, hit.match}]++ <= limit_) hits_.push_back(std::move(hit));
   }
 
-  // Returns the names of the fields in which, judging by the hits, the search text is a value. An
-  // empty result means that it could be a value of any field.
+  // Infers from the hits what kind of value the search text is, and returns the names of the fields
+  // that hold such values. For example, a hit on a key in `parties` gives "party", "customer" and
+  // "supplier". An empty result means that the text could be a value of any field.
   std::set<std::string> meanings() const {
     std::set<std::string> fields;
     for (const Hit& hit : hits_) {
@@ -236,6 +250,8 @@ class Search final : public Question {
       fields.emplace(path.substr(path.find('/') + 1));
     std::erase_if(fields, [&meant](const std::string& one) { return !meant.contains(one); });
     if (fields.empty()) return;
+    // A purged record leaves a summary (a mark) that lists its lots. A search for a lot can check
+    // these marks, whereas any other field may have been in any purged record.
     if (fields.size() > fields.count("lot")) return check_purged(collection);
     then_check_marks(collection, [this](const record::Record& mark) {
       const Raw marked{mark.value.view()}, lots = marked["lots"];
@@ -253,6 +269,7 @@ class Search final : public Question {
              (hit.match == Match::key &&
               (is_master_data(hit.collection) || hit.collection == "lot_status"));
     };
+    // If the text matched a whole key or value, it is not just the beginning of a purged key.
     const bool is_whole = !hits_.empty() && hits_.front().match <= Match::field;
     for (const auto& [collection, prefix] : prefixes_)
       if (is_whole)
@@ -265,6 +282,7 @@ class Search final : public Question {
     then_check_sources(searched_, spellings_);
   }
 
+  // Adds the records whose key equals `prefix` or begins with it.
   void search_keys(const std::string& collection, const std::string& prefix) {
     if (prefix.size() > limits::record_key_bytes_max) return;
     keep(prefix.size());
@@ -341,6 +359,7 @@ class Search final : public Question {
   }
 
   void list(const Hit& hit) {
+    // The API's names for the values of Match. A partial match is also reported as "field".
     constexpr const char* matches[] = {"key", "index", "field", "rejected", "prefix", "field"};
     std::set<std::string>& keys = listed_[hit.collection];
     if (!keys.insert(hit.key).second) return;
@@ -361,7 +380,9 @@ class Search final : public Question {
                            {"value", std::move(value)}}));
   }
 
+  // The search text as given, and in ASCII capitals.
   std::set<std::string> spellings_;
+  // The search text in folded case, for comparison with names.
   const std::string name_;
   const std::size_t limit_;
   std::vector<Hit> hits_;

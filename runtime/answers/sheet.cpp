@@ -72,6 +72,7 @@ bool SheetColumn::can_be_number(const json::Value& value) const {
 void SheetColumn::learn(const json::Value& value) {
   if (protects_numbers_ || !(value.is(json::Type::string) || value.is(json::Type::number))) return;
   protects_numbers_ =
+      // Digits that are not a valid JSON number, such as "007", would lose their leading zeros.
       json::is_number(value.text()) ? !can_be_number(value) : is_whole_number(value.text());
 }
 
@@ -102,6 +103,8 @@ std::string sheet_line(const std::vector<std::string>& cells) {
   for (const std::string& cell : cells) {
     if (&cell != cells.data()) line += ',';
     if (cell.empty() && cells.size() > 1) continue;
+    // table_line() quotes a cell that contains its separator argument. Passing the risky character
+    // as that separator therefore forces the quotes.
     const std::size_t other = std::min(cell.find_first_of(";\t"), cell.find(" ="));
     line += text::table_line({cell}, other == std::string::npos ? ',' : cell[other], "");
   }

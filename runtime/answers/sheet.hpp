@@ -28,15 +28,18 @@ class SheetColumn {
   void learn(const json::Value& value);
   std::string cell(const json::Value& value) const;
 
-  // cell() is finished(draft(value)). A writer that reads its values only once can call draft()
-  // immediately, and finished() after learn() has seen all values.
+  // These two functions split cell() for a writer that reads its values only once. draft() formats
+  // the value at once. finished() adds the apostrophe to a number if the column turns out to need
+  // it, and must be called after learn() has seen all values.
   std::string draft(const json::Value& value) const;
   std::string finished(std::string draft) const;
 
  private:
+  // Returns whether a spreadsheet may treat the numeric value as a number without altering it.
   bool can_be_number(const json::Value& value) const;
 
   bool has_amounts_or_dates_, has_codes_;
+  // True if all numbers in the column get an apostrophe.
   bool protects_numbers_ = false;
 };
 

@@ -1,6 +1,15 @@
 // The stock query. Current stock comes from the ledger's balances, and past stock from its entries.
-// Quantities are added per item and unit, then converted, then added up to the result rows. A
-// "position" is a balance's key, and a "period" is the time in which one unit factor applies.
+// Quantities are added per item and unit, then converted, then added up to the result rows.
+//
+// - A "position" is a balance's key. It is the list of its dimension values, each followed by a
+//   zero byte.
+// - A "factor" converts between two units of an item, such as 12 pieces per box. A "period" is a
+//   time span in which the item's factors did not change.
+// - "Opening stock" is an entry that books the stock that existed when the ledger was introduced.
+// - The "cut-off" is the end of the time for which past stock is requested.
+// - A "gap" marks the answer as incomplete, and gives the reason.
+//
+// The then*() functions of the base class schedule steps, which run later in short time slices.
 #include <algorithm>
 #include <chrono>
 #include <unordered_map>
@@ -45,7 +54,11 @@ class Stock final : public Question {
   }
 
  private:
+  // A result row's dimension values, in the format of a position, and a quantity for that row.
   using Sum = std::pair<std::string, Decimal>;
+  // One dimension of the ledger. `wanted` is the value that the query filters by, or "". `is_kept`
+  // means that the dimension is a column of the result. `is_item` and `is_unit` are set only if
+  // units may be converted.
   struct Dimension {
     std::string name, wanted;
     bool is_kept = false, is_location = false, is_item = false, is_unit = false;
@@ -54,19 +67,25 @@ class Stock final : public Question {
   struct Holding {
     std::string item;
     integration::DatedAmounts amounts;
+    // True if the item's factors have changed, so that its amounts are kept per period.
     bool has_periods = false;
     // With `has_periods`, the amounts by lot and by whether their location is outside the plant.
     std::map<std::pair<std::string, bool>, integration::DatedAmounts> lots;
     std::string undated;  // An undated entry that was committed after the cut-off.
+    // True if that entry is opening stock.
     bool lacks_opening = false;
-    bool is_loaded = false;  // It has opening stock, or entries that no adapter posted.
+    // True if the holding has opening stock, or entries that no adapter posted.
+    bool is_loaded = false;
+    // The times of the earliest ordinary entry and of the latest opening stock.
     Millis first_move = Millis::max(), last_opening = Millis::min();
   };
   // The earliest dated entry of opening stock for one lot at one location.
   struct Opening {
     Millis time = Millis::max();
     record::Revision revision = 0;
+    // True if an adapter posted the entry. Such entries have the field `data.origin`.
     bool is_from_hub = false;
+    // The net quantity of the entries dated before this one, and the ID of one of them to report.
     Decimal stock_before = {};
     std::string earlier_move = {};
   };
@@ -110,6 +129,8 @@ class Stock final : public Question {
       if (one.is_kept && one.is_location) columns.emplace_back("location_type");
       dimensions_.push_back(std::move(one));
     }
+    // Without a dimension named "location", another dimension probably holds the place. Summing
+    // over it would offset the stock against its sources, such as suppliers.
     may_net_locations_ =
         !query_.all_locations && std::ranges::none_of(dimensions_, &Dimension::is_location) &&
         std::ranges::any_of(
@@ -118,7 +139,8 @@ class Stock final : public Question {
     set_columns(columns);
   }
 
-  // A time slice ends only between two items, so that goods that move meanwhile count exactly once.
+  // Adds the ledger's current balances to the holdings. Returns true when all are added. A time
+  // slice ends only between two items, so that goods that move meanwhile count exactly once.
   bool sum_balances() {
     const std::string& wanted = dimensions_.front().wanted;
     const bool may_pause = dimensions_.front().name == "item";
@@ -138,7 +160,9 @@ class Stock final : public Question {
     return after_.empty();
   }
 
-  // Balances have no times, so an item whose factor has changed must be summed from its entries.
+  // Adds one balance. If its item needs a conversion and its factors have changed, the item is
+  // marked to be summed from its entries instead. A balance has no time by which to choose the
+  // factor.
   void add_balance(std::string_view position, const Decimal& quantity) {
     Holding* holding = holding_at(position);
     if (holding != nullptr && may_net_locations_ && !quantity.is_zero())
@@ -151,7 +175,9 @@ class Stock final : public Question {
       recounted_.emplace(item_);
   }
 
-  // Entries are immutable, so every time slice reads the same entries up to `revision_`.
+  // Schedules two scans of the ledger's entries. The first finds the reversals, and the second adds
+  // up the quantities. Entries are immutable, so every time slice reads the same entries up to
+  // `revision_`.
   void plan_entries() {
     revision_ = view().counters().revision;
     times_ = record::read_time_state(view());
@@ -184,6 +210,7 @@ class Stock final : public Question {
     });
   }
 
+  // Remembers when the first entry of the current item was committed.
   void note_commit(const record::Record& entry) {
     const WallTime time{Millis{times_.time_of(entry)}};
     const auto [first, is_new] = first_commits_.try_emplace(move_.dimension("to", "item"), time);
@@ -191,6 +218,7 @@ class Stock final : public Question {
     first->second = std::min(first->second, time);
   }
 
+  // Passes the current entry to `packs_`, which determines the pack size of each lot.
   void note_packs(const record::Record& entry) {
     if (!converts_ || !units().has_several_factors(move_.dimension("to", "item"))) return;
     const record::Record& fact = original_ ? *original_ : entry;
@@ -227,6 +255,8 @@ class Stock final : public Question {
     return holding;
   }
 
+  // Returns true if the current entry affects the result, is not a reversal, and is not fully
+  // reversed. Only such entries are reported in gaps.
   bool is_in_force(std::string_view id) {
     return !reversals_.is_out_of_force(id, move_.quantity()) &&
            (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
@@ -249,7 +279,10 @@ class Stock final : public Question {
       add_gap(
           {"unreadable_times", "These entries have an invalid time and count from their commit"},
           id);
-    // Earlier example mappings stored a date as midnight UTC, and also set the field `original`.
+    // Earlier versions of the example mappings stored a plain date as midnight UTC, and also set
+    // the field `original`. Such a time is read as a local date if the ID of the entry's origin
+    // starts with "stock.move,". Otherwise it stays UTC, and a gap is added if the difference
+    // affects the result.
     if (!time || !given.source().ends_with("T00:00:00Z\"") || !data["original"].is_object())
       return time;
     TimeParts local = *time;
@@ -264,6 +297,8 @@ class Stock final : public Question {
     return time;
   }
 
+  // Adds the current entry if it happened before the cut-off. An entry counts from its stated time,
+  // or else from its commit. A reversal without a time counts from the time of its original.
   void sum_entry(std::string_view id, const record::Record& entry) {
     const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
     auto time = time_of_entry(id, move_.field("data"));
@@ -303,6 +338,8 @@ class Stock final : public Question {
            (time.unix_time() % day == Millis{0} ? day - Millis{1} : Millis{0});
   }
 
+  // Records the times of opening stock and of other entries, to detect entries that are dated
+  // before the opening stock.
   void note_order(std::string_view id, const record::Record& entry, const TimeParts& time,
                   Holding* source, Holding* target) {
     const Raw data = move_.field("data");
@@ -321,8 +358,9 @@ class Stock final : public Question {
     }
   }
 
-  // Reports entries dated before the opening stock, which already includes them. If the hub posted
-  // the later of the two entries, a person has decided to count both, so nothing is reported.
+  // Reports entries that are dated before the opening stock. The opening stock probably includes
+  // them, so they would count twice. Nothing is reported if an adapter posted whichever of the two
+  // was committed later, because a person has then decided to count both.
   void plan_earlier_moves() {
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
       if (entry.revision > revision_) return;
@@ -359,6 +397,8 @@ class Stock final : public Question {
             query_.ledger);
   }
 
+  // Handles an entry without a time that was committed after the cut-off. It is left out, but is
+  // remembered for a gap because it may belong to the period.
   void note_undated(std::string_view id) {
     Holding* target = holding_at(position_at("to"));
     if (target != nullptr || holding_at(position_at("from")) != nullptr) ++undated_;
@@ -367,6 +407,8 @@ class Stock final : public Question {
     target->lacks_opening = move_.field("data")["reason"].text() == "opening";
   }
 
+  // Returns the position at one end of the current entry. Dimensions that the query ignores are
+  // empty.
   std::string_view position_at(std::string_view end) {
     position_.clear();
     for (const Dimension& one : dimensions_) {
@@ -377,7 +419,8 @@ class Stock final : public Question {
     return position_;
   }
 
-  // Returns null if the position is not part of the result. Also sets `item_` and `unit_`.
+  // Returns the holding to which the position contributes, and creates it if necessary. Returns
+  // null if the position is not part of the result. Also sets `item_` and `unit_`.
   Holding* holding_at(std::string_view position) {
     std::string location;
     group_.clear();
@@ -445,7 +488,8 @@ class Stock final : public Question {
     }
   }
 
-  // Reports a factor that was replaced before the item's first entry, as it may have been an error.
+  // Adds a gap if the total depends on a factor that had already been replaced when the item's
+  // first entry was committed. That factor may have been a mistake that was then corrected.
   void check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
     integration::DatedAmounts corrected = holding.amounts;
     for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
@@ -456,6 +500,8 @@ class Stock final : public Question {
               holding.item);
   }
 
+  // Converts the holding's amounts to one unit. This is the item's base unit, or else the unit with
+  // the largest amount.
   void convert(Holding& holding) {
     if (holding.has_periods) apply_sizes(holding);
     if (std::ranges::all_of(holding.amounts, [](const auto& one) { return one.amount.is_zero(); }))
@@ -470,6 +516,7 @@ class Stock final : public Question {
     if (total && holding.is_loaded) check_factors(holding, unit, *total);
     if (total) holding.amounts = {{*total, unit}};
     if (total && !(base.empty() && query_.in_base_units)) return;
+    // This call adds a gap if the client may not read the items, which hold the factors.
     may_read("items");
     add_gap(
         {"unconverted_units", "These items have quantities that cannot be converted to one unit"},
@@ -478,6 +525,8 @@ class Stock final : public Question {
 
   void add_to_rows(const std::string& group, Holding& holding) {
     if (query_.in_base_units || is_mixed(holding.amounts)) convert(holding);
+    // Missing opening stock or a negative quantity suggests that an undated entry belongs to the
+    // period.
     bool is_doubtful = holding.lacks_opening;
     for (const integration::DatedAmount& part : holding.amounts) {
       is_doubtful = is_doubtful || part.amount.is_negative();
@@ -507,6 +556,8 @@ class Stock final : public Question {
     }
   }
 
+  // Returns whether stock at the location is part of the result. It must lie within the requested
+  // area. Locations outside the plant count only if the query asks for them.
   bool counts(const std::string& location) {
     const auto [at, is_new] = counted_.try_emplace(location);
     if (!is_new) return at->second;
@@ -541,11 +592,13 @@ class Stock final : public Question {
   std::vector<Dimension> dimensions_;
   std::string area_;  // The location in the query's filter, or "".
   Locations locations_;
+  // The cached results of `counts`(), by location.
   std::unordered_map<std::string, bool> counted_;
   bool converts_ = false, reads_entries_ = false;
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
   Holdings holdings_;
+  // The holdings, in the order of their creation.
   std::vector<Holdings::value_type*> order_;
   std::unordered_set<std::string> recounted_;  // Items that must be summed from their entries.
   Packs packs_;
@@ -557,6 +610,8 @@ class Stock final : public Question {
   std::string after_;
   record::Revision revision_ = 0;
   record::TimeState times_;
+  // `late_` counts the included entries that were committed after the cut-off. `undated_` counts
+  // the entries without a time.
   std::size_t late_ = 0, undated_ = 0;
   // These buffers are reused for each entry.
   Move move_;

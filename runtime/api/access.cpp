@@ -200,6 +200,7 @@ std::string_view to_string(Role role) {
 }
 
 std::optional<Role> role_of(std::string_view name) {
+  // The loop skips "open", which is not a role that a token can have.
   for (std::size_t i = 1; i < role_names.size(); ++i)
     if (role_names[i] == name) return static_cast<Role>(i);
   return std::nullopt;
@@ -238,6 +239,8 @@ bool Principal::has_call(const std::string& kind, const std::string& method) con
 }
 
 Result<void> Principal::need(Role needed) const {
+  // A token with the role `region` fits only its own routes and open routes. For any other token,
+  // std::min() turns a required role `region` into `admin`.
   const bool is_link = role == Role::region;
   if (is_link ? needed == Role::region || needed == Role::open
               : role >= std::min(needed, Role::admin))
@@ -268,6 +271,7 @@ Result<void> Principal::need_read(std::string_view collection) const {
                ? fail(Errc::forbidden,
                       "token '" + name + "' is limited to some collections. Use /v1/conflicts")
                : need(Role::admin);
+  // A token with the role `region` always fails this check, and so can read no collection.
   if (collection.starts_with('_') || role == Role::region) return need(Role::operating);
   if (covers_reading(collection)) return {};
   return fail(Errc::forbidden,
@@ -316,6 +320,7 @@ Result<TokenRecord> parse_token_record(std::string_view json) {
     return fail(Errc::corrupt,
                 "the stored token record is corrupted: its role or hash is missing or invalid");
   token.role = *role;
+  // A `region` token is stored as a reader with this flag, for compatibility with release 0.5.
   if (value.find("region") != nullptr) token.role = Role::region;
   if (const std::string expires = text_of(value, "expires"); !expires.empty())
     token.expires = expires;

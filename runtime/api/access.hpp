@@ -116,6 +116,7 @@ std::string token_members(const TokenRecord& token);
 std::string hash_of_token(std::string_view token);
 
 struct AuthOptions {
+  // The hash of the configured bootstrap token, which has the role admin, or "".
   std::string_view bootstrap_hash;
   std::uint64_t now_millis = 0;
   oidc::Provider* provider = nullptr;

@@ -29,6 +29,7 @@ struct ActorDeletion {
   std::string kind;
   std::string key = {};    // It is empty if the whole kind is deleted.
   std::string after = {};  // The cursor. The states up to this key have already been deleted.
+  // True if this region is not the primary.
   bool is_standby = false;
   bool has_more = true;
 };
@@ -69,8 +70,9 @@ Result<void> check_actor_deletion(const Call& call, const record::StateReader& v
   return {};
 }
 
-// Returns the number of actor states to delete. A collection whose declaration does not fit actor
-// states is unrelated and merely has the kind's name, so it counts as 0.
+// Returns the number of actor states to delete. States are stored in the collection that has the
+// kind's name, which must hold documents with the conflict rule home_region. Any other collection
+// of that name is unrelated, and counts as 0.
 std::uint64_t count_actor_states(const record::StateReader& view, const ActorDeletion& deletion) {
   const auto declared =
       record::find_value(view, record::system_collection::collections, deletion.kind);
@@ -81,8 +83,9 @@ std::uint64_t count_actor_states(const record::StateReader& view, const ActorDel
   return view.find_collection(deletion.kind).value_or(record::Collection{}).live;
 }
 
-// Sets `awaits_change` in the response if the change feed still holds a change for the actor. All
-// actors of a kind share one position in the feed, so that change cannot be deleted.
+// Sets `awaits_change` in the response if the change feed holds a record change that has yet to be
+// delivered to the actor. The deletion cannot remove that change, because all actors of a kind
+// share one position in the feed.
 void note_waiting_change(const record::StateReader& view, const ActorDeletion& deletion,
                          json::Value& response) {
   if (!deletion.key.empty() &&
@@ -121,6 +124,8 @@ PlannedChange plan_actor_deletion(const record::StateReader& view, const ActorDe
           deletion_counts(view, deletion).members()};
 }
 
+// Returns the command that deletes some of the actor's messages and timers. The command that
+// deletes the last of them also deletes the actor's state.
 record::Command delete_one_actor(const record::StateReader& view, ActorDeletion& deletion) {
   auto removal = integration::ActorMail{view, deletion.kind}.remove(deletion.key);
   deletion.has_more = !removal.is_complete;
@@ -143,8 +148,8 @@ record::Command delete_actor_states(const record::StateReader& view, ActorDeleti
 }
 
 // Returns the command that unassigns the kind's shards and deletes its feed positions and pauses.
-// Each shard's placement row is kept with a higher epoch, which fences a runner that is still
-// stopping.
+// Each shard's placement row is kept with a higher epoch. Writes are conditional on that epoch, so
+// a shard that is still stopping can no longer commit.
 record::Command forget_actor_shards(const record::StateReader& view,
                                     const ActorDeletion& deletion) {
   const placement::Tables& tables = placement::services;
@@ -170,9 +175,9 @@ record::Command forget_actor_shards(const record::StateReader& view,
 }
 
 // Returns the command for the next step of deleting a kind. The steps remove the shards, the
-// states, the stored mail, and finally the mail's collection. A standby region runs only the first
-// step, because only placements are local to a region. Paired regions skip the last step, because
-// they cannot delete a collection.
+// states, the stored messages and timers ("mail"), and finally the mail's collection. A standby
+// region runs only the first step, because the other data is replicated from the primary. Paired
+// regions skip the last step, because they cannot delete a collection.
 record::Command delete_actor_kind(const record::StateReader& view, ActorDeletion& deletion) {
   record::Command command = forget_actor_shards(view, deletion);
   deletion.has_more = !deletion.is_standby;

@@ -1,5 +1,9 @@
 // The routes for durable actors. They call an actor, send it an asynchronous message, and show its
 // state and the status of a call.
+//
+// The actors of one kind are divided into shards, and each shard is executed by a "runner" on one
+// node. `call` is the HTTP request, whereas `frame` is the actor call that is sent to the runner.
+// "Mail" means an actor's stored messages, timers, call results and dead letters.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -69,6 +73,8 @@ Failure unknown_actor_kind(const std::string& kind) {
 struct ActorShard {
   std::uint32_t shards = 0;  // The kind's number of shards, or 0 if no node defines the kind.
   placement::Placement placed;
+  // `mistake` is an error in the kind's definition. `detail` is a problem that a node reports for
+  // it.
   std::string mistake, detail;
 };
 
@@ -76,8 +82,8 @@ ActorShard actor_shard(const record::StateReader& view, const std::string& kind,
                        const std::string& key) {
   const placement::Tables& tables = placement::services;
   ActorShard found;
-  // The row of a lost node may have an outdated number of shards, so the node that hosts the first
-  // shard is preferred.
+  // Each node publishes the kinds that it defines in a row. The row of a failed node may have an
+  // outdated number of shards, so the number from the node that hosts the first shard is preferred.
   const auto first = record::find_value(view, tables.placed, kind);
   record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& row) {
     const placement::Node node = placement::node_of(tables, row).value_or(placement::Node{});
@@ -196,8 +202,8 @@ http::Response actor_response(const Call& call, const wire::ActorCall& frame,
   return response;
 }
 
-// Stores an asynchronous call for a kind that has no runner, as Shard::run_call would. The method
-// name cannot be validated, because only a runner has the list of methods.
+// Stores an asynchronous call as a waiting message, for a kind that has no runner. The method name
+// cannot be validated, because only a runner has the list of methods.
 void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame) {
   const auto view = call->backend().view();
   if (!view) return call->refuse(view.error(), frame->operation);
@@ -212,6 +218,8 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
       .caller = frame->caller};
   if (const auto known = mail::find(**view, frame->kind, row.name)) {
     if (known->hash != row.hash) return call->refuse(mail::reused_key_error(), frame->operation);
+    // The call is a retry. The reply's fields are error, text, has_failed, is_replayed and
+    // revision.
     return call->answer(actor_response(*call, *frame, {{}, "", false, true, counters.revision}));
   }
   if (reject_if_overloaded(*call)) return;
@@ -223,6 +231,7 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
   command.operation = call->backend().make_operation_id();
   const auto finish = [call, frame](const Result<record::Outcome>& outcome) {
     if (!outcome) return call->refuse(outcome.error(), frame->operation);
+    // A concurrent request has stored the same key. Start again to compare the two.
     if (outcome->refused == Errc::precondition_failed) return store_actor_message(call, frame);
     call->answer(actor_response(
         *call, *frame, {outcome->refused, outcome->detail, false, false, outcome->revision}));
@@ -239,6 +248,7 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
 void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame,
                       bool is_patient) {
   auto done = [call, frame, is_patient](wire::ActorReply reply) {
+    // The error not_leader means that no runner has seen the call.
     if (reply.error != Errc::not_leader)
       return call->responder.resume([call, frame, reply = std::move(reply)]() mutable {
         call->answer(actor_response(*call, *frame, std::move(reply)));
@@ -301,6 +311,8 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
     }
     if (mail::address_of(name).key != actor.key) return true;
     if (const auto row = mail::find(view, actor.kind, std::string{name});
+        // The prefix test skips a timer's row if it has become a dead letter, which is listed
+        // separately.
         row && row->queue.starts_with(queue)) {
       items.push_back(mail_value(actor.kind, *row));
       bytes += row->body.size();
@@ -339,6 +351,7 @@ Result<http::Response> show_actor_call(const record::StateReader& view, const Ac
                 "than the retention window");
   if (!principal.has_call(actor.kind, row->method)) TRY(principal.need_read(actor.kind));
   std::string rest = R"("waiting")";
+  // The state "parked" means that the call has become a dead letter.
   if (row->error)
     rest = fmt::format(R"("{}","error":{{"type":"{}","detail":{}}})",
                        row->is(mail::Lane::dead) ? "parked"

@@ -37,6 +37,8 @@ Value number(std::uint64_t value) {
 
 // --- Adapter status ---
 
+// Returns the message counts for one direction. `counted` adds the counts of finished messages,
+// which are expensive to compute. "parked" is the number of dead letters.
 Value traffic_value(const integration::Traffic& traffic, bool counted) {
   Value value = Value::object();
   if (counted) {
@@ -75,6 +77,8 @@ Value paths_value(const integration::AdapterHealth& health) {
   return Value::array(std::move(paths));
 }
 
+// Adds the number of the adapter's notices, which are reports for a person to check, and up to ten
+// examples.
 void add_notices(Value& value, const record::StateReader& view, const std::string& adapter) {
   constexpr std::size_t counted_max = 1'000, shown_max = 10;
   const auto notices = integration::notices_of(view, adapter, counted_max);
@@ -89,6 +93,8 @@ void add_notices(Value& value, const record::StateReader& view, const std::strin
                                 after = std::string{id.substr(0, id.find('/'))} + "0";
                                 return false;
                               });
+  // `notices` is sorted by kind, so this skips the first notice of each kind, which is already
+  // listed.
   for (std::size_t i = 1; i < notices.size() && first.size() < shown_max; ++i)
     if (notices[i].kind == notices[i - 1].kind) first.push_back(to_value(notices[i]));
   value.set("notices", Value::object({{"count", number(notices.size())},
@@ -96,6 +102,7 @@ void add_notices(Value& value, const record::StateReader& view, const std::strin
                                       {"first", Value::array(std::move(first))}}));
 }
 
+// Returns an adapter's status. With `counted`, it also counts the finished messages and operations.
 Value adapter_value(const record::StateReader& view, const std::string& adapter,
                     const integration::AdapterHealth& health, bool counted, const Context& context,
                     bool with_notices) {
@@ -111,6 +118,7 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
     record::set_if_any(shown, "waits_for", verification->detail);
     if (integration::incomplete_recovery(view, adapter))
       shown.set("needs_operator", Value::boolean(true));
+    // "doubt" is the API's name for the verification after a restore or a take-over.
     value.set("doubt", std::move(shown));
   }
   Value positions = Value::object();
@@ -168,7 +176,8 @@ void show_adapter(const CallPtr& call) {
 
 // --- Commands ---
 
-// A parsed command for an adapter. `what` is its description in the audit log.
+// A parsed command for an adapter. `command` is its stored name, and `what` is its description in
+// the audit log.
 struct Asked {
   std::string adapter, command, what;
   Value arguments = Value::object();
@@ -180,7 +189,8 @@ Result<void> take_text(Members& members, const char* name, Value& arguments) {
   return {};
 }
 
-// Completes `asked` from a request whose body may have the optional string fields in `names`.
+// Completes `asked` from a request whose body may have the optional string fields in `names`. Here
+// and below, a failure sets `wrong_at` to the JSON pointer of the invalid field.
 Result<Asked> with_texts(Asked asked, std::initializer_list<const char*> names, const Call& call,
                          std::string& wrong_at) {
   TRY_ASSIGN(asked.adapter, placed_name_of(call.request, placement::adapters));
@@ -262,7 +272,8 @@ PlannedChange plan_reconciliation(const record::StateReader& view, const Asked& 
 
 using AskedOf = Result<Asked> (*)(const Call& call, std::string& wrong_at);
 
-// Stores a command, which the node that runs the adapter executes later.
+// Stores a command, which the node that runs the adapter executes later. `asked_of` parses the
+// request. `has_plan` allows ?dry_run=true, which describes the command without storing it.
 template <AskedOf asked_of, bool has_plan = false>
 void ask_command(const CallPtr& call) {
   std::string wrong_at;

@@ -27,7 +27,8 @@ constexpr std::size_t target_bytes_max = 256;
 struct Admission {
   ContextPtr context;
   const Access& access;
-  Role role;  // The required role. It can be lower than `access.role`.
+  // The required role. It is lower than `access.role` only if /metrics is configured to be open.
+  Role role;
   Handler handler;
 };
 
@@ -208,6 +209,8 @@ void recheck_token(const Admission& admission, Request request, const Responder&
                                 });
 }
 
+// Authenticates the request, and passes it on to hand_over(). The first attempt must not block. If
+// the token lookup would block, the attempt is repeated on an HTTP thread.
 void admit(const Admission& admission, Request request, const Responder& responder,
            Patience patience) {
   const Context& context = *admission.context;
@@ -257,6 +260,8 @@ void Call::refuse(const Error& error, const std::string& operation,
   answer(failure_response(error, operation, instance(), pointer));
 }
 
+// Checks the call's token again, against `view`. A long-running call thus ends when its token is
+// revoked or expires.
 Result<void> still_admitted(const Call& call, const record::StateReader& view) {
   const Context& context = *call.context;
   if (!context.options.auth_enabled || call.role == Role::open) return {};

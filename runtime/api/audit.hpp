@@ -20,14 +20,15 @@ struct AuditEntry {
 };
 
 // Returns the outcome's text for the audit log, or "" if the write changed nothing and needs no
-// entry. The outcome of a retry does get a text, because the first attempt may have ended before
-// its entry was written.
+// entry. A retry that returns a stored outcome does get a text, because the first attempt may have
+// ended before its audit entry was written.
 std::string outcome_text(const Result<record::Outcome>& outcome);
 
-// write_audit() writes the entry and then calls `then`, even if the record could not be stored. The
-// line in the node's log is always written. Any thread may call it. Each call also deletes a few
-// entries that are older than `audit_days`.
+// The number of days for which audit entries are kept.
 inline constexpr std::uint64_t audit_days = 400;
+// Writes the entry and then calls `then`, even if the record could not be stored. The line in the
+// node's log is always written. Any thread may call it. Each call also deletes a few entries that
+// are older than `audit_days`.
 void write_audit(const CallPtr& call, const AuditEntry& entry, std::function<void()> then);
 
 // Returns a callback for submit() that writes the outcome to the audit log before the client gets

@@ -18,6 +18,7 @@ namespace {
 using json::Value;
 
 constexpr std::size_t audit_time_digits = 13;
+// The first time that no longer fits into 13 digits.
 constexpr std::uint64_t audit_time_end = 10'000'000'000'000;
 constexpr std::size_t audit_window_keys_max = 256;
 constexpr const char* audit_fields[] = {"time",    "who",  "what", "target",
@@ -61,6 +62,8 @@ void scan_audit_backwards(const record::StateReader& view, const std::string& cu
   std::string before = cursor.empty() ? ":" : cursor;  // ':' sorts after all digits.
   std::uint64_t end = audit_time_of(cursor).value_or(audit_time_end - 1) + 1;
   std::uint64_t width = 1;
+  // The window covers the `width` milliseconds before `end`. It is halved if it has too many keys,
+  // and doubled after each success. A window of 1 ms cannot shrink, so it has no limit.
   while (end > 0) {
     width = std::min(width, end);
     const auto keys =
@@ -76,6 +79,7 @@ void scan_audit_backwards(const record::StateReader& view, const std::string& cu
   }
 }
 
+// Returns the entry, or nullopt if it is missing or none of its fields contains `search`.
 std::optional<Value> audit_entry(const record::StateReader& view, const std::string& key,
                                  const std::string& search) {
   const auto stored = view.find_record(record::system_collection::audit, key);

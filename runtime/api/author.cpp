@@ -50,6 +50,7 @@ std::string json_in_ascii(std::string text) {
     else if (point.value < 0x10000)
       escaped += fmt::format("\\u{:04x}", point.value);
     else
+      // A code point above U+FFFF is written as a UTF-16 surrogate pair.
       escaped += fmt::format("\\u{:04x}\\u{:04x}", 0xd800 + ((point.value - 0x10000) >> 10),
                              0xdc00 + (point.value & 0x3ff));
     at += point.bytes;
@@ -76,6 +77,7 @@ Bytes stored_author(const Call& call, const Bytes& author) {
 }
 
 void list_person(const CallPtr& call, const std::function<void()>& then) {
+  // Earlier cluster versions have no collection of people.
   if (call->backend().cluster().cluster_version < record::erasure_version) return then();
   const auto write = [call](record::Command command, const std::function<void()>& next) {
     command.operation = call->backend().make_operation_id();
@@ -84,6 +86,7 @@ void list_person(const CallPtr& call, const std::function<void()>& then) {
         [call, next](const Result<record::Outcome>&) { call->responder.post(next); });
   };
   const auto row = json::Value::object({{"name", json::Value::string(call->principal.name)}});
+  // Declare the collection, then write the name, and then continue. Failures are ignored.
   write(
       record::declare_rows(record::people_collection, R"({"description":"The names of authors"})"),
       [write, then,

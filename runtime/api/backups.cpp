@@ -32,6 +32,8 @@ Value reported_row(const record::StateReader& view, const ClusterView& cluster,
   return saved && *saved != cluster.cluster.words ? Value::object() : row;
 }
 
+// Adds the fields that tell how much data a disaster would lose. `now` is empty if `saved` may be
+// stale.
 void add_exposure(Value& item, const backups::SavedState& saved, std::optional<WallTime> now) {
   item.set("behind", Value::boolean(saved.revision == 0 || saved.unsaved_commits != 0));
   if (saved.definitions_differ) item.set("definitions_differ", Value::boolean(true));
@@ -106,7 +108,7 @@ Result<RunRequest> run_request_of(const Call& call, std::string& wrong_at) {
   return run;
 }
 
-// Errors: not_found, conflict.
+// Checks that `name` is a backup service. Errors: not_found, conflict.
 Result<void> check_makes_backups(const record::StateReader& view, const std::string& name) {
   TRY(check_placed(view, services, name));
   if (services_in(view)[name].kind == backups::kind) return {};
@@ -179,8 +181,8 @@ Result<Write> write_to_forget_service(const record::StateReader& view, const std
        {backups::states, backups::requests, backups::listings, backups::drills})
     if (record::find_value(view, collection, name))
       write.command.actions.push_back({record::ActionKind::remove, collection, name, {}});
-  // If another kind of service has taken over the name, forget_write() fails and its placement is
-  // kept.
+  // forget_write() also removes the service's placement. It fails if another kind of service uses
+  // the name, and then only the backup rows are deleted.
   if (!write.command.actions.empty()) return forget_write(view, services, name).value_or(write);
   return fail(Errc::not_found,
               "the cluster has no stored state for a backup or drill service named '" + name + "'");
@@ -209,6 +211,8 @@ void forget_service(const CallPtr& call) {
 
 }  // namespace
 
+// Returns the status of a backup service, including the number of commits that it has not saved
+// yet. That number is exact up to `commits_max`, and an upper bound beyond it.
 backups::SavedState backup_status(const record::StateReader& view, const ClusterView& cluster,
                                   const std::string& name, const placement::Health& service,
                                   std::uint64_t commits_max) {
