@@ -1,9 +1,12 @@
 // The query that lists sales orders with their delivery progress. The progress is computed from the
-// shipments and order responses, because an order's stored derived fields are current only while an
-// adapter exports the orders.
+// shipments and order responses (an external system's confirmations of an order). An order's stored
+// derived fields are not used, because they are current only while an adapter exports the orders.
 //
 // An order from another system, such as a web shop, can be stored twice. One record is the
 // "original", and the other is its "copy" in the ERP. Only the copy is counted.
+//
+// The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
+// as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
 #include <cmath>
 #include <unordered_map>
@@ -64,15 +67,18 @@ struct Progress {
     lines.push_back(std::move(row));
   }
 
+  // Sets the row's quantities, and adds them to the order's progress.
   Result<void> fill(Value& row, const Value& line, std::string_view status) {
     TRY_ASSIGN(const auto sums, integration::line_progress(line, status));
     const auto& [quantity, shipped, cancelled, unshipped, open] = sums;
+    // The ERP's own delivered quantity is in `extension.shipped`.
     if (json::find(line, "/extension/shipped") != nullptr) {
       const Decimal stated = amount_in(*line.find("extension"), "shipped").value_or(shipped);
       erp_counts = true;
       if (approximately(stated) < erp_rounding * approximately(std::min(shipped, quantity)))
         erp_counts_less = true;
     }
+    // A closed line has no open quantity, even if some of it was never shipped.
     is_closed_short = is_closed_short || open != unshipped;
     row.set("quantity", quantity_value(quantity));
     row.set("shipped", quantity_value(shipped));
@@ -97,6 +103,7 @@ struct Progress {
     if (!date.empty() && (first_due.empty() || date < first_due)) first_due = date;
   }
 
+  // Returns the name of the progress, such as "partial", for an order with this stored status.
   std::string name(const std::string& status) const {
     if (status == "draft" || status == "closed" || status == "cancelled") return status;
     if (!is_known || (status == "partial" && has_open && !has_shipped)) return "unknown";
@@ -107,6 +114,7 @@ struct Progress {
 
   const std::string& due() const { return first_due.empty() ? requested : first_due; }
 
+  // An order with an open quantity never shows 100, even after rounding.
   long percent() const {
     return std::min(std::lround(100 * shares / std::max(due_lines, 1.0)), has_open ? 99L : 100L);
   }
@@ -177,6 +185,7 @@ class Orders final : public Question {
   bool may_be_in_period(const std::string& date) const {
     return date.empty() || (date >= query_.from && (query_.to.empty() || date <= query_.to));
   }
+  // Adds a gap if a purged order may have matched the query.
   void plan_purged() {
     if (!query_.key.empty()) return check_purged_key("orders", query_.key);
     then_check_marks("orders", [this](const record::Record& mark) {
@@ -204,7 +213,8 @@ class Orders final : public Question {
   }
 
   // If the order is a copy that cannot be found through the index on `customer_reference`,
-  // remembers it in `copies_`. The substring searches avoid parsing most orders.
+  // remembers it in `copies_`. The searches for the ends of "copy_of" and "customer_reference"
+  // avoid parsing most orders.
   void note_copy(std::string_view key, const record::Record& record) {
     const std::string_view stored = record.value.view();
     if (stored.find("y_of\"") == stored.npos &&
@@ -266,6 +276,7 @@ class Orders final : public Question {
     if (links.is_indexed && collection != "shipments") return;
     then_scan(collection, [this, &links](std::string_view key, const record::Record& record) {
       const std::string_view stored = record.value.view();
+      // An indexed shipment matters here only if one of its lines has a field `order`.
       if (links.is_indexed && stored.find("order\"", stored.find("lines\"")) == stored.npos) return;
       const std::string own = Raw{stored}["order"].text();
       const auto link = [&](const std::string& number) {
@@ -310,6 +321,7 @@ class Orders final : public Question {
     return facts;
   }
 
+  // Returns whether the order passes the filters that do not depend on its progress.
   bool fits(const Value& order) const {
     const auto has = [](const Value& value, const char* name, const std::string& wanted) {
       return wanted.empty() || text_of(value, name) == wanted;
@@ -339,6 +351,7 @@ class Orders final : public Question {
                     Progress& progress) {
     if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
+    // If another order has the same number, the shipments may belong to that order.
     if (!linked("orders", number, original.key).empty()) return;
     add_shipments(number, progress);
     std::set<std::string> seen;
@@ -367,6 +380,8 @@ class Orders final : public Question {
     add_shipments(number, progress);
     auto responses = linked("order_responses", number);
     if (!progress.shipments.empty() || !responses.empty()) {
+      // Orders of different systems can have the same number. The shipments and responses must then
+      // be assigned to one of them.
       auto rivals = linked("orders", number, key);
       std::erase_if(rivals,
                     [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
@@ -446,6 +461,8 @@ class Orders final : public Question {
         std::ranges::none_of(progress.shipments, is_news) &&
         std::ranges::none_of(responses, is_news))
       return "its system expects more deliveries, as after a return or for a blocked line";
+    // Otherwise, examine the order's first version. If it was already "partial" before any stored
+    // shipment, some deliveries are not in the records.
     if (progress.erp_counts || !progress.has_open || !progress.has_shipped) return "";
     view().scan_history("orders", key, version.created_revision,
                         [&version](const record::Record& old) {
@@ -465,6 +482,7 @@ class Orders final : public Question {
                : "";
   }
 
+  // Computes the progress of one order, and adds it to the result if it passes all filters.
   void take(const std::string& key) {
     const Value order = read("orders", key);
     if (!fits(order)) return;
@@ -537,6 +555,7 @@ class Orders final : public Question {
     return true;
   }
 
+  // Adds the order to the result. JSON gets one row with nested lines, and CSV one row per line.
   void list(Value row, const Value& order, const std::string& name, Progress& progress) {
     for (const char* field :
          {"order", "customer", "customer_reference", "ordered", "requested", "status"})

@@ -66,6 +66,8 @@ class Recall final : public LotTrace {
   }
 
  private:
+  // The kinds of entry: a shipment line, a departure that no line lists, a return, and goods that
+  // moved on from one customer to another.
   enum class Kind : std::uint8_t { line, move, returned, passed_on };
   // One row of the result. It is a shipment line, or a stock move to or from a customer.
   struct Entry {
@@ -118,6 +120,7 @@ class Recall final : public LotTrace {
       note_lines_without_lot(*head, stored, counted);
   }
 
+  // Returns a Flow with the fields of the shipment's header.
   static Flow head_of(std::string_view key, Raw shipment) {
     Flow head;
     head.key = key;
@@ -171,6 +174,7 @@ class Recall final : public LotTrace {
       const integration::DatedAmounts moved = graph().shipped_with_lot(head.document, item);
       integration::DatedAmounts& amounts = listed[item];
       for (const auto& one : moved) amounts.push_back({one.amount.negated(), one.unit, at});
+      // Skip the item if moves with a lot cover the whole listed quantity.
       const auto rest = units().total(item, amounts, amounts.back().unit);
       if (!moved.empty() && rest && *rest <= Decimal{}) continue;
       if (numbers.insert(head.document).second) keep(head.document.size());
@@ -210,6 +214,8 @@ class Recall final : public LotTrace {
       const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
       const bool is_reached = trace().books.contains(lot);
       has_lot = has_lot || is_reached;
+      // An item is not counted again if the original already accounts for it, or if the ledger
+      // shows its lot for this shipment.
       if ((agrees ? !lot.empty() : is_reached && has_left) ||
           !graph().shipped_with_lot(number, item).empty())
         counted.insert(item);
@@ -271,6 +277,8 @@ class Recall final : public LotTrace {
   void check_conservation(const std::string& lot, const DeliveryBook& book) {
     const Origin origin = trace().origins[lot];
     for (const Flow& flow : book.still_in_stock) add_remainder(in_stock_gap, lot, flow);
+    // The origins from `opening` on, which are `opening` and `proven`, have a known initial
+    // quantity.
     if (origin >= Origin::opening) check_unbooked(lot, book.delivered);
     if (origin == Origin::proven || (origin == Origin::never_stored && book.delivered.empty()))
       return;
@@ -289,6 +297,8 @@ class Recall final : public LotTrace {
   // a line are listed too, because a shipment document may be late, purged or without lot numbers.
   void balance(const std::string& lot) {
     DeliveryBook& book = trace().books[lot];
+    // Replace the shipment number of a copy with that of its original, so that moves and lines
+    // match.
     for (Flows* flows :
          {&book.departures, &book.corrections, &book.returns, &book.passed_on, &book.delivered})
       for (Flow& flow : *flows) {
@@ -376,6 +386,7 @@ class Recall final : public LotTrace {
     return only_one_of(customers);
   }
 
+  // Collects the orders and customers that this shipment names for the flows that lack a customer.
   void note_parties(std::string_view key, Raw shipment) {
     const auto flows = unknown_.find(shipment["shipment"].text());
     if (flows == unknown_.end() || flows->first.empty()) return;
@@ -384,6 +395,7 @@ class Recall final : public LotTrace {
     shipment["lines"].items(
         [&](Raw line) { orders[line["item"].text()].insert(line_of(head, line).order); });
     for (const Flow* flow : flows->second) {
+      // Only a stock move has a source location.
       const bool is_line = flow->from.empty();
       if (is_line && flow->key != key) continue;
       std::set<std::string> own =
@@ -448,6 +460,7 @@ class Recall final : public LotTrace {
               flow.customer, name);
   }
 
+  // Remembers that the flow's customer received the lot at the shipment's locations.
   void note_holder(const std::string& lot, const Flow& flow) {
     // A move that names no shipment may belong to any shipment line.
     for (const std::string& shipment : {flow.document, std::string{}})
@@ -478,12 +491,15 @@ class Recall final : public LotTrace {
     Decimal& held = held_[{entry.lot, flow.customer, flow.unit}];
     add_to(held, is_delivery ? amount : amount.negated());
     if (is_delivery || !held.is_negative()) return;
+    // The customer has given back more than it received.
     Flow excess = flow;
     excess.document = name;
     excess.rest = std::exchange(held, {}).negated();
     add_remainder(overdrawn_gap, *entry.lot, excess);
   }
 
+  // Adds the entry to the totals and to the result. A move that shipment lines cover in part is
+  // listed with its remaining quantity.
   void list(const Entry& entry) {
     const Flow& flow = *entry.flow;
     const bool is_whole = entry.kind == Kind::line || flow.rest == flow.amount;
