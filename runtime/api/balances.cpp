@@ -1,7 +1,14 @@
-// The route that lists a ledger's balances, either individually or summed over some dimensions.
+// The route that lists a ledger's balances, either individually or summed over some dimensions. A
+// ledger keeps one balance for each combination of the values of its dimensions, such as item, lot
+// and location.
 //
 // A "position" is the key of a balance. It lists the values of all dimensions, each ended by a zero
-// byte. A "group" has the same form, but only the dimensions that the result keeps.
+// byte. A "group" has the same form, but only the dimensions that the result keeps. For example,
+// with the dimensions item and lot, ?by=item adds the position "GLUE\0L1\0" to the group "GLUE\0".
+//
+// Balances are stored in the order of their positions. If the kept dimensions are the leading ones,
+// ordered_page() sums one group after the other. Otherwise, summed_page() sums all groups in
+// memory.
 #include <algorithm>
 #include <map>
 
@@ -27,10 +34,12 @@ using record::LedgerDeclaration;
 // examined but not summed, and costs no memory.
 constexpr std::size_t summed_rows_max = 200'000;
 constexpr std::size_t examined_rows_max = 2'000'000;
-// If the groups are in stored order, a page ends with the group during which this many balances
-// have been read.
+// ordered_page() ends a page at the first boundary between two groups after it has read this many
+// balances. The groups of the next page then start a fresh count.
 constexpr std::size_t ordered_page_rows = 200'000;
 
+// Counts the balances that a scan reads, and fails once `summed_rows_max` or `examined_rows_max` is
+// exceeded.
 class SumBudget {
  public:
   Result<void> count(bool is_summed) {
@@ -47,6 +56,7 @@ class SumBudget {
   std::size_t examined_ = 0, summed_ = 0;
 };
 
+// The route's own query parameters. Every other parameter is a filter of the form DIMENSION=VALUE.
 constexpr std::string_view own_parameters[] = {"by", "after", "limit", "level"};
 
 // A dimension may have the same name as a query parameter or as a field of a balance. It is then
@@ -154,6 +164,7 @@ Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& requ
     TRY_ASSIGN(Plan::Dimension * dimension, find(name));
     dimension->kept = true;
   }
+  // The groups are out of order if a kept dimension follows a dimension that is not kept.
   bool dropped = false;
   for (const Plan::Dimension& dimension : plan.dimensions) {
     plan.in_order = plan.in_order && !(dropped && dimension.kept);
@@ -203,6 +214,8 @@ void append_group(std::string& out, const Plan& plan, std::string_view group, co
          "\",\"revision\":" + std::to_string(sum.revision) + "}";
 }
 
+// Returns the balance's unit of measure if the unit is a dimension that the result does not keep,
+// and otherwise "". Only then can a total mix units, such as boxes and pieces.
 std::string_view unit_of(const Plan& plan, std::string_view position) {
   for (const Plan::Dimension& dimension : plan.dimensions) {
     const std::size_t end = position.find('\0');
@@ -238,6 +251,7 @@ bool is_own_cursor(const Plan& plan, std::string_view cursor) {
   if (!cursor.ends_with('\0') ||
       static_cast<std::size_t>(std::count(cursor.begin(), cursor.end(), '\0')) != plan.kept)
     return false;
+  // Every group that matches the filters begins with `start`.
   std::string start;
   for (const Plan::Dimension& dimension : plan.dimensions) {
     if (!dimension.kept) continue;
@@ -268,6 +282,7 @@ class OrderedGroups {
     ++rows_;
     const bool matches = group_of(plan_, position).has_value();
     failed_ = budget_.count(matches);
+    // The scan stops on an error, and continues past a balance that does not match.
     if (!failed_ || !matches) return failed_.has_value();
     if (sum_)
       failed_ = add(*sum_, balance, unit_of(plan_, position), mixes_units_);
@@ -275,6 +290,7 @@ class OrderedGroups {
       sum_ = GroupTotal{balance, std::string{unit_of(plan_, position)}};
     return failed_ && !page_.full();
   }
+  // Ends the current group, and appends its total to the page if any of its balances matched.
   void close() {
     if (sum_) append_group(page_.begin_item(), plan_, group_, *sum_);
     sum_.reset();
@@ -295,6 +311,8 @@ class OrderedGroups {
   Result<void> failed_;
 };
 
+// Fills the page with groups that are stored consecutively. Returns the last group that was read,
+// which is the cursor for the next page.
 Result<std::string> ordered_page(const record::StateReader& view, const BalanceRequest& request,
                                  const Plan& plan, Page& page, bool& mixes_units) {
   OrderedGroups groups{plan, page, mixes_units};
@@ -309,8 +327,8 @@ Result<std::string> ordered_page(const record::StateReader& view, const BalanceR
   return groups.last();
 }
 
-// Builds a page for groups that are not stored consecutively. Each such page costs a pass over all
-// balances, so it holds as many groups as the request allows.
+// Fills the page with groups that are not stored consecutively, and returns the page's last group.
+// Each such page costs a pass over all balances, so it holds as many groups as the request allows.
 Result<std::string> summed_page(const record::StateReader& view, const BalanceRequest& request,
                                 const Plan& plan, Page& page, bool& mixes_units) {
   std::map<std::string, GroupTotal> sums;
@@ -321,6 +339,8 @@ Result<std::string> summed_page(const record::StateReader& view, const BalanceRe
       [&](std::string_view position, const Balance& balance) {
         const auto group = group_of(plan, position);
         failed = budget.count(group.has_value());
+        // The scan stops on an error. It skips balances that do not match, and the groups of
+        // earlier pages.
         if (!failed || !group || *group <= request.after) return failed.has_value();
         const std::string unit{unit_of(plan, position)};
         const auto [at, inserted] = sums.try_emplace(*group, GroupTotal{balance, unit});
@@ -331,6 +351,8 @@ Result<std::string> summed_page(const record::StateReader& view, const BalanceRe
   std::string last;
   std::size_t bytes = 0;
   for (const auto& [group, sum] : sums) {
+    // With `wants_all`, only the size in bytes limits the page. Otherwise, the requested number of
+    // groups does too.
     if (request.wants_all ? bytes >= page_bytes_max : !page.take_row()) {
       page.end_early();
       break;

@@ -21,8 +21,11 @@ namespace {
 // The total time for submitting a batch's writes. It is enough for the largest batch, unless schema
 // validation is slow.
 constexpr Millis handing_on_max{1000};
-constexpr Millis turn_max{50};  // After this time, the thread serves other requests first.
+// The longest time for which a batch submits writes before its thread serves other requests.
+constexpr Millis turn_max{50};
 
+// Parses one item of the batch. `operation` is the idempotency key to use if the item does not give
+// its own in the field "operation".
 Result<Write> item_of(const json::Value& item, const BodyLocation& location,
                       const Principal& principal, const std::string& operation) {
   TRY_ASSIGN(Members members, Members::of(item, location));
@@ -31,7 +34,10 @@ Result<Write> item_of(const json::Value& item, const BodyLocation& location,
   TRY_ASSIGN(auto given, members.optional_text("operation"));
   TRY(add_operation(write, members, principal));
   TRY(members.finish());
-  write.actions = {""};  // Each write has its own error, so its JSON pointer is the root.
+  // add_operation() stored the item's JSON pointer within the batch. It is replaced by the root
+  // pointer "", because each write reports its errors separately.
+  write.actions = {""};
+  // The request hash, which recognizes a retry, covers the item without its idempotency key.
   json::Value rest = item;
   rest.erase("operation");
   write.command.request_hash = request_hash({"batch", json::to_text(rest)});
@@ -41,6 +47,8 @@ Result<Write> item_of(const json::Value& item, const BodyLocation& location,
   return write;
 }
 
+// Parses all items. `operation` is the batch's idempotency key, and item i gets the default key
+// "OPERATION/i". On an error in the body, `wrong_at` receives its JSON pointer.
 Result<std::vector<Write>> writes_of(const Call& call, const std::string& operation,
                                      std::string& wrong_at) {
   TRY(check_query(call.request, {}));
@@ -122,12 +130,16 @@ class Batch : public std::enable_shared_from_this<Batch> {
   }
 
  private:
+  // Stores the outcome of one write. The last outcome triggers the response.
   void done(std::size_t position, Result<record::Outcome> outcome) {
     {
       const std::lock_guard lock{mutex_};
       outcomes_[position] = std::move(outcome);
       if (--left_ != 0) return;
     }
+    // A cluster that is low on disk space also rejects retries of writes that it has already
+    // applied. After such a rejection, answer() gets a view in which it looks up the original
+    // outcomes.
     const bool any_full = std::any_of(outcomes_.begin(), outcomes_.end(),
                                       [](const auto& one) { return refused_for_space(*one); });
     check_for_duplicates(
@@ -157,6 +169,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
   const std::vector<Write> writes_;
   std::mutex mutex_;
   std::vector<std::optional<Result<record::Outcome>>> outcomes_;
+  // The number of writes that have no outcome yet.
   std::size_t left_;
 };
 

@@ -23,6 +23,7 @@ class BodyLocation {
   BodyLocation at(std::size_t position) const;
   const std::string& pointer() const { return pointer_; }
 
+  // Returns the error for an invalid value at this location. The default code is invalid_argument.
   Failure wrong(std::string message) const {
     return wrong(Errc::invalid_argument, std::move(message));
   }
@@ -50,6 +51,8 @@ class Members {
   bool has(std::string_view name) const { return value_->find(name) != nullptr; }
 
   const json::Value* take(std::string_view name);  // Returns null if the field is absent.
+  // These read a field. need(), text() and array() fail if it is absent. An array must have from 1
+  // to `most` items.
   Result<const json::Value*> need(std::string_view name);
   Result<std::string> text(std::string_view name);
   Result<std::optional<std::string>> optional_text(std::string_view name);

@@ -1,5 +1,10 @@
-// The route for the change feed. It delivers the changes as pages with long polling, as a stream of
-// JSON lines, or as server-sent events.
+// The route for the change feed, which lists the changes of records in the order of their revisions
+// (commit numbers). It delivers the changes as pages with long polling, as a stream of JSON lines,
+// or as server-sent events.
+//
+// Both forms repeat the same cycle. They read the changes after their last revision, send those
+// that pass the request's filter, and otherwise wait for a newer revision. read_page() stops after
+// one response, whereas ChangeStream continues.
 #include <algorithm>
 #include <utility>
 
@@ -15,15 +20,17 @@ namespace {
 
 using http::Response;
 
+// An idle stream sends a heartbeat at this interval. A waiting reader also checks this often that
+// its node is still up to date.
 constexpr Millis heartbeat{5000};
 // If the feed's filter discarded all recent changes, the next read waits for this time or for this
 // many revisions, instead of running for every change.
 constexpr Millis feed_poll_interval{20};
 constexpr record::Revision feed_poll_revisions = 64;
 
-// Checks that the feed may stay silent, which implies that nothing has changed. A node that is
-// disconnected or lags far behind cannot guarantee that. It therefore ends the feed with an error,
-// unless the client requested local data.
+// Call it when a read has found no changes. The client takes an empty result to mean that nothing
+// has changed, but a node that is disconnected or lags far behind cannot guarantee that. On such a
+// node, this check fails and so ends the feed, unless the client requested the level `local`.
 Result<void> check_silence(const Call& call, ReadLevel level) {
   return level == ReadLevel::local ? Result<void>{} : call.backend().check_current();
 }
@@ -58,8 +65,9 @@ class ChangeStream final : public http::BodySource,
 
   void next(std::function<void(Bytes)> give) override {
     if (ended_) return give({});
-    // After catching up, the stream waits first even if there are further changes. A busy node
-    // always has some, and it can limit the rate only of readers that wait.
+    // After catching up, the stream waits before it reads again, even if there are further changes.
+    // The node throttles feeds only by delaying such waits. On a busy node, which always has
+    // further changes, the stream would otherwise never be throttled.
     if (std::exchange(caught_up_, false) && now() < idle_end()) return wait(give, false);
     poll_feed(give);
   }
@@ -69,12 +77,16 @@ class ChangeStream final : public http::BodySource,
 
   MonotonicTime now() const { return call_->context->clock.monotonic(); }
 
+  // Reads the feed once. It then sends the changes or a heartbeat, ends the stream, or waits. An
+  // empty chunk ends the stream.
   void poll_feed(const Give& give) {
     const auto view = call_->backend().view();
     if (!view) return end_with(failure_response(view.error(), {}, call_->instance()), give);
     const record::Revision before = feed_.after();
     auto text = feed_.read(**view);
     if (!text) return end_with(feed_.failure(text.error(), **view, call_->instance()), give);
+    // The token may have expired or been revoked since the stream began, so it is checked again
+    // before anything is sent.
     if (!text->empty() || now() - given_at_ >= heartbeat)
       if (auto admitted = still_admitted(*call_, **view); !admitted)
         return end_with(failure_response(admitted.error(), {}, call_->instance()), give);
@@ -135,6 +147,8 @@ class ChangeStream final : public http::BodySource,
   bool caught_up_ = false;  // True if the last chunk reached the newest revision.
 };
 
+// Returns the cluster's ID, which the API calls the "history". A recreated cluster reuses
+// revisions, so a client sends this ID back together with its last revision.
 std::string history_of(const Call& call) {
   return to_string(call.backend().cluster().cluster);
 }
@@ -166,6 +180,8 @@ void refuse_feed(const Call& call, const Feed& feed, const Error& error,
   call.answer(std::move(refusal));
 }
 
+// Responds with the next page of changes. If there are none, it waits and runs again until the time
+// `page->until`, and then responds with an empty page.
 void read_page(const std::shared_ptr<PageWait>& page) {
   const Call& call = *page->call;
   const auto view = call.backend().view();
@@ -204,6 +220,10 @@ Result<record::Revision> start_of(const record::StateReader& view, const FeedReq
                                      "recreated after that revision");
   if (request.collections)
     for (const std::string& name : *request.collections) TRY(collection_in(view, name));
+  // A restore, which is also how a region joins, continues the revisions in a higher range, and
+  // last_restore() returns the start of a revision's range. Here, `after` is in a higher range than
+  // this cluster has reached. If this cluster was ever restored or paired with a region, such a
+  // revision is taken to come from another history.
   if (request.after && record::last_restore(*request.after) > newest &&
       (record::last_restore(newest) != 0 || record::read_pairing(view).self != 0))
     return fail(Errc::compacted, "revision " + std::to_string(*request.after) +
@@ -218,6 +238,7 @@ Result<record::Revision> start_of(const record::StateReader& view, const FeedReq
   return request.after.value_or(newest);
 }
 
+// Checks where the feed starts, and then opens the stream or reads the page.
 void begin(const CallPtr& call, const FeedRequest& request) {
   auto view = call->backend().view();
   if (!view) return call->refuse(view.error());
@@ -233,9 +254,10 @@ void begin(const CallPtr& call, const FeedRequest& request) {
       request.need.level}));
 }
 
-// Makes a long poll that is nearly up to date subject to the same rate limit as the waiting
-// readers. To do so, it waits for a revision that already exists. That wait ends immediately unless
-// the node is throttling its feeds.
+// Calls begin(), but first lets the node throttle a long poll that is nearly up to date. The node
+// throttles feeds only by delaying wait_revision(). A client that polls a busy node always finds
+// changes, and would never get to wait. This function therefore waits for a revision that already
+// exists, which ends immediately unless the node is throttling.
 void begin_in_turn(const CallPtr& call, const FeedRequest& request) {
   const auto go = [call, request](const Result<record::Revision>&) {
     call->responder.post([call, request] { begin(call, request); });

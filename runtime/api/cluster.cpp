@@ -42,6 +42,8 @@ Result<std::string> address_member(Members& members, std::string_view name) {
   return to_string(endpoint);
 }
 
+// The functions add_member_of(), transfer_of() and version_of() each parse the body of one route.
+// On an error in the body, `wrong_at` receives its JSON pointer.
 Result<AdminCommand> add_member_of(const Request& request, std::string& wrong_at) {
   AdminCommand command;
   command.kind = AdminCommand::Kind::add_member;
@@ -138,6 +140,7 @@ void run_drain(const CallPtr& call, const AdminCommand& command) {
   });
 }
 
+// Runs the command, records its outcome in the audit log, and then responds.
 void run(const CallPtr& call, const AdminCommand& command) {
   call->backend().administer(
       command, call->deadline, [call, command](const Result<std::string>& done) {
@@ -161,7 +164,9 @@ Result<void> check_no_upgrade(Backend& backend) {
               "automatically when you finalize the upgrade");
 }
 
-// The checks read this node's local data, so a linearizable read barrier comes first.
+// Changes the cluster version unless an upgrade is in progress. check_no_upgrade() reads this
+// node's copy of the upgrade plan, so a linearizable read barrier first brings that copy up to
+// date.
 void run_version_change(const CallPtr& call, const AdminCommand& command) {
   const auto check_and_run = [call, command] {
     if (const auto free = check_no_upgrade(call->backend()); !free)
@@ -175,6 +180,8 @@ void run_version_change(const CallPtr& call, const AdminCommand& command) {
                                });
 }
 
+// The handler of all administrative routes. `reader` parses the request into a command. With
+// ?dry_run=true, the response only describes what the command would do.
 template <Reader reader>
 void administer(const CallPtr& call) {
   std::string wrong_at;
@@ -198,6 +205,9 @@ void show_cluster(const CallPtr& call) {
   call->answer(http::json_response(200, json::to_text(to_json(call->backend().cluster()))));
 }
 
+// Shows what a change to the cluster version ?to= would do. In the response, "rows" counts the
+// records and old versions that the change would convert, and "lossy" counts those that would lose
+// data.
 void plan_version(const CallPtr& call) {
   const std::uint32_t now = call->backend().cluster().cluster_version;
   const auto to = [&]() -> Result<std::uint32_t> {

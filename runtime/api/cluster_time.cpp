@@ -1,4 +1,9 @@
 // The routes that show the cluster time, and reset it after the nodes' clocks were wrong.
+//
+// The "cluster time" is derived from the nodes' clocks, and is "confirmed" if a majority of the
+// voters' clocks agree with it. The "stored time" is the timestamp of the last write. Timestamps do
+// not go back on their own, so after the clocks ran ahead, the stored time stays ahead of the
+// cluster time. A reset sets the stored time back.
 #include <algorithm>
 
 #include "runtime/api/audit.hpp"
@@ -25,14 +30,17 @@ json::Value uncertain_span(std::uint64_t from, std::uint64_t until) {
       {{"from", json::Value::string(time_text(from))}, {"until", time_or_null(until)}});
 }
 
-// Returns the time spans in which commit times are unreliable. These are the recorded spans, plus
-// an open span for a current clock problem that no write has recorded yet.
+// Returns the time spans in which commit times are unreliable. These are the recorded spans, plus a
+// span without an end for a current clock problem that no write has recorded yet. `ahead_ms` is how
+// far the stored time is ahead of the cluster time.
 json::Array uncertain_spans(const record::StateReader& view, const record::TimeState& state,
                             const ClusterView& cluster, std::uint64_t ahead_ms) {
   json::Array spans;
   for (const record::TimeState::Uncertain& span : state.uncertain)
     spans.push_back(uncertain_span(span.from, span.until));
   const ClockStatus& clock = cluster.clock;
+  // An older cluster version records no spans. While its clocks disagree, all times therefore count
+  // as unreliable, which is the span from 0 without an end.
   const bool records_nothing = cluster.cluster_version < record::majority_time_version;
   if (records_nothing && clock.millis != 0 && !clock.confirmed)
     spans.push_back(uncertain_span(0, 0));
@@ -67,6 +75,7 @@ Result<Write> time_reset_of(const Call& call, std::string& wrong_at) {
                 "cannot reset the cluster time because no majority of the nodes' clocks agrees. "
                 "Correct the clocks or start the missing nodes, and try again");
   Write write;
+  // Writing this special record makes the state machine reset the time.
   write.command = record::single({record::ActionKind::put, record::system_collection::time,
                                   record::time_reset_key, Bytes{std::string{"{}"}}});
   write.command.request_hash = xxh3_128("reset the cluster time");
@@ -110,6 +119,7 @@ bool is_time_uncertain(const record::StateReader& view, const ClusterView& clust
   const std::uint64_t stored = view.counters().stamp.millis, now = cluster.clock.millis;
   const std::uint64_t ahead = now == 0 ? 0 : stored - std::min(stored, now);
   const json::Array spans = uncertain_spans(view, record::read_time_state(view), cluster, ahead);
+  // All times have the same fixed-width format, so comparing them as text orders them correctly.
   return std::any_of(spans.begin(), spans.end(), [at = time_text(millis)](const json::Value& span) {
     const std::string until = text_of(span, "until");
     return text_of(span, "from") <= at && (until.empty() || at < until);

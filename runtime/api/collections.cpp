@@ -1,4 +1,6 @@
-// The routes that declare, patch, show, list and remove collections.
+// The routes that declare, patch, show, list and remove collections. A collection's "declaration"
+// is the JSON document with its settings, such as its schema and its indexes. It is stored as a
+// record in a system collection, under the collection's name.
 #include <fmt/format.h>
 
 #include "runtime/api/admission.hpp"
@@ -61,9 +63,10 @@ Result<Write> write_of(const Call& call) {
   return write;
 }
 
-// An earlier cluster version can only replace a whole declaration. For such a cluster, this
-// function computes the complete resulting declaration. It adds the condition that the stored parts
-// it has used are unchanged.
+// Adapts the command to a cluster whose version is too old to merge declarations, and can only
+// replace them. The function merges the request with the stored declaration here, and puts the
+// complete result into the command. It also adds a condition, so that the write fails if the stored
+// parts that it has used change in the meantime.
 Result<void> resolve_declaration(Backend& backend, record::Command& command) {
   if (backend.cluster().cluster_version >= record::declaration_change_version) return {};
   record::Action& action = command.actions.front();
@@ -75,6 +78,8 @@ Result<void> resolve_declaration(Backend& backend, record::Command& command) {
   } else if (stored.record && !stored.record->tombstone) {
     TRY_ASSIGN(const json::Value given, json::parse(action.value.view()));
     TRY_ASSIGN(const json::Value before, json::parse(stored.record->value.view()));
+    // A declaration that omits the history retention or the conflict setting keeps the stored value
+    // of that setting.
     for (const char* kept : {record::history_pointer, record::conflict_pointer})
       if (json::find(given, kept) == nullptr)
         unchanged.fields.push_back({kept, Bytes{json::to_text(*json::find(before, kept))}});
@@ -172,6 +177,7 @@ Response collections_response(const record::StateReader& view, const ListRequest
   Page page{"collections", list.limit};
   std::string last;
   view.scan_collections([&](std::string_view name, const record::Collection& row) {
+    // The names of system collections begin with '_', and these are not listed.
     if (name <= list.after || name.starts_with('_') || !principal.may_see(name)) return true;
     const auto declared = view.find_record(record::system_collection::collections, name);
     if (!declared || declared->tombstone) return true;

@@ -16,6 +16,8 @@ Result<std::string> collection_of(Members& members, std::string_view name,
   return collection;
 }
 
+// Parses an object of dimension names and values, such as {"item": "GLUE"}, which selects the
+// balances of a ledger.
 Result<record::Dimensions> dimensions_of(Members& members, std::string_view name) {
   TRY_ASSIGN(const json::Value* value, members.need(name));
   const BodyLocation location = members.at(name);
@@ -28,6 +30,8 @@ Result<record::Dimensions> dimensions_of(Members& members, std::string_view name
   return dimensions;
 }
 
+// Parses the optional array "fields". Each item, such as {"pointer": "/status", "equals": "open"},
+// requires a field of the record to have a value.
 Result<void> add_fields(record::Condition& condition, Members& members) {
   if (!members.has("fields")) return {};
   TRY_ASSIGN(const json::Array* fields, members.array("fields", limits::condition_fields_max));
@@ -56,6 +60,7 @@ Result<void> add_record_check(Write& write, Members& members, const Principal& p
         "has no condition. Add one of the fields \"version\", \"exists\", \"absent\" or "
         "\"fields\"");
   write.command.checks.push_back(std::move(check));
+  // The JSON pointer is kept, so that a rejection can name the condition that failed.
   write.checks.push_back(members.location().pointer());
   return {};
 }
@@ -84,6 +89,8 @@ constexpr OperationName operation_names[] = {{"put", ActionKind::put},
                                              {"delete", ActionKind::remove},
                                              {"post", ActionKind::post}};
 
+// Parses the object of one write. A "post" adds an entry to a ledger, and has the fields "id" and
+// "entry" in place of "key" and "value".
 Result<record::Action> action_of(Members& members, ActionKind kind, const Principal& principal) {
   record::Action action;
   action.kind = kind;

@@ -1,5 +1,9 @@
-// The routes that list and resolve write conflicts between regions. A token can see and resolve
-// only the conflicts in collections that it may access.
+// The routes that list and resolve write conflicts between regions. A conflict arises if both
+// regions change the same record. One version wins, and the conflict keeps the losing version. The
+// action "take" writes the losing version again, and "drop" deletes the conflict and leaves the
+// record unchanged.
+//
+// A token can see and resolve only the conflicts in collections that it may access.
 #include <limits>
 
 #include "runtime/api/body.hpp"
@@ -17,8 +21,9 @@ namespace mainstay::api {
 
 namespace {
 
-// This cursor sorts after the IDs of all conflicts that expire on their own, and before the IDs of
-// conflicts that need a decision.
+// The ID of a conflict starts with "auto-" if it expires on its own, and with "open-" if a person
+// must decide. Conflicts are listed in the order of their IDs, so a list that starts after this
+// cursor has only the undecided ones.
 constexpr std::string_view before_undecided = "open";
 
 struct ConflictQuery : ListRequest {
@@ -96,6 +101,7 @@ void show_conflict(const CallPtr& call) {
     TRY_ASSIGN(const record::Conflict conflict,
                visible_conflict(view, call->request.captures.at(0), call->principal));
     std::string body = region::conflict_with_values(view, conflict);
+    // The closing brace is removed, so that the author's fields can be added to the object.
     body.pop_back();
     if (const auto row = view.find_record(record::system_collection::conflicts, conflict.id))
       record::append_author(body, with_name(view, *row));
@@ -103,6 +109,8 @@ void show_conflict(const CallPtr& call) {
   });
 }
 
+// Parses a request to take the losing version. The optional field "version" is the version that the
+// record must currently have, where 0 means that it must be absent.
 Result<PlannedAction> take_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, optional_body_of(call.request));
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));

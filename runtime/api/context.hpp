@@ -20,7 +20,9 @@ struct Context {
   const sys::Clock& clock;
   ApiOptions options;
   oidc::Provider* provider = nullptr;
+  // The limits on the load that clients without a valid token can cause.
   std::shared_ptr<StrangerLimits> strangers = std::make_shared<StrangerLimits>();
+  // Caches about the integration hub's dead letters ("letters").
   std::shared_ptr<integration::LetterCounter> letters =
       std::make_shared<integration::LetterCounter>();
   std::shared_ptr<integration::LetterIndex> letter_index =
@@ -44,6 +46,7 @@ struct Call {
   MonotonicTime deadline;
 
   Backend& backend() const { return context->backend; }
+  // Returns the request's path, for the field "instance" of a problem document (RFC 9457).
   std::string instance() const { return std::string{request.path()}; }
   void answer(http::Response response) const { responder.answer(std::move(response)); }
   // Responds with a problem document for `error`. `operation` is the idempotency key of a write.

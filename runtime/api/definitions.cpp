@@ -38,6 +38,8 @@ void show_definition(const CallPtr& call) {
   if (!name) return call->refuse(name.error());
   Value shown = call->context->options.show_definition(*name);
   shown.set("node", Value::number(call->backend().cluster().self.value));
+  // If the definition's files currently have an error, the node shows the last valid definition and
+  // marks it as outdated.
   shown.set("outdated", Value::boolean(loaded->mistakes.contains(*name)));
   call->answer(http::json_response(200, json::to_text(shown)));
 }
@@ -45,6 +47,8 @@ void show_definition(const CallPtr& call) {
 Result<void> take_sample_file(Members& members, SampleFile& sample) {
   TRY_ASSIGN(sample.name, members.text("name"));
   const std::string& name = sample.name;
+  // The name must not be empty or consist only of dots, such as "..". It must not contain '/' or a
+  // control character.
   if (name.find_first_not_of('.') == std::string::npos || name.size() > sample_name_bytes_max ||
       std::any_of(name.begin(), name.end(), [](unsigned char c) { return c == '/' || c < ' '; }))
     return members.at("name").wrong(
@@ -52,6 +56,8 @@ Result<void> take_sample_file(Members& members, SampleFile& sample) {
   TRY_ASSIGN(std::string encoded, members.text("content"));
   std::erase_if(encoded, [](char c) { return c == '\n' || c == '\r'; });
   sample.content = bytes_of_base64(encoded);
+  // The decoder stops silently at an invalid character. Encoding the result again detects that, and
+  // tolerates missing padding.
   if (!base64(sample.content).starts_with(encoded))
     return members.at("content").wrong("must be the file's bytes in Base64");
   if (sample.content.size() > sample_bytes_max)
@@ -68,6 +74,8 @@ Result<SampleFile> sample_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const Value body, body_of(call.request));
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY(take_sample_file(members, sample));
+  // Each of these optional fields selects what the sample is tested as. It is a message of a type,
+  // a record of an exported collection, or the data for a reconciliation.
   int uses = 0;
   for (const auto& [field, use] : {std::pair{"type", &sample.type},
                                    {"export", &sample.exported},

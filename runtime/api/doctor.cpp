@@ -1,4 +1,9 @@
 // The route GET /v1/doctor, which runs the doctor's checks that need no access to the host machine.
+// The doctor looks for problems in the cluster and suggests fixes.
+//
+// The checks work on "evidence", which consists of the nodes' status reports and the responses of
+// other API routes. The node calls these routes in its own process, through LocalReader. A source
+// that cannot be read is noted as `unseen`, and appears in the diagnosis as `unchecked`.
 #include "runtime/api/doctor.hpp"
 
 #include <deque>
@@ -77,6 +82,8 @@ class LocalReader {
     if (!response) return fail(Errc::busy, "the node could not read this information at once");
     TRY_ASSIGN(json::Value body, json::parse(response->body.view()));
     if (response->status == 200) return body;
+    // The response is a problem document, whose field "type" ends with the name of the error code,
+    // as in "/errors/not_found".
     const std::string type = text_of(body, "type");
     return fail(errc_of(type.substr(type.rfind('/') + 1)).value_or(Errc::internal),
                 text_of(body, "detail"));
@@ -98,6 +105,7 @@ void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   const auto add = [&](std::string_view id, const record::Record& record) {
     if (record.tombstone) return true;
     const auto token = parse_token_record(record.value.view());
+    // Only a token from single sign-on has a `subject`.
     if (!token)
       evidence.unseen.push_back({"/v1/tokens", token.error().message});
     else if (const auto expires = mainstay::time_of(token->expires.value_or(""));
@@ -111,6 +119,8 @@ void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   (*view)->scan_records(record::system_collection::tokens, "", "", add);
 }
 
+// Collects the evidence and runs the checks. `uses_tokens` is true if the node has authentication
+// enabled, so that the expiry of tokens matters.
 doctor::Diagnosis diagnosis_for(const Call& call, bool strict, bool uses_tokens) {
   const doctor::Survey survey = survey_nodes(*call.context);
   doctor::Evidence evidence = doctor::evidence_of(survey, call.context->clock.wall());

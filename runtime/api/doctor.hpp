@@ -1,4 +1,5 @@
-// Lets a node run the doctor's checks on itself, without an HTTP request.
+// Lets a node run the doctor's checks on itself, without an HTTP request. The doctor (`mainstay
+// doctor`) looks for problems in the cluster and suggests fixes.
 #pragma once
 
 #include <functional>

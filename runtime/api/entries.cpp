@@ -1,4 +1,6 @@
-// The routes that post entries to a ledger and list them.
+// The routes that post entries to a ledger and list them. An entry moves a quantity from one
+// balance to another. Each of the two balances is identified by its dimension values, such as item
+// and location.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -136,7 +138,8 @@ Result<void> check_entry_filter(const record::LedgerDeclaration& ledger, const E
 std::optional<Decimal> change_by_entry(const record::LedgerDeclaration& ledger,
                                        const record::Dimensions& wanted, std::string_view id,
                                        std::string_view stored) {
-  // Entries are stored in canonical form, so most can be ruled out without parsing them.
+  // Entries are stored in canonical JSON, so a matching entry contains the JSON text of every
+  // wanted value. A text search therefore rules out most entries without parsing them.
   for (const auto& [name, value] : wanted)
     if (stored.find(json::to_text(json::Value::string(value))) == std::string_view::npos)
       return std::nullopt;
@@ -148,6 +151,8 @@ std::optional<Decimal> change_by_entry(const record::LedgerDeclaration& ledger,
     });
   };
   const bool takes = matches(entry->from), adds = matches(entry->to);
+  // A move between two matching balances leaves their sum unchanged. Subtracting the quantity from
+  // itself gives a zero with the same number of decimal places.
   if (takes && adds) return entry->quantity.minus(entry->quantity).value_or(Decimal{});
   if (takes) return entry->quantity.negated();
   return adds ? std::optional{entry->quantity} : std::nullopt;

@@ -17,12 +17,15 @@ namespace {
 using json::Value;
 
 struct EventQuery {
+  // Events are listed newest first, so the cursor ?after= continues with the events before this
+  // position.
   events::Position before;
   WallTime since;
   std::size_t limit = 0;
 };
 
-// Parses a cursor of the form "MILLIS-ID".
+// Parses a cursor of the form "MILLIS-ID". Without a cursor, it returns a position after all
+// events.
 Result<events::Position> event_position_of(const std::string* cursor) {
   events::Position position{std::numeric_limits<std::uint64_t>::max(), 0};
   if (cursor == nullptr || cursor->empty()) return position;
@@ -72,6 +75,8 @@ Value event_page(const Call& call, const EventQuery& query) {
     last = position;
     return true;
   });
+  // The log holds no events from before the node's start, and drops its oldest events when it is
+  // full.
   const WallTime complete_since = std::max(options.started, log.dropped_until());
   return Value::object({{"node", Value::number(call.backend().cluster().self.value)},
                         {"recorded_since", Value::string(mainstay::time_text(complete_since))},

@@ -20,6 +20,7 @@ constexpr std::size_t piece_bytes = 256 * limits::kib;
 // A page never splits a commit. A commit that is larger than this can be read only as a stream.
 constexpr std::size_t commit_bytes_max = 16 * limits::mib;
 
+// Chooses the format from the header Accept. If it names both stream formats, the first one wins.
 FeedForm form_of(const http::Request& request) {
   const auto accept = request.headers.find("Accept");
   if (!accept || request.method == http::Method::head) return FeedForm::page;
@@ -91,8 +92,10 @@ Result<FeedRequest> feed_request_of(const Call& call) {
   return feed;
 }
 
-// Revision 0 is always compared with the floor (the oldest retained revision), because clients
-// request it to learn the floor from the error.
+// The "floor" is the revision up to which the feed's changes have expired. A request for specific
+// collections can start before the floor, if none of these collections has lost a change since
+// `after`. Revision 0 is always compared with the floor, because clients request it to learn the
+// floor from the error.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after) {
   if (!request.collections || after == 0) return after < view.counters().floor;
@@ -101,6 +104,7 @@ bool has_expired(const record::StateReader& view, const FeedRequest& request,
   });
 }
 
+// Without a list of collections, the feed omits the system collections, whose names begin with '_'.
 bool Feed::wants(const std::string& collection) const {
   if (request_.collections)
     return std::find(request_.collections->begin(), request_.collections->end(), collection) !=
@@ -117,6 +121,8 @@ bool Feed::full(const std::string& text, bool whole, std::size_t items, std::siz
          (items >= request_.limit || text.size() >= page_bytes_max || scanned >= page_scanned_max);
 }
 
+// Appends one change in the requested format. `of` is the number of changes in its commit that pass
+// the filter, and `position` is its index among them. `millis` is the commit's time.
 void Feed::append(std::string& out, const record::StateReader& view,
                   const record::ChangeView& change, std::size_t position, std::size_t of,
                   std::uint64_t millis) const {
@@ -124,6 +130,8 @@ void Feed::append(std::string& out, const record::StateReader& view,
   const bool removed = change.change->kind == record::ChangeKind::remove;
   const bool last = position + 1 == of;
   if (request_.form == FeedForm::page && !out.empty()) out += ',';
+  // Only a commit's last event carries the ID. A client that reconnects in the middle of a commit
+  // therefore receives the whole commit again.
   if (request_.form == FeedForm::events && last)
     out += "id: " + std::to_string(commit.revision) + "\n";
   if (request_.form == FeedForm::events) out += "data: ";
@@ -145,13 +153,20 @@ void Feed::append(std::string& out, const record::StateReader& view,
   if (request_.form == FeedForm::events) out += '\n';
 }
 
+// Scans the changes in commit order until full() ends the page or chunk. A chunk of a stream can
+// end within a commit. `after_` advances only past complete commits, and `skip_` marks the place
+// within the next one.
 Result<std::string> Feed::read(const record::StateReader& view) {
+  // If the expired commits had no changes for this reader, the reader skips them.
   if (const record::Revision floor = view.counters().floor;
       after_ < floor && !has_expired(view, request_, after_)) {
     after_ = floor;
     skip_ = 0;
   }
   std::string text;
+  // `items` counts the appended changes, and `scanned` also counts the filtered ones. `position`
+  // and `of` are passed to append(). `commit_begin` is the offset in `text` at which the commit
+  // `current` begins.
   std::size_t items = 0, scanned = 0, position = 0, of = 0, commit_begin = 0;
   bool cut = false;
   Result<void> failed;
@@ -190,6 +205,7 @@ Result<std::string> Feed::read(const record::StateReader& view) {
   const auto is_wanted = [this](const std::string& collection) { return wants(collection); };
   TRY(record::scan_changes_of(is_wanted, view, after_, skip_, take));
   TRY(failed);
+  // The scan was not cut short, so it has reached the newest revision.
   if (!cut) {
     after_ = std::max(after_, view.counters().revision);
     skip_ = 0;
@@ -197,6 +213,8 @@ Result<std::string> Feed::read(const record::StateReader& view) {
   return text;
 }
 
+// Returns the current revision and the URL of each requested collection's records. A client that
+// has missed expired changes starts again from these.
 std::string Feed::snapshot_json(const record::StateReader& view) const {
   std::set<std::string> names;  // The set sorts the names and removes duplicates.
   if (request_.collections) {

@@ -1,5 +1,6 @@
-// Reads the change feed for one request, with the request's filter and its current position.
-// Internal to runtime/api.
+// Reads the change feed for one request, with the request's filter and its current position. The
+// feed lists the changes of records in the order of their commits, and a revision is the number of
+// a commit. Internal to runtime/api.
 #pragma once
 
 #include <optional>
@@ -18,7 +19,7 @@ struct FeedRequest {
   FeedForm form = FeedForm::page;
   // If it is unset, the feed starts at the current revision.
   std::optional<record::Revision> after;
-  // The cluster ID that `after` belongs to (see history_header).
+  // The cluster ID that the client received together with the revision `after`.
   std::optional<std::string> history;
   // If it is unset, the feed includes all readable collections.
   std::optional<std::vector<std::string>> collections;
@@ -35,7 +36,8 @@ inline constexpr const char* history_header = "Mainstay-History";
 // Errors: invalid_argument, forbidden.
 Result<FeedRequest> feed_request_of(const Call& call);
 
-// Returns true if changes that the request selects after this revision may no longer be retained.
+// Returns true if some of the requested changes after the revision `after` may already have been
+// deleted, because they are older than the retention window.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after);
 

@@ -1,5 +1,6 @@
 // The routes that give an overview of all adapters' message flows, and list the outbound operations
-// that one adapter has queued. An EffectRow is one outbound operation.
+// that one adapter has queued. In the code, an outbound operation is an "effect", its ordering key
+// is its `subject`, and `parked` counts dead letters.
 #include "runtime/integration/hub/status/flow_picture.hpp"
 
 #include "runtime/api/flows.hpp"
@@ -17,6 +18,8 @@ using cluster::string_or_null;
 using json::Value;
 namespace hub = integration::hub;
 
+// Returns the counters of an adapter's inbound or outbound direction, or null if it lacks that
+// direction. The rate per minute is computed from the messages that `passed` during `window`.
 Value flow_direction_value(const std::optional<integration::FlowDirection>& direction,
                            Millis window) {
   if (!direction) return {};
@@ -82,6 +85,7 @@ Result<OutboundListRequest> outbound_list_request_of(const Call& call) {
 }
 
 Value outbound_operation_value(const integration::EffectRow& effect) {
+  // An operation in the state `intent` is queued for delivery, which the API calls "waiting".
   const bool is_waiting = effect.state == integration::EffectState::intent;
   Value value = Value::object(
       {{"key", Value::string(effect.key)},
@@ -114,6 +118,7 @@ Result<http::Response> outbound_operations_page(const record::StateReader& view,
       asked.page.after.empty() ? "" : prefix + asked.page.after);
   http::Response response = std::move(page).finish(json_string(last));
   if (placement::find_placement(view, placement::adapters, asked.adapter).paused)
+    // This inserts the field "paused" after the opening brace of the page.
     response.body = Bytes{std::string{R"({"paused":true,)"}.append(response.body.view().substr(1))};
   return response;
 }

@@ -1,4 +1,8 @@
 // The routes that show, set and reset the position up to which an adapter has read its source.
+//
+// The routes do not change the position directly. They store a command as a record in the hub's
+// collection of commands, and the adapter carries it out. Until then, the command is "open" and its
+// position is "pending". A reset is a command with an empty position.
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
@@ -19,8 +23,8 @@ using http::Method;
 using json::Value;
 namespace hub = integration::hub;
 
-// The limit keeps the command within one record, because it holds both the requested and the
-// previous position.
+// The stored command holds both the requested and the previous position. This limit on one position
+// keeps the command within the size limit of a record.
 constexpr std::size_t set_position_bytes_max = 128 * limits::kib;
 
 Value position_document(const record::StateReader& view, const std::string& adapter) {
@@ -66,6 +70,8 @@ Result<Write> position_write(const record::StateReader& view, integration::Comma
   row.id = integration::key_part(operation);
   Write write;
   const auto pending = integration::pending_position(view, row.adapter);
+  // A pending command with the same ID comes from an earlier attempt of this request. The argument
+  // "asked" is the state that the replaced command must still have.
   if (pending && pending->id != row.id)
     record::add_patch(
         write.command, hub::commands, integration::command_key(*pending),

@@ -17,6 +17,8 @@ using json::Value;
 
 namespace {
 
+// Checks the write against the view without committing it. Returns the rejection that it would get,
+// or else the description of the change.
 http::Response dry_run_response(const Call& call, const record::StateReader& view,
                                 const Write& write, const DescribeChange& describe) {
   const record::Outcome outcome = record::dry_run(view, write.command);
@@ -71,6 +73,7 @@ void change_rows(const CallPtr& call, std::string what, std::string target, Plan
   if (!is_plan) return call->refuse(is_plan.error());
   if (*is_plan && !describe)
     return call->refuse({Errc::invalid_argument, "this request does not support 'dry_run'"});
+  // From here on, `describe` is set only for a dry run.
   if (!*is_plan) describe = nullptr;
   auto operation = operation_for(*call);
   if (!operation) return call->refuse(operation.error());

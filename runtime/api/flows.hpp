@@ -54,12 +54,16 @@ Render command_accepted(std::string adapter);
 
 // Returns this node's adapter definitions. The result is never null.
 integration::DefinitionsPtr adapter_definitions(const Context& context);
+// Returns the health of all adapters, by name.
 std::map<std::string, integration::AdapterHealth> adapter_health_in(
     const Context& context, const record::StateReader& view);
+// Bundles the inputs from which the hub's status is computed. The result refers to the arguments,
+// which must outlive it.
 integration::HubSnapshot hub_snapshot(const Context& context, const record::StateReader& view,
                                       const integration::Definitions& definitions);
 
-// These are used by add_adapter_routes(), add_letter_routes() and add_backup_routes().
+// Route groups and a handler that other files register, as part of add_adapter_routes(),
+// add_letter_routes() and add_backup_routes().
 void add_position_routes(Routes& routes);
 void add_notice_routes(Routes& routes);
 void add_flow_picture_routes(Routes& routes);

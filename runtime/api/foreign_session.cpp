@@ -7,15 +7,20 @@ namespace mainstay::api {
 
 namespace {
 
-// Returns true if the token's revision comes from the other region. Until it has merged any changes
-// from its peer, the original region can rely only on the peer's revisions being higher than its
-// own.
+// Returns true if the revision `token` comes from the other region (the peer). `own` is this
+// region's newest revision, and `pairing.position` is the peer's revision up to which its commits
+// have been merged here. last_restore() returns the start of a revision's range.
 bool is_of_peer(const record::Pairing& pairing, record::Revision own, record::Revision token) {
   if (!pairing.is_paired()) return false;
+  // Before the first merge, the peer's range is unknown. The peer has joined by a restore, so its
+  // revisions are higher than this region's.
   if (pairing.position == 0) return token > own;
   return record::last_restore(token) == record::last_restore(pairing.position);
 }
 
+// Calls `done` once the peer's commits up to the token's revision `need.at_least` have been merged
+// here. Until then, it checks again after each local commit. A token that is not from the peer gets
+// an ordinary read barrier.
 void check_merged(const CallPtr& call, ReadNeed need,
                   const std::function<void(Result<void>)>& done) {
   auto view = call->backend().view();

@@ -1,5 +1,8 @@
-// Handles reads with a session token that was issued by the other region. A region joins by a
-// restore, which moves its revisions to a separate range. The revision in a token therefore
+// Handles reads with a session token that was issued by the other region. A session token holds the
+// newest revision that a client has seen, and a read with it must be at least that recent.
+//
+// The two regions number their revisions in separate ranges, because the second region starts from
+// a restored backup, and a restore moves to a higher range. The revision in a token therefore
 // identifies its region. Internal to runtime/api.
 #pragma once
 

@@ -72,6 +72,7 @@ void serve_primacy(const CallPtr& call) {
   call->answer(checks_response(checks));
 }
 
+// Returns true if the node's latest status report says that its certificate files are unusable.
 bool has_unusable_certificate(const cluster::NodeReports& reports, NodeId node) {
   const auto own = reports.find(node);
   if (own == reports.end() || !own->second.latest) return false;
@@ -85,6 +86,7 @@ void serve_safe_stop(const CallPtr& call) {
   const ClusterView view = call->backend().cluster();
   cluster::StopSafety answer = cluster::unless_certificate_expired(
       cluster::can_stop_safely(view, view.self), view, call->context->clock.wall());
+  // Even if the other nodes keep a quorum, stopping is unsafe if this node could not rejoin.
   const bool cannot_return = answer.reason == cluster::StopSafetyReason::quorum_remains &&
                              has_unusable_certificate(*call->backend().node_reports(), view.self);
   if (cannot_return)
@@ -142,6 +144,7 @@ std::string errors_document() {
       "other errors, read `detail` and fix the cause before you retry.\n\n## Error types\n\nThe "
       "`mainstay` command exits with the code in this table, or with 0 on success.\n\n| Name | "
       "HTTP status | Exit code | Meaning | Temporary |\n|---|---|---|---|---|\n";
+  // The X macro expands the list of errors into an array of all error codes.
   constexpr Errc all[] = {
 #define X(name, status, exit_code, title) Errc::name,
 #include "runtime/base/errc.def"

@@ -54,6 +54,7 @@ Result<Response> history_response(const record::StateReader& view, const History
     last = record.revision;
     return true;
   };
+  // The current version is stored apart from the earlier ones. Versions are listed newest first.
   const auto newest = view.find_record(history.collection, history.key);
   if (newest && newest->revision < history.before) visit(*newest);
   view.scan_history(history.collection, history.key, history.before - 1, visit);
