@@ -27,12 +27,13 @@ constexpr Millis view_age_max{5000};  // The replica normally publishes its view
 // The liveness check fails after this long without progress. Even a slow node applies an entry
 // within this time.
 constexpr Millis apply_stall_max{60'000};
-// Admission limits pending writes by their size in bytes. Each step of schema validation counts as
-// this many extra bytes, so that the applier never has more than about half a second of validation
-// queued.
+// The limit on pending writes is in bytes. A write also costs time for schema validation, which is
+// estimated in steps of about 10 ns. Each step counts as this many extra bytes, so that the applier
+// never has more than about half a second of validation queued.
 constexpr std::size_t bytes_per_step = 2;
 static_assert(bytes_per_step * record::schema_steps_max < limits::gateway_buffer_bytes_max);
 
+// Returns this node's role for the cluster view. A "stranger" is not in the membership.
 std::string role_of(const replica::View& view) {
   const NodeId self = view.status.id;
   const consensus::Member* member = view.status.membership.find(self);
@@ -82,7 +83,8 @@ std::uint64_t behind_leader(const replica::View& view, consensus::Index applied)
 }
 
 api::Check formed_check(const NodeState& state) {
-  // A restored node has its cluster ID, so `formed` is set while it waits.
+  // A restored node already has its cluster ID, so `formed` is true even while it waits for the
+  // other restored nodes. That wait is therefore checked first.
   if (const auto wait = state.restore_wait.get(); !wait->empty()) return {"formed", false, *wait};
   if (state.formed) return {"formed", true, ""};
   return {"formed", false, "waiting for the cluster to form"};
@@ -90,7 +92,7 @@ api::Check formed_check(const NodeState& state) {
 
 api::Check catch_up_check(const replica::View& view, consensus::Index applied,
                           const std::string& snapshot_problem) {
-  // The separate check "leader" reports this case.
+  // Without a leader this check passes, because the readiness check "leader" already fails.
   if (!view.status.leader) return {"applied", true, ""};
   const replica::Participation& own = view.participation;
   if (!own.caught_up && own.leader_commit == 0)
@@ -117,9 +119,13 @@ bool has_room_for_bulk(const Admission& admission) {
          admission.bytes() < limits::gateway_buffer_bytes_max / 8 * 7;
 }
 
-// Returns whether a command belongs in the queue for control writes. These are fences, region
-// commands that need no space, and writes to the system and hub collections. Clients can write to
-// those collections only through the administrative routes.
+// Returns whether a command belongs in the queue for control writes. These are:
+//
+//   - fences, which cancel an earlier write whose outcome is unknown
+//   - region commands that need no disk space
+//   - writes to Mainstay's own collections, whose names start with "_" or "hub-"
+//
+// Clients can write to those collections only through the administrative routes.
 bool is_control(const record::Command& command) {
   if (command.kind == record::CommandKind::region) return !record::needs_space(command);
   if (command.actions.empty()) return command.kind == record::CommandKind::fence;
@@ -161,7 +167,8 @@ void NodeBackend::submit_as(requests::WriteClass sender, record::Command command
   if (parts_.clock->monotonic() >= deadline)
     return done(fail(Errc::deadline_exceeded,
                      "the write timed out while it was waiting for earlier requests"));
-  // Release 0.5 cannot decode such a command.
+  // A cluster below version 3 may include nodes of release 0.5, which cannot decode a region
+  // command.
   if (command.kind == record::CommandKind::region &&
       parts_.storage->version < record::regions_version)
     return done(
@@ -217,6 +224,8 @@ bool NodeBackend::is_known(const std::string& operation) {
 void NodeBackend::read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
                                std::function<void(Result<void>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(std::move(allowed));
+  // A local read never waits. A session read waits until this node has applied the revision
+  // `need.at_least`. A linearizable read goes to the gateway as a ReadRequest.
   if (need.level == cluster::ReadLevel::local) return done({});
   const bool session = need.level == cluster::ReadLevel::session;
   if (session && need.at_least <= parts_.storage->revision) return done({});
@@ -231,6 +240,8 @@ void NodeBackend::read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
     if (revision) return done({});
     done(Failure{std::move(revision).error()});
   };
+  // The request waits for a revision above its first field. `false` means that it is not a change
+  // feed, so it fails at the deadline.
   parts_.inbox->push(RevisionRequest{need.at_least - 1, false, now, deadline, std::move(reached)});
 }
 
@@ -241,6 +252,8 @@ void NodeBackend::wait_revision(record::Revision after, MonotonicTime deadline,
     return done(
         fail(Errc::not_ready, "this node is draining or stopping. Connect to another node"));
   const record::Revision newest = parts_.storage->revision;
+  // On a busy node the change feeds are rate-limited (paced). A feed then waits for the gateway
+  // even if a newer revision exists.
   if (newest > after && !parts_.admission->are_feeds_paced()) return done(newest);
   if (!parts_.admission->enter_feed()) {
     parts_.metrics->requests_busy.add();
@@ -276,8 +289,8 @@ record::Revision NodeBackend::revision() {
 cluster::Standing NodeBackend::standing() {
   const auto view = parts_.view->get();
   apply_stall(
-      // Starts the stall timer. The service host calls standing() on every tick, so the timer does
-      // not depend on health probes.
+      // This call starts the stall timer, and its result is not needed. The service host calls
+      // standing() on every tick, so the timer starts even if no health probes arrive.
       *view);
   cluster::Standing out;
   out.started = parts_.state->formed && view->leader_contact != MonotonicTime{};
@@ -288,8 +301,8 @@ cluster::Standing NodeBackend::standing() {
   out.cluster_version = parts_.storage->version;
   out.clock_difference_ms = view->clock.difference_ms;
   out.active.push_back(out.self);
-  // Draining members do not count as active. A member with a stalled applier also reports itself as
-  // draining to the leader, because it cannot store its state in the records.
+  // Draining members do not count as active. A member whose applier has stalled cannot keep its
+  // status in the records up to date, so it also reports itself to the leader as draining.
   for (const consensus::MemberStatus& member : view->status.members)
     if (member.id != out.self && member.recently_active && !member.draining)
       out.active.push_back(member.id);
@@ -300,8 +313,8 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
                              std::function<void(Result<std::string>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(Failure{std::move(allowed).error()});
   if (command.kind == api::AdminCommand::Kind::set_version) {
-    // A request for the current version succeeds here and is not forwarded, because none of the
-    // checks below would stop it.
+    // If the cluster already has the requested version, the request succeeds here. It must not be
+    // forwarded, because the checks below pass without checking anything in that case.
     if (command.version == parts_.storage->version)
       return done(fmt::format("the cluster has version {}", command.version));
     if (auto allowed = check_stored_settings(command.version); !allowed)
@@ -324,6 +337,7 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
 Result<void> NodeBackend::check_stored_settings(record::ClusterVersion to) {
   static_assert(record::retention_setting_version == record::regions_version);
   const record::ClusterVersion from = parts_.storage->version;
+  // A cluster below `regions_version` cannot have stored any of these settings.
   if (to == from || from < record::regions_version) return {};
   TRY_ASSIGN(const auto state, view());
   TRY(record::check_regions_allow(*state, to));
@@ -414,6 +428,8 @@ Millis NodeBackend::apply_stall(const replica::View& view) {
   const std::lock_guard lock{stall_mutex_};
   const MonotonicTime now = parts_.clock->monotonic();
   const std::uint64_t applied = parts_.storage->applied;
+  // The node applies nothing on purpose while it waits for a snapshot or while its data is in
+  // doubt. Such a pause is not a stall.
   const bool paused_on_purpose = view.participation.needs_snapshot || view.quarantined ||
                                  view.no_majority || !view.lost_writes.empty() ||
                                  parts_.storage->suspect;
@@ -470,6 +486,8 @@ std::vector<api::Check> NodeBackend::readiness() {
   // not rely on it.
   if (view->member && !view->status.membership.is_voter(parts_.node))
     checks.push_back({"voter", false, "this node is a learner and has not become a voter yet"});
+  // `suspect` means that this node has found corrupted data. `no_majority` means that the nodes'
+  // state hashes differ and no hash has a majority.
   const bool suspect = parts_.storage->suspect;
   checks.push_back({"integrity", !view->quarantined && !view->no_majority && !suspect,
                     !view->lost_writes.empty() ? view->lost_writes
@@ -533,8 +551,8 @@ void NodeBackend::metrics(MonotonicTime deadline, std::function<void(Result<std:
   parts_.metrics_text(deadline, std::move(done));
 }
 
-// The ID is unique, because the boot ID is chosen at random at every start and the counter only
-// increases.
+// Generates an idempotency key. The key is unique, because the boot ID is chosen at random at every
+// start and the counter only increases.
 std::string NodeBackend::make_operation_id() {
   // The last part is random. Otherwise a client that has seen one ID could predict the next ID and
   // block that operation with a fence command.
@@ -542,8 +560,9 @@ std::string NodeBackend::make_operation_id() {
                      next_operation_.fetch_add(1), sys::system_random().next());
 }
 
-// A node that is quarantined because it holds writes that the cluster has lost may still read
-// access tokens. It needs them to serve its status and metrics.
+// Works like may_serve(), with one exception. A node that is out of service because it holds writes
+// that the cluster has lost may still read access tokens. It needs the tokens to authenticate
+// requests for its status and metrics.
 Result<void> NodeBackend::may_look_up(const std::string& collection) const {
   if (collection == record::system_collection::tokens && !parts_.view->get()->lost_writes.empty())
     return {};

@@ -1,10 +1,12 @@
 // The node's implementation of runtime/api/backend.hpp, which the HTTP API, the adapters and the
 // services use. It is thread-safe and never blocks.
 //
-// Writes and reads go to the gateway through its inbox. Administrative and metrics requests go to
-// their own actors. The cluster view is built from the state that the replica and the storage
-// actors publish. Before a write is queued, the backend estimates its cost and rejects a command
-// that would stall the applier.
+// Writes and reads go through an inbox to the gateway, the actor that passes them on to the Raft
+// replica. Administrative and metrics requests go to their own actors. The cluster view is built
+// from the state that the replica and the storage actors publish.
+//
+// Before a write is queued, the backend estimates its cost. It rejects a command that would stall
+// the applier, the actor that applies committed log entries.
 #pragma once
 
 #include <atomic>
@@ -39,7 +41,9 @@ struct NodeState {
   std::atomic<bool> announcing_services{false}, announcing_adapters{false};
   // When the node's supervisor last handled a message.
   std::atomic<MonotonicTime> supervised{MonotonicTime{}};
-  // A message that names the nodes that this node waits for after a restore with a plan, or "".
+  // After a restore of several nodes, the restored nodes wait for each other before they form the
+  // cluster. This message names the nodes that are still missing. It is "" if this node is not
+  // waiting.
   replica::Published<std::string> restore_wait;
   // Why the last snapshot did not fit on the disk, or "".
   replica::Published<std::string> snapshot_problem;
@@ -49,6 +53,7 @@ struct BackendParts {
   NodeId node;
   BootId boot;
   std::shared_ptr<Inbox> inbox;
+  // Counts and limits the requests that are pending in the gateway.
   std::shared_ptr<Admission> admission;
   std::shared_ptr<const NodeState> state;
   std::shared_ptr<const replica::Published<replica::View>> view;
@@ -108,10 +113,12 @@ class NodeBackend final : public api::Backend {
   Result<void> check_current() override;
 
  private:
+  // Fails with not_ready if the node has no cluster yet, or if its data cannot be trusted.
   Result<void> may_serve() const;
   // Fails if the retention window, the region pairing or the stored mail of durable actors prevents
   // a change to this cluster version.
   Result<void> check_stored_settings(record::ClusterVersion to);
+  // Refreshes the gauges that are computed at each scrape.
   void measure();
   void measure_readiness();
   // Defined in node_zones.cpp.
@@ -123,10 +130,13 @@ class NodeBackend final : public api::Backend {
   // time counts from the first call that observed the stall.
   Millis apply_stall(const replica::View& view);
   Result<void> may_look_up(const std::string& collection) const;
+  // Checks a command and estimates its cost. enqueue() then chooses its queue and applies the
+  // overload limits.
   void submit_as(requests::WriteClass sender, record::Command command, MonotonicTime deadline,
                  std::function<void(Result<record::Outcome>)> done);
   void enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,
                MonotonicTime deadline, std::function<void(Result<record::Outcome>)> done);
+  // Returns whether an outcome is already stored under the idempotency key `operation`.
   bool is_known(const std::string& operation);
 
   const BackendParts parts_;

@@ -1,6 +1,6 @@
-// The part of NodeBackend that updates the metrics of a pair of regions. The values are read from
-// the records at each scrape. Every node therefore has them, even while the service `region` is not
-// running.
+// The part of NodeBackend that updates the metrics of a pair of regions, which are two clusters
+// that replicate to each other. The values are read from the records at each scrape. Every node
+// therefore has them, even while the service `region`, which runs the replication, is not running.
 #include <optional>
 #include <utility>
 #include <vector>
@@ -13,7 +13,7 @@ namespace mainstay::gateway {
 
 namespace {
 
-// A gauge without a value is left out.
+// A gauge and its value. A gauge without a value is not exported.
 using RegionGauge = std::pair<metrics::Family<metrics::Gauge, 1>, std::optional<double>>;
 
 std::vector<RegionGauge> gauges_of(const region::Status& status) {
@@ -44,8 +44,9 @@ std::vector<RegionGauge> gauges_of(const region::Status& status) {
   };
 }
 
-// Looks up the pairing row first, so that a cluster that was never paired avoids the cost of
-// opening a read view.
+// Returns the status of the pair, or an empty status if there is none. The pairing record exists
+// only in a cluster that has been paired with another region. It is looked up first, so that other
+// clusters avoid the cost of opening a read view.
 region::Status region_status_of(api::Backend& cluster, std::uint64_t now_millis) {
   const auto row = cluster.look_up(record::system_collection::regions, record::pairing_key);
   if (!row || !row->record) return {};
@@ -63,6 +64,8 @@ void NodeBackend::measure_region() {
   metrics::Registry& registry = parts_.metrics->registry;
   const std::string peer = status.pairing.is_paired() ? status.pairing.peer_name : "";
   const std::lock_guard lock{region_mutex_};
+  // Each gauge is labelled with the name of the other region. A series is removed if that name has
+  // changed or the gauge has no value any more.
   const std::string before = std::exchange(measured_peer_, peer);
   for (const auto& [family, value] : gauges_of(status)) {
     if (!before.empty() && (before != peer || !value)) family.remove(registry, before);

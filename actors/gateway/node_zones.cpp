@@ -1,4 +1,6 @@
-// The part of NodeBackend that concerns zones: labels in the cluster view, metrics and drills.
+// The part of NodeBackend that concerns zones, which are groups of nodes that can fail together. It
+// adds each member's labels (zone and priority) to the cluster view and updates the zone metrics.
+// It also starts zone drills, which cut one zone off as a test.
 #include <algorithm>
 #include <utility>
 
@@ -24,7 +26,8 @@ void NodeBackend::add_zones(api::ClusterView& view, const peer_link::LinkStatus&
       member.rtt_us = link->rtt_us;
     }
   }
-  // A member that was already down when this node started is known only to the other nodes.
+  // This node has no labels for a member that has been down since before this node started. They
+  // are taken from the status reports of the other nodes.
   const auto reports = node_reports();
   for (const auto& [node, heard] : *reports)
     if (heard.latest) cluster::learn_labels(view.members, heard.latest->view);
@@ -39,6 +42,7 @@ void NodeBackend::measure_zones() {
   parts_.metrics->zone_isolated.set(view.isolated_ms > 0 ? 1 : 0);
   if (!parts_.zone.empty()) metrics::zone_info(registry, parts_.zone).set(1);
   const std::lock_guard lock{zones_mutex_};
+  // Remove the series of zones that no longer exist.
   for (const std::string& former : std::exchange(measured_zones_, {})) {
     if (layout.find(former) != nullptr) continue;
     metrics::zone_voters.remove(registry, former);

@@ -17,6 +17,7 @@
 namespace caf::detail {
 __attribute__((visibility("default"))) unsigned get_process_id();
 unsigned get_process_id() {
+  // The mask keeps the number within 31 bits, and `| 1u` keeps it from being zero.
   return static_cast<unsigned>(mainstay::sys::system_random().next() & 0x7fffffffu) | 1u;
 }
 }  // namespace caf::detail
@@ -32,10 +33,12 @@ ActorSystemConfig::ActorSystemConfig(const SystemOptions& options) {
   }
   set("scheduler.policy", caf::atom("sharing"));
   set("scheduler.max-threads", options.scheduler_threads);
+  // An actor handles at most this many messages before it yields its thread.
   set("scheduler.max-throughput", std::size_t{50});
   if (!options.networking) return;
   ASSERT(options.silence_max >= 10 * options.heartbeat);
   load<caf::io::middleman, NetworkLoop>();
+  // Without deserialization workers, CAF decodes incoming messages on the network thread itself.
   set("middleman.workers", std::size_t{0});
   set("middleman.heartbeat-interval", caf::timespan{options.heartbeat});
   set("middleman.connection-timeout", caf::timespan{options.silence_max});

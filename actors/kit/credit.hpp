@@ -1,5 +1,6 @@
-// Two helpers that limit the amount of queued or in-flight work (guarantee P9 in
-// docs/guarantees.md). They are plain data structures and are not thread-safe.
+// Two helpers that limit the amount of queued or in-flight work, so that overload cannot exhaust
+// memory (guarantee P9 in docs/guarantees.md). They are plain data structures and are not
+// thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -49,6 +50,7 @@ class Credit {
   bool congested() const { return congested_; }
   std::size_t used() const { return used_; }
   std::size_t limit() const { return limit_; }
+  // Returns how often take() has failed.
   std::uint64_t refused() const { return refused_; }
 
  private:

@@ -28,6 +28,7 @@ void run_last_words(const std::function<void()>& last_words, const std::string& 
 }  // namespace
 
 void route_errors(caf::scheduled_actor& self, std::string who, std::function<void()> last_words) {
+  // A detached actor has its own thread.
   if (self.getf(caf::abstract_actor::is_detached_flag))
     ::pthread_setname_np(::pthread_self(), who.substr(0, thread_name_max).c_str());
   self.set_exception_handler([who, last_words = std::move(last_words)](caf::scheduled_actor*,

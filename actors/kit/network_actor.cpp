@@ -43,8 +43,8 @@ void NetworkActor::remind(Millis after, caf::message message) {
   start_timer(now_of(*this) + after, std::move(message));
 }
 
-// The previous timer is cancelled first, so that the loop moves its wake-up to the next alarm even
-// if that alarm is later.
+// The previous timer is cancelled first. Otherwise, if the replacing alarm is due later, the loop
+// would still wake up at the earlier time.
 void NetworkActor::set_alarm(MonotonicTime due, caf::message message) {
   if (const auto previous = alarm_.lock()) previous->cancel();
   alarm_ = start_timer(due, std::move(message));

@@ -1,7 +1,7 @@
-// The base class for actors that run on CAF's network thread, which sends and receives all frames.
-// Messages between these actors and BASP (CAF's network protocol) need no thread switch. A frame
-// therefore passes from the socket through the link and the replica to the gateway without waking
-// another thread.
+// The base class for actors that run on CAF's network thread, which sends and receives all frames
+// (the messages between nodes). Messages between these actors and the broker of BASP (CAF's network
+// protocol) need no thread switch. A frame therefore passes from the socket through the peer link
+// actor and the Raft replica to the gateway actor without waking another thread.
 //
 // Such an actor must never block and must keep its handlers short, because it delays all frames and
 // all other actors on this thread. Without a network (a single node, or a test with virtual time),

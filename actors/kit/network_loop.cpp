@@ -19,8 +19,9 @@ namespace {
 
 namespace network = caf::io::network;
 
-// This many rounds let a frame travel from the broker to the replica, and its response travel back.
-// The limit keeps actors that message each other continuously from starving the sockets.
+// A round is one call of run_jobs(), which runs each waiting actor once. This many rounds let an
+// incoming frame travel from the broker to the Raft replica, and its response travel back, within
+// one turn. The limit keeps actors that message each other continuously from starving the sockets.
 constexpr int rounds_per_turn_max = 12;
 
 // Stops the loop when it is destroyed. The middleman destroys it when the actor system shuts down.
@@ -54,6 +55,7 @@ NetworkLoop::~NetworkLoop() {
     for (caf::resumable* job : std::exchange(waiting_, {}))
       caf::scheduler::abstract_coordinator::cleanup_and_release(job);
   at_end_.clear();
+  // This keeps want_turn() from posting to the context while the context is being destroyed.
   turn_due_ = true;
   context_.reset();
 }
@@ -69,6 +71,7 @@ void NetworkLoop::at_end_of_turn(std::function<void()> work) {
 
 void NetworkLoop::exec_later(caf::resumable* job) {
   const auto kind = job->subtype();
+  // Only network actors and posted functions run on this thread. CAF's scheduler runs the rest.
   if (kind != caf::resumable::io_actor && kind != caf::resumable::function_object)
     return system().scheduler().enqueue(job);
   std::unique_lock guard{mutex_};
@@ -99,6 +102,8 @@ bool NetworkLoop::run_jobs() {
     running_.swap(waiting_);
   }
   for (caf::resumable* job : running_) {
+    // A job that has more messages keeps its reference and is queued again. Any other job is
+    // released, unless it has asked for its execution unit to shut down.
     const auto result = job->resume(this, messages_max_);
     if (result == caf::resumable::resume_later)
       exec_later(job);

@@ -57,6 +57,7 @@ class NetworkLoop final : public caf::io::network::multiplexer {
                                                                       bool) override;
 
  private:
+  // Schedules a turn, unless a turn is already scheduled or running. `guard` must hold `mutex_`.
   void want_turn(std::unique_lock<std::mutex> guard);
   void turn();
   bool run_jobs();

@@ -26,6 +26,8 @@ RestartPlan RestartPolicy::on_exit(std::size_t child, bool normal, MonotonicTime
   }
   plan.start.push_back(child);
   if (strategy_ == RestartStrategy::one_for_one) return plan;
+  // With rest_for_one, the later children are stopped from last to first, and started again in
+  // order.
   for (std::size_t later = children_.size(); later-- > child + 1;) plan.stop.push_back(later);
   for (std::size_t later = child + 1; later < children_.size(); ++later)
     if (children_[later].restart != RestartKind::temporary) plan.start.push_back(later);

@@ -35,8 +35,8 @@ struct RestartBudget {
 struct ChildRule {
   RestartKind restart = RestartKind::permanent;
   // A critical child is never restarted after a failure. The failure escalates immediately,
-  // regardless of the budget. Storage and the replica are critical (guarantee P7 in
-  // docs/guarantees.md).
+  // regardless of the budget. For example, the node's storage actors and its Raft replica are
+  // critical (guarantee P7 in docs/guarantees.md).
   bool critical = false;
 };
 
@@ -71,6 +71,7 @@ class RestartPolicy {
   const RestartStrategy strategy_;
   const RestartBudget budget_;
   const std::vector<ChildRule> children_;
+  // The times of the restarts that still count against the budget, oldest first.
   std::deque<MonotonicTime> recent_;
   std::uint64_t restarts_total_ = 0;
 };

@@ -10,7 +10,8 @@ namespace mainstay::service {
 
 namespace {
 
-// CAF keeps one timeout of each type for an actor, so setting it replaces the previous one.
+// All timers of a service share one CAF timeout of this type, which is set for the earliest timer.
+// CAF keeps one timeout of each type for an actor, so setting it replaces the previous timeout.
 constexpr caf::atom_value timer_timeout = caf::atom("timer");
 
 }  // namespace
@@ -24,7 +25,7 @@ record::Outcome must_accept(Result<record::Outcome> result) {
 }
 
 void Self::set_timer(std::string name, Millis delay) {
-  // CAF counts nanoseconds in 64 bits.
+  // The delay is capped so that the deadline cannot overflow CAF's 64-bit count of nanoseconds.
   constexpr Millis delay_max = std::chrono::years{100};
   cancel_timer(name);
   const Deadline deadline{kit::now_of(*this) + std::clamp(delay, Millis{0}, delay_max),
@@ -75,6 +76,8 @@ caf::invoke_message_result Self::consume(caf::mailbox_element& element) {
     set_timer(timer.name, wait);
     return caf::invoke_message_result::dropped;
   }
+  // The timer is removed before its handler runs, because the handler may set it again. If the
+  // service skips the message, CAF delivers it again later, so the timer is put back.
   auto expired = timers_.extract(known);
   const auto result = caf::event_based_actor::consume(element);
   if (result == caf::invoke_message_result::skipped) timers_.insert(std::move(expired));

@@ -60,8 +60,8 @@ namespace mainstay::service {
 using cluster::Change;
 using cluster::Changes;
 
-// Submitted and Reached are the responses to Self::submit and Self::reach. `ticket` is the number
-// that the service passed to the call.
+// Submitted and Reached are the responses to Self::submit (a write) and Self::reach (a read
+// barrier). `ticket` is the number that the service passed to the call.
 struct Submitted {
   std::uint64_t ticket = 0;
   Result<record::Outcome> outcome;
@@ -86,9 +86,9 @@ T must(Result<T> result) {
   if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
 
-// Works like must(), but also throws if the cluster rejected the write. The exception to this is a
-// failed condition. It is returned as an outcome, because the service should read the records
-// again.
+// Works like must(), but also throws if the cluster rejected the write. A write whose condition has
+// failed does not throw. Its outcome is returned, so that the service can read the records again
+// and retry.
 record::Outcome must_accept(Result<record::Outcome> result);
 
 // The service's CAF actor, and its interface to the cluster and the node. The service host creates
@@ -201,6 +201,7 @@ class Self : public caf::event_based_actor {
   std::map<std::string, Deadline> timers_;  // All timers that have not been delivered yet, by name.
   // The timers whose Timer message has not been sent yet, by due time.
   std::map<Deadline, std::string> deadlines_;
+  // The time for which the CAF timeout is set, or max() if it is not set.
   MonotonicTime armed_ = MonotonicTime::max();
   std::uint64_t timers_set_ = 0;
 };

@@ -86,6 +86,7 @@ caf::behavior Supervisor::make_behavior() {
   return {[this](const ShutdownTick& tick) { on_shutdown_tick(tick); },
           [this](BackoffOver over) { on_backoff_over(over.child); },
           [this](HeartbeatTick) { on_heartbeat(); },
+          // Ignore a probe timer that belongs to an earlier start of the child.
           [this](const LifeTick& tick) {
             if (children_[tick.child].life == tick.life) ask_for_life(tick.child);
           },
@@ -156,6 +157,8 @@ void Supervisor::on_life(const LifeTick& asked, bool answers) {
   if (child.late && !was_late)
     log_warn(spec_.name, "{} is not responding", spec_.children[asked.child].name);
   child.answered = child.answered || answers;
+  // The next probe follows after a tenth of the timeout, but after 1 s at least and 10 s at most.
+  // After a timeout, it follows after 1 s.
   const Millis pause = answers ? spec_.children[asked.child].answers_within / 10 : ask_every;
   delayed_send(this, std::clamp(pause, ask_every, 10 * ask_every), asked);
 }
@@ -193,6 +196,7 @@ void Supervisor::child_ended(std::size_t index, const caf::error& reason) {
   child.state = asked ? ChildState::stopped : ChildState::ended;
   child.last_end = text_of(reason);
   if (asked) return;
+  // A restart that the child itself has requested is not counted and does not use the budget.
   if (is_restart_request(reason)) {
     child.attempted = false;
     if (mode_ == Mode::running) to_start_.insert(index);
@@ -208,6 +212,8 @@ void Supervisor::restart_after_end(std::size_t index, bool normal) {
   const MonotonicTime now = now_of(*this);
   if (!spec_.children[index].optional) return carry_out(policy_.on_exit(index, normal, now), index);
   Child& child = children_[index];
+  // An optional child is restarted at once for its first `restarts_max` exits in a row. After that,
+  // each start is delayed with backoff. A run of more than a minute resets the count.
   child.short_lives = now - child.started > backoff_max ? 1 : child.short_lives + 1;
   if (child.short_lives <= spec_.budget.restarts_max) {
     to_start_.insert(index);

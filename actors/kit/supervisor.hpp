@@ -118,14 +118,17 @@ class Supervisor final : public caf::event_based_actor {
   void on_shutdown_tick(const ShutdownTick& tick);
   void on_backoff_over(std::size_t index);
   void on_heartbeat();
+  // Sends a liveness probe to a child. on_life() handles the response or the timeout.
   void ask_for_life(std::size_t index);
   void on_life(const LifeTick& asked, bool answers);
+  // Returns the child's state for status reports, refined by the results of its liveness probes.
   ChildState shown_state(std::size_t index) const;
   ChildList on_list() const;
   ChildFound on_find(const FindChild& wanted) const;
 
   void child_ended(std::size_t index, const caf::error& reason);
   void restart_after_end(std::size_t index, bool normal);
+  // Queues the stops and starts of a restart plan. proceed() then performs them.
   void carry_out(const RestartPlan& plan, std::size_t failed);
   void escalate(Escalation why, std::size_t failed);
   void begin_stop(caf::error reason);

@@ -11,6 +11,7 @@ namespace mainstay::kit {
 
 bool TickPace::wake(MonotonicTime now, bool previous_handled, Tick& tick) {
   const MonotonicTime due = next_;
+  // `passed` counts the period that ended at `due`, and every period that has ended since.
   const auto passed = static_cast<std::uint32_t>((now - due) / period_) + 1;
   owed_ += passed;
   next_ += period_ * passed;  // The schedule stays fixed, so delays do not accumulate.

@@ -1,5 +1,6 @@
 // Sends periodic ticks to an actor from a dedicated thread, so that no scheduler, mailbox or other
-// actor can delay them. The node itself does not use the Ticker class, only Tick and TickPace.
+// actor can delay them. A running node uses only Tick and TickPace from this file, and not the
+// Ticker class.
 #pragma once
 
 #include <condition_variable>
@@ -24,8 +25,8 @@ struct Tick {
   std::uint32_t periods = 1;
   MonotonicTime due{};  // The time at which the tick should have been sent.
   Micros lateness{0};   // How long after `due` the tick was sent.
-  // A token that lives until the receiver has destroyed the tick. The sender detects through it
-  // that the tick was handled.
+  // The sender keeps a weak pointer to this token. The pointer expires when the receiver destroys
+  // the tick, which tells the sender that the tick was handled.
   std::shared_ptr<const void> in_flight;
 };
 
@@ -43,6 +44,7 @@ class TickPace {
  private:
   const Millis period_;
   MonotonicTime next_;
+  // The periods that have passed since the last tick was sent.
   std::uint32_t owed_ = 0;
 };
 

@@ -19,7 +19,8 @@ struct Job {
 
 class JobActor final : public caf::event_based_actor {
  public:
-  // A Find function returns the job to run, or nothing until the node's owner has supplied the job.
+  // A Find function returns the job to run. The actor starts before the daemon has supplied its
+  // job, so the function returns nothing until then. The actor calls it on every tick.
   using Find = std::function<std::optional<Job>()>;
   JobActor(caf::actor_config& config, std::string name, Find find);
 

@@ -12,6 +12,7 @@ namespace mainstay::metrics {
 namespace {
 
 constexpr Millis tick{1000};
+// The timeout for the requests to other actors.
 constexpr Millis answer_max{900};
 
 // Returns the increase of a counter that another actor keeps. If the counter has decreased, that
@@ -68,6 +69,8 @@ void MetricsActor::on_metrics_tick() {
 // Records the slowest log write since the last tick. A write that is still running counts too, so
 // that a hanging write becomes visible.
 void MetricsActor::take_write_time() {
+  // Both values are in nanoseconds. `began` is the start time of the running write, or 0 if none is
+  // running. `ended` is the duration of the slowest finished write.
   const std::int64_t began = sources_.storage->log_write_began;
   const std::int64_t ended = sources_.storage->log_write_slowest_ns.exchange(0);
   const std::int64_t now = kit::now_of(*this).time_since_epoch().count();

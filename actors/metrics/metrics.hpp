@@ -41,19 +41,24 @@ class MetricsActor final : public caf::event_based_actor {
   const char* name() const override { return "metrics"; }
 
  private:
+  // Updates the metrics that can be read without asking another actor.
   void measure();
   void on_get_metrics_text(const GetMetricsText& request);
   void on_metrics_tick();
+  // These three functions copy polled values into the metrics and into `overview_`.
   void take_links(const peer_link::LinkStatus& status);
   void take_children(std::size_t supervisor, const kit::ChildList& list);
   void take_write_time();
+  // Publishes a copy of `overview_`.
   void show();
 
   NodeMetrics& metrics_;
   const MetricsSources sources_;
   const MonotonicTime started_;
+  // The last polled count of rejected connections, for each reason.
   std::array<std::uint64_t, peer_link::refusals> refused_{};
   std::set<std::string> peers_;  // The peers for which link metrics exist.
+  // The last polled restart count, by actor name.
   std::map<std::string, std::uint64_t> restarts_;
   // The key is the supervisor's index.
   std::map<std::size_t, std::vector<kit::ChildStatus>> children_;

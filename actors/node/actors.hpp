@@ -40,8 +40,11 @@ struct Node::Impl {
   void make_backend();
 
   NodeId id() const { return NodeId{parts.config->node_id}; }
+  // self() returns this node as a cluster member. listed() returns the nodes in the configuration,
+  // or only this node if none are configured.
   consensus::Member self() const;
   std::vector<consensus::Member> listed() const;
+  // A node without a TLS certificate has no links to other nodes.
   bool has_links() const { return !parts.config->tls_certificate.empty(); }
 
   // The returned pointer does not own the flag. This is safe because the node outlives its actors.
@@ -51,7 +54,8 @@ struct Node::Impl {
   peer_link::LinksConfig links_config() const;
   metrics::MetricsSources metrics_sources();
   admin::ReporterParts reporter_parts();
-  service_host::HostParts host_parts();  // Returns the parts that both hosts have in common.
+  // Returns the parts that the adapter host and the service host share.
+  service_host::HostParts host_parts();
   service_host::HostParts adapter_host_parts();
   service_host::HostParts service_host_parts();
   storage::ApplierOptions applier_options() const;
@@ -68,12 +72,14 @@ struct Node::Impl {
                   std::function<void(Result<std::string>)> done);
 
   Slot add(Row row) { return rows.emplace_back(std::move(row)).slot; }
+  // Adds the row of an actor that runs the periodic job of this name.
   Slot add_job(const std::string& name);
 
   caf::actor_system& system;
   const NodeParts parts;
-  // The cluster time. All actors use it except the replica and the links, which need the system
-  // clock in order to compare it with other nodes.
+  // A clock that shows the cluster time, on which most nodes' clocks agree. All actors use it
+  // except the replica and the peer link actor. Those two compare this node's system clock with the
+  // clocks of other nodes, so they need the system clock.
   const std::shared_ptr<replica::ClusterClock> cluster_clock =
       std::make_shared<replica::ClusterClock>(*parts.clock);
   SeededRandom core_random;
@@ -163,8 +169,8 @@ struct Node::Impl {
                 parts.start_again, storage, parts.store, stopping_flag()});
           },
   });
-  // The two hosts start last under their supervisor, so that they stop first. Their adapters and
-  // services depend on the other actors.
+  // The adapter host and the service host run the adapters and services, which depend on the other
+  // actors. They start last under their supervisor, so that they stop first.
   const Slot adapter_host = add({
       .name = "adapter_host",
       .own_thread = "This actor and its adapter workers need their own threads because they block "

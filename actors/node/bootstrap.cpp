@@ -19,8 +19,9 @@ void add_address(peer_link::Peer& peer, const std::string& address) {
     peer.other_addresses.push_back(address);
 }
 
-// Updates this node's incarnation in the stored Hello messages of its peers. A Hello is sent only
-// when a link opens, so it may still list the incarnation that this node has since replaced.
+// Updates this node's incarnation in the stored Hello messages of its peers. A Hello is the
+// greeting in which a peer lists the members that it knows. A stored Hello may still list this
+// node's previous incarnation, and this node would then wrongly conclude that it has been replaced.
 void correct_hellos(std::map<NodeId, peer_link::PeerUp>& peers, NodeId self, Incarnation own) {
   for (auto& [node, peer] : peers)
     for (consensus::Member& member : peer.hello.membership.members)
@@ -90,6 +91,7 @@ void Bootstrap::on_peer_up(const peer_link::PeerUp& up) {
 
 void Bootstrap::on_peer_down(const peer_link::PeerDown& down) {
   const auto at = up_.find(down.node);
+  // Ignore an event about an earlier run (boot) of the peer.
   if (at == up_.end() || at->second.boot != down.boot) return;
   up_.erase(at);
   mismatched_.erase(down.node);
@@ -128,7 +130,7 @@ void Bootstrap::become_formed(ClusterId cluster, const consensus::Membership& in
 }
 
 // Prepares the formation offer. A node may offer only the initial membership with which it was
-// formed itself, and only while its log still starts at index 1.
+// formed itself. It can read that membership only while its log still starts at index 1.
 void Bootstrap::remember_offer() {
   const store::LogStore& log = store_.log();
   consensus::Membership initial = log.start_membership();
@@ -154,11 +156,14 @@ void Bootstrap::join_if_due() {
   }
 }
 
-// Sends join requests while this node is not a member. This includes an old data directory that
-// returns after another incarnation has replaced it. Such a node still lists itself as a member,
-// but no leader contacts it. It keeps its data and asks to join, as an empty node does.
+// Sends join requests to the peers while this node is not a member.
+//
+// This also covers a node that returns with its old data directory after the cluster has replaced
+// it with another incarnation. Such a node still lists itself as a member, but no leader contacts
+// it. It keeps its data and asks to join, as an empty node does.
 void Bootstrap::ask_to_be_taken_in() {
   const auto view = view_->get();
+  // A zero `published` time means that the replica has not started yet.
   if (view->published == MonotonicTime{} || view->quarantined) return;
   if (view->member && view->status.leader)
     return correct_hellos(up_, options_.self.id, store_.identity().incarnation);
@@ -192,6 +197,8 @@ void Bootstrap::keep_links() {
   const auto view = view_->get();
   const consensus::Membership& membership = view->status.membership;
   std::map<NodeId, peer_link::Peer> wanted;
+  // Collects the addresses of `members`. A node that is not in `wanted` yet is added only if
+  // `new_nodes` is set.
   const auto add = [&wanted](const std::vector<consensus::Member>& members, bool new_nodes) {
     for (const consensus::Member& member : members) {
       if (const auto known = wanted.find(member.id); known != wanted.end())
@@ -211,9 +218,10 @@ void Bootstrap::keep_links() {
   ports_->set_peers(std::move(peers));
 }
 
-// Returns the member with updated addresses if it has moved. A member has moved if it advertises
-// another address and this node's configuration agrees. One wrong configuration file therefore
-// changes nothing, except in a cluster of one node.
+// Returns the member with updated addresses if it has moved, or nothing. A member has moved if it
+// advertises another address and this node's configuration lists the same address. One wrong
+// configuration file therefore changes nothing. The exception is a cluster of one node (`alone`),
+// which takes the addresses from its own configuration.
 std::optional<consensus::Member> Bootstrap::moved(const consensus::Member& stored,
                                                   bool alone) const {
   consensus::Member next = stored;
@@ -242,7 +250,8 @@ void Bootstrap::store_new_addresses() {
     admin::RunAdminRequest run;
     run.request.kind = wire::AdminRequest::Kind::add_member;
     run.request.member = *next;
-    run.request.member.incarnation = {};  // The request must never replace a member.
+    // With its incarnation cleared, the request cannot replace a member.
+    run.request.member.incarnation = {};
     run.deadline = address_requests_[stored.id] = now + address_request_time;
     run.done = [member = *next](const Result<std::string>& done) {
       if (done)

@@ -1,13 +1,17 @@
 // The bootstrap actor brings this node into its cluster and keeps the list of peer links up to
-// date. It has its own thread, because forming a cluster blocks on the disk.
+// date. It has its own thread, because forming a cluster blocks on the disk. Its name in the log is
+// "steward".
 //
-// - An empty node forms a cluster with the configured peers, accepts a peer's formation offer, or
-//   joins an existing cluster (runtime/consensus/formation.hpp).
-// - A node that is not in the membership asks to be added.
-// - A node that has diverged from the majority restarts and rebuilds its data, unless it holds
-//   writes that the other nodes have lost.
-// - If a member has moved, the actor asks the leader to store the member's current addresses.
-// - Nodes that were restored from the same plan wait for each other (bootstrap_restored.cpp).
+// An empty node is a node whose data directory belongs to no cluster yet. When all configured nodes
+// are empty, the node with the lowest ID creates the cluster. It sends the others a formation
+// offer, which holds the cluster ID and the initial membership (runtime/consensus/formation.hpp).
+//
+//   - An empty node creates the cluster, accepts an offer, or joins an existing cluster.
+//   - A node that is not in the membership asks to be added.
+//   - A node whose data has diverged from the majority restarts and rebuilds its data, unless it
+//     holds writes that the other nodes have lost.
+//   - If a member has moved, the actor asks the leader to store the member's current addresses.
+//   - Nodes that were restored together wait for each other (bootstrap_restored.cpp).
 #pragma once
 
 #include <functional>
@@ -52,8 +56,8 @@ struct BootstrapPorts {
   std::function<void(ClusterId)> formed;
   // Ends the process, so that the node rebuilds its data after the restart.
   std::function<void(const std::string& evidence)> restart;
-  // An optional callback that publishes which nodes this node waits for after a restore with a
-  // plan.
+  // An optional callback that publishes a message naming the restored nodes that this node still
+  // waits for. It receives "" when the wait has ended.
   std::function<void(const std::string&)> show_restore_wait = nullptr;
 };
 
@@ -74,12 +78,17 @@ class Bootstrap final : public caf::event_based_actor {
   void on_bootstrap_tick();
   void on_quarantined(const replica::Quarantined& event);
 
+  // Runs at startup. Resumes the stored cluster, or forms a cluster if this is the only node.
   void begin();
+  // Stores the cluster ID and the membership, and lets the replica start. `how` is for the log.
   void become_formed(ClusterId cluster, const consensus::Membership& initial, const char* how);
   void remember_offer();
   void offer_to(const peer_link::PeerUp& peer);
+  // Joins a peer's existing cluster if no offer has arrived within `offer_wait`.
   void join_if_due();
   void ask_to_be_taken_in();
+  // Returns whether `membership` lists this node's ID with another incarnation. An incarnation is
+  // the random ID of a node's data directory.
   bool is_replaced_in(const consensus::Membership& membership) const;
   void keep_links();
   std::optional<consensus::Member> moved(const consensus::Member& stored, bool alone) const;
@@ -104,11 +113,13 @@ class Bootstrap final : public caf::event_based_actor {
   std::optional<wire::FormationOffer> offer_;
   // Set while this node waits for the other restored nodes.
   std::optional<consensus::RestoredFormation> restored_;
-  // The fingerprint of the restore that this node's log starts with, or 0.
+  // A fingerprint of the restored data at the start of this node's log, or 0 if the log does not
+  // start with a restore. Nodes that have restored the same data have the same fingerprint.
   std::uint64_t fingerprint_ = 0;
   consensus::Index restored_entry_ = 0;  // The index of the last restored entry.
   std::set<NodeId> mismatched_;          // The nodes whose restored data differs from this node's.
   MonotonicTime next_restored_log_{};
+  // The connected peers.
   std::map<NodeId, peer_link::PeerUp> up_;
   // When this node, while still empty, first met a node that has a cluster.
   std::optional<MonotonicTime> met_formed_;

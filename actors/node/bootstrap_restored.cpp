@@ -1,8 +1,13 @@
 // The part of the bootstrap actor that forms the cluster after a restore of all nodes
 // (runtime/consensus/restored_formation.hpp).
 //
-// It reuses the FormationOffer frame. Nodes that already share a cluster have no other use for that
-// frame, and older releases ignore it in this case. Its fields have these meanings here:
+// Each restored node waits, and announces a fingerprint of its restored data to the others. When
+// all fingerprints match, the node with the lowest ID appends the first membership (the `founders`)
+// to its log. It then tells the other nodes to start.
+//
+// The announcements reuse the FormationOffer frame. Nodes that already share a cluster have no
+// other use for that frame, and older releases ignore it in this case. Its fields have these
+// meanings here:
 //
 //   cluster   {0, the fingerprint of the sender's restore}. The fingerprint is 0 if the
 //             sender's log no longer starts at the restore.
@@ -32,6 +37,7 @@ bool Bootstrap::begin_restored() {
   fingerprint_ = consensus::restored_fingerprint(start);
   if (fingerprint_ == 0) return false;
   restored_entry_ = log.first_index() - 1;
+  // An entry after the restored data shows that the cluster has already formed.
   if (log.last_index() > restored_entry_) return false;
   consensus::Member self = options_.self;
   self.incarnation = store_.identity().incarnation;
@@ -66,10 +72,11 @@ void Bootstrap::report_missing_restored() {
 void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame) {
   const std::vector<consensus::Member>& waiting = frame.initial.members;
   const bool waits = waiting.size() == 1 && waiting.front().id == from;
+  // Ignore a frame that does not have the format described at the top of this file.
   if (frame.cluster.words[0] != 0 || (!waits && !waiting.empty())) return;
   if (!restored_) {
-    // Confirm that the cluster has formed only if the log has an entry after the restore, which
-    // proves it.
+    // This node is not waiting. It tells a waiting sender that the cluster has formed, but only if
+    // its own log proves this with an entry after the restored data.
     if (waits && view_->get()->status.last > restored_entry_)
       ports_->send(from, restored_frame(fingerprint_));
     return;
@@ -77,6 +84,8 @@ void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame
   const std::uint64_t fingerprint = frame.cluster.words[1];
   if (!waits && (fingerprint == fingerprint_ || fingerprint == 0))
     return start_restored("another node has formed the restored cluster");
+  // on_waiting() returns false if the sender's fingerprint differs. founders() returns a membership
+  // only on the node with the lowest ID, once no node is missing.
   if (waits && restored_->on_waiting(waiting.front(), fingerprint)) {
     if (const auto founders = restored_->founders()) form_restored(*founders);
   } else if (mismatched_.insert(from).second) {
@@ -88,7 +97,8 @@ void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame
   }
 }
 
-// The replica has not started yet, so nothing else writes to the log.
+// Appends the first membership to the log, and tells the other nodes to start. The replica has not
+// started yet, so nothing else writes to the log.
 void Bootstrap::form_restored(const consensus::Membership& founders) {
   store::LogStore& log = store_.log();
   consensus::Persist persist;

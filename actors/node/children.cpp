@@ -16,6 +16,7 @@ namespace mainstay::node {
 
 namespace {
 
+// Converts a duration to Raft ticks. The result is at least 1.
 std::uint32_t ticks_of(Millis time) {
   return static_cast<std::uint32_t>(std::max<std::int64_t>(1, time.count() / limits::tick_ms));
 }
@@ -74,6 +75,7 @@ admin::ReporterParts Node::Impl::reporter_parts() {
   made.send = [to = links](NodeId node, wire::Body body) {
     to.send(peer_link::SendFrame{node, Incarnation{}, first_group, std::move(body)});
   };
+  // A branch is an entry of the supervision tree that the status report shows.
   made.branches = [of_services = service_branches, of_adapters = adapter_branches] {
     std::vector<cluster::Branch> all = *of_services->get();
     const auto more = of_adapters->get();
@@ -106,6 +108,7 @@ service_host::HostParts Node::Impl::host_parts() {
   host.watches = &storage->watches;
   host.left_behind = &left_behind;
   host.node_stopping = stopping_flag();
+  // A node counts as removed only if a committed membership does not list it.
   host.is_removed = [published = view](NodeId node) {
     const auto current = published->get();
     const auto& members = current->status.membership.members;
@@ -123,6 +126,8 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.crashes = parts.adapter_crashes;
   host.on_announced = [state = state] { state->announcing_adapters = false; };
   host.collections = adapter_host::collections();
+  // Periodically saves replaced unit conversion factors before the items' history expires. `cursor`
+  // holds the position between calls.
   host.upkeep = [cluster = host.cluster,
                  cursor = std::string{}](const record::StateReader& view) mutable {
     return adapter_host::save_factors(*cluster, view, cursor);
@@ -139,6 +144,7 @@ service_host::HostParts Node::Impl::service_host_parts() {
   service_host::HostParts host = host_parts();
   host.collections = service_host::collections();
   host.on_announced = [state = state] { state->announcing_services = false; };
+  // The delay before a service is started again after its supervisor has given up.
   host.again_after = Millis{30'000};
   host.statuses = services;
   host.branches = service_branches;
@@ -171,10 +177,14 @@ storage::ApplierOptions Node::Impl::applier_options() const {
   options.node = id();
   options.boot = boot;
   options.wall_millis = [clock = parts.clock] { return sys::millis_of(clock->wall()); };
+  // Services may need old log entries. The applier keeps the entire log for this long after
+  // startup, so that they have time to register their holds on the log.
   if (!parts.config->services_directory.empty()) options.holds_return = Millis{60'000};
   options.membership = log.membership_at(initial.applied).value();
   options.snapshot = log.snapshot();
   options.log_first = log.first_index();
+  // Count the entries in the log that are already applied, and estimate their size from the average
+  // size of an entry.
   const consensus::Index all = log.last_index() - log.first_index() + 1;
   options.log_entries = std::min(all, initial.applied + 1 - log.first_index());
   options.log_bytes =
@@ -196,6 +206,7 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
   options.driver.suspect = storage->suspect;
   options.driver.lost_writes =
       store::read_lost_writes(parts.store->directory(), parts.store->identity().incarnation);
+  // A new cluster starts at the newest cluster version, if all members support it.
   options.driver.first_version = options.driver.version_max;
   options.driver.release = parts.release;
   options.driver.upgrading = [shared = storage] { return shared->upgrading.load(); };
@@ -237,12 +248,13 @@ kit::SupervisorSpec Node::Impl::children_of(Supervisor supervisor) {
 Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& context) {
   TRY_ASSIGN(caf::actor handle, row.start(Start{context, row.own_thread != nullptr}));
   row.slot.set(handle);
-  // A wake-up message is lost while the gateway's slot is empty, so the inbox may already hold
-  // requests.
+  // The gateway's inbox wakes the gateway with a message, which is lost if the gateway is not
+  // running. A gateway that has just started is therefore woken here, in case requests are waiting.
   if (handle == gateway.get()) gateway.send(gateway::InboxFilled{});
-  // The links actor drops a subscriber that has stopped, and a later subscription replaces an
-  // earlier one. Repeating all subscriptions is therefore correct after any restart. The service
-  // host subscribes to no frames, because it only needs to know which links are open.
+  // Subscribe every running actor to its frames again. This is correct whichever actor has just
+  // started, including the links actor, because a later subscription replaces an earlier one and a
+  // stopped subscriber is dropped. The service host subscribes with an empty list of frames,
+  // because it only needs to know which links are open.
   for (const Row& each : rows)
     if (const caf::actor who = each.slot.get();
         who && (!each.frames.empty() || who == service_host.get()))
@@ -257,13 +269,18 @@ void Node::Impl::start_replication(ClusterId cluster) {
   const std::lock_guard lock{supervisors_mutex};
   if (replication_supervisor || stopping) return;
   const store::LogStore& log = parts.store->log();
+  // After a crash, the records return to their last checkpoint. Reapply the entries that the
+  // previous run had noted as committed, unless that run found corrupted data (`met_damage`).
   if (!parts.store->met_damage())
     if (const auto applied = store::apply_noted_commits(*parts.store); !applied)
       return parts.fatal(applied.error());
   initial = parts.store->initial_state();
+  // A node that found corrupted data is `suspect` until it has compared its data with the other
+  // voters. A single voter has no other node to compare with.
   storage->suspect =
       parts.store->met_damage() && log.membership_at(log.last_index()).value().voters().size() > 1;
-  // Assume an upgrade until the real state is known.
+  // Assume that an upgrade is in progress until the upgrader actor has read the real state. The
+  // applier keeps the data for a rollback meanwhile.
   storage->upgrading = parts.installation != nullptr;
   storage->on_trial = storage->upgrading && parts.installation->on_trial();
   if (storage->suspect)

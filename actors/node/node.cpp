@@ -25,6 +25,7 @@ Result<void> Node::start() {
   const config::Config& config = *impl_->parts.config;
   if (impl_->has_links()) {
     const tls::Identity identity{config.cluster_name, NodeId{config.node_id}};
+    // Load the certificates only to report an error early. The links actor loads them itself.
     TRY_ASSIGN(
         const auto context,
         tls::Context::load({config.tls_ca, config.tls_certificate, config.tls_key}, identity));
@@ -127,6 +128,7 @@ bool Node::drained() const {
 bool Node::stop(Millis within) {
   if (impl_->stopping.exchange(true)) return impl_->stopped && !impl_->left_behind;
   impl_->storage->stopping = true;
+  // Abort a running snapshot copy, so that it does not delay the shutdown.
   impl_->parts.store->records().end_copies();
   std::vector<caf::actor> supervisors;
   {

@@ -29,8 +29,8 @@ namespace mainstay::node {
 // The exit codes of a node that terminates itself. The service manager restarts the process after
 // either code.
 inline constexpr int exit_internal = 70;  // An actor failed and could not be restarted.
-// The node's data has diverged from the majority. After the restart, the node rejoins as a new
-// member.
+// The node's data has diverged from that of the majority. After the restart, the node rejoins as a
+// new member and fetches the data again.
 inline constexpr int exit_start_over = 75;
 
 struct NodeParts {

@@ -62,8 +62,8 @@ struct Start {
 
   template <class Actor, class... Args>
   Result<caf::actor> spawn(Args&&... args) const {
-    // An actor that is not on the network thread gets its own thread. The scheduler's threads are
-    // left to the child actors of services, which may block them.
+    // An actor that is not a NetworkActor always gets its own thread. It does not use CAF's shared
+    // scheduler threads, because the child actors of services run there and may block them.
     if (own_thread || !std::is_base_of_v<kit::NetworkActor, Actor>)
       return context.spawn<Actor, caf::detached>(std::forward<Args>(args)...);
     return context.spawn<Actor>(std::forward<Args>(args)...);

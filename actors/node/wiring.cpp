@@ -23,9 +23,11 @@ Node::Impl::Impl(caf::actor_system& actor_system, NodeParts node_parts)
     : system{actor_system},
       parts{std::move(node_parts)},
       core_random{parts.random->next()},
+      // The boot ID identifies this run of the process. `| 1` keeps it from being zero.
       boot{parts.random->next() | 1} {
   state->formed = static_cast<bool>(parts.store->identity().cluster);
-  // The actor that measures the disk starts only when the cluster has formed.
+  // Measure the disk once here, because the actor that monitors it starts only when the cluster has
+  // formed.
   const store::NodeStore::Space space = parts.store->space();
   storage->disk_free = space.free_bytes;
   storage->disk_total = space.total_bytes;
@@ -36,6 +38,8 @@ Node::Impl::Impl(caf::actor_system& actor_system, NodeParts node_parts)
 // Sets the callbacks (ports) through which actors send to each other. Each port sends to a Slot
 // instead of a fixed handle, so it keeps working after the receiver restarts.
 void Node::Impl::wire_up() {
+  // Frames carry the ID of a Raft group, which is always `first_group`. An empty Incarnation
+  // addresses the node whichever data directory it has.
   const auto send_frame = [to = links](NodeId node, Incarnation incarnation, wire::Body body) {
     to.send(peer_link::SendFrame{node, incarnation, first_group, std::move(body)});
   };
@@ -64,6 +68,8 @@ void Node::Impl::wire_up() {
   replica_ports->batch_answered = gateway;
   replica_ports->read_points = gateway;
   replica_ports->leader_changed = gateway;
+  // When the leader or the available members change, both hosts check which services and adapters
+  // they must run.
   replica_ports->standing_changed = [adapters = adapter_host, others = service_host] {
     others.send(service_host::CheckSoon{});
     adapters.send(service_host::CheckSoon{});

@@ -9,9 +9,10 @@
 
 namespace mainstay::peer_link {
 
-// Each sample underestimates the offset by the report's transit time, so the largest recent sample
-// is the best estimate. Only a few samples are kept, because a clock that was set back is noticed
-// only after the older samples have been replaced.
+// A sample is the peer's reported time minus this node's time when the report arrives. It is too
+// low by the report's transit time, so the largest recent sample is the best estimate. Only a few
+// samples are kept, because a peer's clock that was set back is noticed only after the older,
+// larger samples have been replaced.
 class ClockOffset {
  public:
   void report(std::uint64_t peer_millis, std::uint64_t own_millis) {

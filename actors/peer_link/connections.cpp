@@ -1,6 +1,12 @@
 // The part of the Links actor that opens and closes connections. It dials peers, hands
 // authenticated connections to BASP (CAF's network protocol), and cleans up after a connection has
 // closed.
+//
+// A link is `waiting` without a connection, `connecting` while this node dials, `joining` until
+// both nodes have identified themselves with a Hello, and then `up`. Each connection has a unique
+// `token`, so that late events of an earlier connection are ignored. `cutting` is set from the
+// socket's shutdown until CAF has released the connection. A link's `gateway` is the handle of the
+// peer's Links actor.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -21,9 +27,11 @@ namespace {
 // The allowance for the BASP header, the type name and the forwarding stack that CAF adds to a
 // frame.
 constexpr std::size_t basp_overhead_bytes_max = 64 * limits::kib;
+// The timeout for the BASP handshake of a dialled connection.
 constexpr Millis join_ms_max{2'000};
 constexpr std::chrono::seconds refusals_logged_every{10};
-// A live peer sends a heartbeat at least every 500 ms (kit::SystemOptions).
+// A connection that has received data within this time counts as alive. A live peer sends a
+// heartbeat at least every 500 ms (kit::SystemOptions).
 constexpr Millis alive_within{1'500};
 
 // The port number under which the BASP broker publishes the Links actor. It is only a lookup key,
@@ -32,10 +40,13 @@ constexpr std::uint16_t basp_port = 1;
 
 }  // namespace
 
+// Runs when a dial timer fires. `round` identifies the timer, so that a superseded timer is
+// ignored.
 void Links::dial(NodeId node, std::uint64_t round) {
   Link* link = find(node);
   if (link == nullptr || link->dial_round != round || link->is_open()) return;
   if (link->report.state != LinkState::waiting) return;
+  // While a zone drill cuts this node off from the peer, only check again later.
   if (is_isolated_from(link->hello)) return schedule_dial(*link, options_.backoff_ms_max);
   link->report.state = LinkState::connecting;
   link->report.address = link->addresses[link->dials++ % link->addresses.size()];
@@ -90,6 +101,8 @@ void Links::on_connection_closed(const ConnectionClosed& closed) {
   link->cutting = false;
   link->socket = UniqueFd{};
   link->report.state = LinkState::waiting;
+  // Forget a peer that is no longer listed. Otherwise, open the connection that waits to replace
+  // this one, or dial again.
   if (!link->listed) {
     links_.erase(closed.node);
   } else if (auto next = std::exchange(link->next, nullptr)) {
@@ -106,6 +119,8 @@ void Links::end_of_patience(NodeId node, std::uint64_t token) {
     end_connection(*link, "the peer did not identify itself in time");
 }
 
+// Handles the exit of a monitored actor, which is the BASP broker, a peer's Links actor or a local
+// subscriber.
 void Links::on_down(const caf::down_msg& down) {
   if (broker_ && broker_.address() == down.source) {
     const std::string why = "the internal network component stopped: " + kit::text_of(down.reason);
@@ -124,7 +139,7 @@ void Links::on_down(const caf::down_msg& down) {
     at = is_source(at->second) ? receivers_.erase(at) : std::next(at);
 }
 
-// Hands an authenticated connection to BASP. REQUIRES: none is open.
+// Hands an authenticated connection to BASP. REQUIRES: the link has no open connection.
 void Links::open(Link& link, Connection& connection) {
   const NodeId node = connection.peer;
   link.token = connection.token;
@@ -146,10 +161,13 @@ void Links::open(Link& link, Connection& connection) {
   auto scribe = make_tls_scribe(system(), connection, scribe_limits, std::move(closed));
   after(options_.hello_ms, [this, node, token = link.token] { end_of_patience(node, token); });
   if (connection.role == tls::Role::dialler) return join_as_dialler(link, std::move(scribe));
+  // The accepting side publishes this actor on the connection, and waits for the peer's Hello.
   caf::anon_send(broker_, caf::publish_atom::value, std::move(scribe), basp_port,
                  caf::actor_cast<caf::strong_actor_ptr>(this), std::set<std::string>{});
 }
 
+// Performs the BASP handshake, which yields the handle of the peer's Links actor. Then sends the
+// first Hello.
 void Links::join_as_dialler(Link& link, caf::io::scribe_ptr scribe) {
   const NodeId node = link.report.node;
   const std::uint64_t token = link.token;
@@ -183,6 +201,8 @@ void Links::end_connection(Link& link, const std::string& why) {
   cut(link.socket.get());
 }
 
+// Logs why the connection is ending. If the link was up, also notifies the subscribers. The link
+// then stays in the state `joining` until on_connection_closed() runs.
 void Links::set_down(Link& link, const std::string& why) {
   if (link.report.state == LinkState::up) {
     ++link.report.disconnects;

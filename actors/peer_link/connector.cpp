@@ -73,6 +73,7 @@ void Connector::dial(NodeId node, const std::string& address) {
 }
 
 void Connector::dial(NodeId node, std::vector<SocketAddress> addresses) {
+  // An attempt takes its next address from the back of the list.
   std::reverse(addresses.begin(), addresses.end());
   {
     const std::lock_guard lock{mutex_};
@@ -95,6 +96,8 @@ void Connector::wake() {
   [[maybe_unused]] const auto written = ::write(wakeup_.get(), &one, sizeof one);
 }
 
+// The connector thread's loop. Each pass advances the attempts whose sockets are ready, handles
+// expired deadlines, and then starts attempts for requested dials and incoming connections.
 void Connector::run() {
   while (true) {
     wait();
@@ -123,6 +126,8 @@ void Connector::run() {
 // Blocks until a socket is ready, a deadline passes or another thread calls wake().
 void Connector::wait() {
   const bool accepts = sys::monotonic_now() >= accept_again_;
+  // The first two entries are the wake-up descriptor and the listener, and the attempts follow.
+  // poll() ignores the descriptor -1.
   std::vector<::pollfd> polled{{wakeup_.get(), POLLIN, 0},
                                {accepts ? listener_.get() : -1, POLLIN, 0}};
   MonotonicTime next = MonotonicTime::max();
@@ -265,6 +270,7 @@ void Connector::hand_over(Attempt& attempt) {
                    "the peer's certificate belongs to node " + to_string(peer));
   auto connection = std::make_shared<Connection>();
   connection->remote = remote_address_of(attempt.socket.get());
+  // The TLS channel binding value is equal at both ends and secret from everyone else.
   connection->token = attempt.stream->binding()[0];
   connection->role = attempt.role;
   connection->peer = peer;

@@ -102,6 +102,8 @@ class Connector {
   void fire_alarm_if_due();
   void accept_waiting();
   void start_dial(Dial dial);
+  // Starts a TCP connect to the next untried address. Returns false if none is left. `why` receives
+  // the last connect error.
   bool try_next_address(Attempt& attempt, std::string& why);
   // These return false when the attempt is over.
   bool advance(Attempt& attempt);
@@ -109,6 +111,7 @@ class Connector {
   bool continue_handshake(Attempt& attempt);
   void hand_over(Attempt& attempt);
   void give_up(Attempt& attempt, Refusal reason, const std::string& why);
+  // Interrupts the connector thread's poll().
   void wake();
 
   const std::shared_ptr<tls::ContextSource> contexts_;

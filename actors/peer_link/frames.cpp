@@ -1,5 +1,12 @@
-// The part of the Links actor that sends and receives frames. It exchanges Hello messages and clock
-// reports, applies credit-based flow control, and passes each incoming frame to its receiver.
+// The part of the Links actor that sends and receives frames, the messages between nodes. It passes
+// each incoming frame to the actor that has subscribed to its type. It handles two types itself:
+// the Hello, with which a node identifies itself, and the periodic clock report.
+//
+// A frame travels in a parcel, which adds the connection's token and the total bytes that the
+// sender has received. That total drives the flow control. Sending a frame spends credit, and the
+// peer's acknowledgement returns the credit. Without credit, frames are dropped.
+//
+// A link's `gateway` is the handle of the peer's Links actor.
 #include <utility>
 
 #include <caf/all.hpp>
@@ -107,6 +114,7 @@ void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   Link* link = parcel ? find_token(parcel->token) : nullptr;
   // The parcel belongs to a closed connection, or its token is forged.
   if (link == nullptr) return;
+  // The peer has acknowledged this many bytes, which returns credit.
   link->flow.taken(parcel->received);
   report_congestion(*link);
   if (parcel->frame.empty()) return;
@@ -138,6 +146,7 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
     return end_connection(link, refused->text);
   }
   if (is_isolated_from(hello)) return end_connection(link, isolation_reason);
+  // The dialling node sends the first Hello. The accepting node replies to it with its own Hello.
   const bool answer = !dials(link.report.node) && link.report.state == LinkState::joining;
   link.peer = Party{frame.from, frame.from_incarnation, frame.from_boot, frame.cluster};
   link.cluster = frame.cluster;
@@ -170,6 +179,7 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
 }
 
 void Links::on_frame(Link& link, wire::Frame frame) {
+  // `wrong` holds the reason to drop the frame, and is empty if the frame is acceptable.
   std::optional<std::string> wrong = "the message arrived before the peer identified itself";
   if (link.report.state == LinkState::up) wrong = check_frame(self_, link.peer, frame);
   if (!wrong && is_isolated_from(link.hello)) wrong = isolation_reason;
@@ -196,8 +206,9 @@ void Links::on_clock_report(Link& link, const wire::ClockReport& report) {
   pass_clock_on(link, report);
 }
 
-// Sends the peer's estimated time to a receiver that has just subscribed. The receiver cannot wait
-// for the next report, because the first write after a start needs the peers' clocks.
+// Sends the peer's estimated time to the actor that has just subscribed to clock reports. That
+// actor cannot wait for the next report, because the first write after a start needs the peers'
+// clocks to determine its timestamp.
 void Links::repeat_clock(const Link& link) {
   if (!link.clock.is_known()) return;
   pass_clock_on(link, {options_.wall_millis() + static_cast<std::uint64_t>(link.clock.millis())});

@@ -52,6 +52,7 @@ std::optional<Refused> check_hello(const Party& self, NodeId certified, const wi
     return Refused{Refusal::wrong_node, "the peer claims to be node " + to_string(frame.from) +
                                             ", but its certificate belongs to node " +
                                             to_string(certified)};
+  // An empty `to` or `to_incarnation` matches any receiver.
   if (frame.to && frame.to != self.node)
     return Refused{
         Refusal::wrong_node,

@@ -1,5 +1,6 @@
-// Validates a peer's Hello, which decides whether a link may open, and validates every later frame.
-// This code does no I/O.
+// Validates a peer's Hello, the first frame of a connection, in which the peer identifies itself.
+// The result decides whether the link may open. Also validates the sender and the receiver of every
+// later frame. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -14,6 +15,7 @@ namespace mainstay::peer_link {
 // The identity of one end of a link, as stated in its frames.
 struct Party {
   NodeId node;
+  // The random IDs of the node's data directory (`incarnation`) and of its current run (`boot`).
   Incarnation incarnation;
   BootId boot;
   ClusterId cluster;  // Zero if the node does not belong to a cluster yet.

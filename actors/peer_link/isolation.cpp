@@ -1,6 +1,6 @@
-// The part of the Links actor that cuts a zone off from the other zones for a drill. Only the nodes
-// in that zone enforce the isolation, and each ends it with its own timer. A request for zero
-// seconds ends this node's isolation early.
+// The part of the Links actor that runs a zone drill, which cuts one zone off from the other zones
+// to test that the cluster survives its loss. Only the nodes in that zone enforce the isolation,
+// and each ends it with its own timer. A request for zero seconds ends this node's isolation early.
 #include <algorithm>
 
 #include <caf/all.hpp>
@@ -13,9 +13,9 @@ namespace mainstay::peer_link {
 
 namespace {
 
-// For this long the links only drop frames, as in a power failure, so that the other zones must
-// detect the loss through timeouts. Closing the connections at once would trigger an election
-// sooner.
+// For this long at the start of a drill, the links stay open but drop all frames, as in a power
+// failure. The other zones must then detect the loss through timeouts. Closing the connections at
+// once would trigger an election sooner than a real failure would.
 constexpr Millis isolation_silent_for{1'000};
 
 }  // namespace
@@ -24,7 +24,8 @@ void Links::on_isolate_zone(const IsolateZone& request) {
   // A request for zero seconds is not forwarded, because release 0.6 would treat it as the start of
   // a drill.
   if (request.seconds == 0) {
-    // Frames have been dropped, so the isolation must last until the connections have been closed.
+    // The isolation ends after `isolation_silent_for` instead of at once. The links have dropped
+    // frames, so they must not resume before isolate()'s timer has closed their connections.
     if (options_.zone != request.zone || isolated_for() <= isolation_silent_for) return;
     isolated_until_ = kit::now_of(*this) + isolation_silent_for;
     return after(isolation_silent_for, [this] { end_isolation(); });
@@ -49,7 +50,7 @@ void Links::isolate(std::uint32_t seconds) {
 }
 
 void Links::end_isolation() {
-  // The timer of a drill that was ended early still fires.
+  // If a drill was ended early, its original timer still fires later and is ignored here.
   if (isolated_until_ == MonotonicTime{} || isolated_for() > Millis{0}) return;
   isolated_until_ = {};
   log_info(component, "zone drill: this node reconnects to the other zones");

@@ -76,15 +76,17 @@ struct Link {
   // Increases with each scheduled dial, so that an outdated dial timer is ignored.
   std::uint64_t dial_round = 0;
 
-  // The fields from `token` to `congestion_reported` describe the current connection, from its
-  // handover to CAF until CAF has released it.
-  std::uint64_t token = 0;  // 0 if there is no connection.
+  // The fields from `token` to `congestion_reported` describe the current connection. They are
+  // valid from the moment that the connection is handed to CAF until CAF has released it.
+  std::uint64_t token = 0;  // Identifies the connection. It is 0 if there is none.
   UniqueFd socket;          // A duplicate descriptor, used to shut the connection down.
+  // True after the socket has been shut down, until CAF has released the connection.
   bool cutting = false;
   caf::actor gateway;  // The peer's Links actor.
   Party peer;
   ClusterId cluster;
   wire::Hello hello;
+  // The protocol version that both nodes have agreed on, or 0 before the first Hello.
   std::uint32_t version = 0;
   Flow flow;
   ClockOffset clock;

@@ -1,10 +1,10 @@
-// A parcel is the payload of a kit::WireFrame. It holds an optional encoded wire::Frame and a
-// trailer of two 64-bit little-endian integers:
+// A parcel is the payload of a kit::WireFrame, the CAF message that travels between nodes. It holds
+// an optional encoded wire::Frame and a trailer of two 64-bit little-endian integers:
 //
-//   token      Identifies the connection. It is derived from the TLS exporter, so only the
-//              two ends of the connection know it.
+//   token      Identifies the connection. It is derived from the TLS session's secrets, so
+//              only the two ends of the connection know it.
 //   received   The total frame bytes that the sender has received on this connection. This
-//              returns flow control credit to the other end.
+//              acknowledges them, so that the other end may send more (it returns credit).
 //
 // The trailer comes last so that the frame need not be moved in memory. See
 // docs/decisions/0003-frames-over-basp.md.

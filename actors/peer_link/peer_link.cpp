@@ -97,13 +97,15 @@ void Links::on_send(SendFrame& send) {
     ++link->report.dropped_down;
     return;
   }
-  // The peer may have restarted with an older release without the sender noticing yet.
+  // Drop a body that the peer's release cannot decode. The sending actor may not have noticed yet
+  // that the peer has restarted with an older release.
   if (!wire::is_understood(send.body, link->hello)) return;
   send_body(*link, send.group, send.to_incarnation, std::move(send.body));
 }
 
 void Links::on_subscribe(const Subscribe& wish) {
   for (BodyKind kind : wish.kinds) receivers_[kind] = wish.who;
+  // A subscriber to clock reports gets the current estimates at once.
   if (std::ranges::count(wish.kinds, kind_of<wire::ClockReport>()) != 0)
     for (const auto& [node, link] : links_) repeat_clock(*link);
   if (std::find(subscribers_.begin(), subscribers_.end(), wish.who) == subscribers_.end()) {
@@ -115,6 +117,7 @@ void Links::on_subscribe(const Subscribe& wish) {
 }
 
 void Links::on_set_peers(const SetPeers& wanted) {
+  // Mark every link as unlisted. add_peer() marks the wanted links again, and the rest are dropped.
   for (auto& [node, link] : links_) link->listed = false;
   for (const Peer& peer : wanted.peers) add_peer(peer);
   std::vector<Link*> gone;
@@ -189,11 +192,13 @@ void Links::add_peer(const Peer& peer) {
   link->addresses = {peer.address};
   link->addresses.insert(link->addresses.end(), peer.other_addresses.begin(),
                          peer.other_addresses.end());
+  // On a link that this node dials, dial() updates the reported address with each attempt.
   if (fresh || !dials(peer.id)) link->report.address = peer.address;
   link->report.dials = dials(peer.id);
   if (fresh && link->report.dials) schedule_dial(*link, Millis{0});
 }
 
+// Removes a peer. An open link is erased later, once its connection has closed.
 void Links::drop_peer(Link& link) {
   link.next = nullptr;
   if (link.is_open())

@@ -1,12 +1,12 @@
 // The Links actor keeps a link to every peer. Each node has one such actor. Of two nodes, the node
 // with the smaller ID dials. The Connector establishes and authenticates the connection, and BASP
-// (CAF's network protocol) then carries the frames. The link is up once both nodes have exchanged a
-// Hello.
+// (CAF's network protocol) then carries the frames, which are the messages between nodes. The link
+// is up once both nodes have exchanged a Hello, the frame in which a node identifies itself.
 //
 // Links runs on CAF's network thread, like the BASP broker that passes it the frames, and never
-// blocks. The Connector and the Resolver each have their own thread. Links must not be a detached
-// actor, because CAF 0.17.6 then sometimes never drops its last reference, and the actor system
-// cannot shut down.
+// blocks. The Connector and the DNS Resolver each have their own thread. Links must not be a
+// detached actor, because CAF 0.17.6 then sometimes never drops its last reference, and the actor
+// system cannot shut down.
 //
 // If the BASP broker dies, Links exits with an error and the process must stop (see
 // LinksConfig::on_broken).
@@ -71,6 +71,7 @@ Result<caf::actor> spawn_links(caf::actor_system& system, LinksConfig config);
 
 class Links final : public kit::NetworkActor {
  public:
+  // The resources that spawn_links() opens before it spawns the actor.
   struct Opened {
     UniqueFd listener;
     std::shared_ptr<tls::ContextSource> contexts;
@@ -105,16 +106,20 @@ class Links final : public kit::NetworkActor {
   void on_subscribe(const Subscribe& wish);
   void on_set_peers(const SetPeers& wanted);
   void on_set_cluster(const SetCluster& set);
+  // Tells every connected peer that this node is about to stop.
   void on_go_away();
   LinkStatus on_status();
   // Peers and timers.
   Link* find(NodeId node);
+  // Returns the link whose current connection has this token, unless that connection is closing.
   Link* find_token(std::uint64_t token);
+  // Returns whether this node dials `node`, instead of waiting to be dialled.
   bool dials(NodeId node) const { return options_.node < node; }
   void add_peer(const Peer& peer);
   void drop_peer(Link& link);
   void schedule_dial(Link& link, Millis wait);
   void dial_the_others(const Link& lost);
+  // Runs `action` after `time`. The Connector's alarm drives these timers.
   void after(Millis time, std::function<void()> action);
   void on_alarm();
 
@@ -124,15 +129,17 @@ class Links final : public kit::NetworkActor {
   void on_connection_ready(const ConnectionReady& ready);
   void on_connection_refused(const ConnectionRefused& refused);
   void on_connection_closed(const ConnectionClosed& closed);
+  // Closes the connection if its Hello exchange has not finished in time.
   void end_of_patience(NodeId node, std::uint64_t token);
   void on_down(const caf::down_msg& down);
   void open(Link& link, Connection& connection);
   void join_as_dialler(Link& link, caf::io::scribe_ptr scribe);
   void end_connection(Link& link, const std::string& why);
   void set_down(Link& link, const std::string& why);
+  // Counts and logs a rejected connection.
   void refuse(Refusal reason, const std::string& text);
 
-  // Zone drills (isolation.cpp).
+  // Zone drills, which cut one zone off from the others as a test (isolation.cpp).
   void on_isolate_zone(const IsolateZone& request);
   void isolate(std::uint32_t seconds);
   void end_isolation();
@@ -159,15 +166,19 @@ class Links final : public kit::NetworkActor {
   void repeat_clock(const Link& link);
   void pass_clock_on(const Link& link, const wire::ClockReport& report);
 
-  // These members do not change after construction.
+  // These two members do not change after construction.
   LinksConfig options_;
   const std::shared_ptr<tls::ContextSource> contexts_;
+  // This node's identity, as stated in its frames.
   Party self_;
   consensus::Membership membership_;  // Included in every Hello.
   SeededRandom random_;
   std::map<NodeId, std::unique_ptr<Link>> links_;
+  // The actor that receives each type of frame.
   std::map<BodyKind, caf::actor> receivers_;
+  // The actors that are notified when a link goes up or down, or is congested.
   std::vector<caf::actor> subscribers_;
+  // For each reason, the number of rejected connections and the time of the last log line.
   std::array<std::uint64_t, refusals> refused_{};
   std::array<MonotonicTime, refusals> refused_logged_{};
   std::multimap<MonotonicTime, std::function<void()>> timers_;

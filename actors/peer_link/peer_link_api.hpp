@@ -32,6 +32,7 @@ struct SendFrame {
 
 // The type of a frame's body, as its index in the variant wire::Body. kind_of<T>() returns it.
 using BodyKind = std::uint32_t;
+// The number of body types.
 constexpr BodyKind bodies = static_cast<BodyKind>(std::variant_size_v<wire::Body>);
 template <class T, std::size_t Index = 0>
 constexpr BodyKind kind_of() {

@@ -24,6 +24,7 @@ void Resolver::close() {
     waiting_.clear();
   }
   work_.notify_all();
+  // Taking this lock waits for a running callback to return.
   const std::lock_guard nothing_runs{calling_};
 }
 

@@ -1,6 +1,9 @@
 // Measures the round-trip time to a peer from the clock reports that both sides send. Each report
 // echoes the other side's last timestamp, plus the time that has passed since that timestamp
 // arrived. The original sender subtracts the echo from its current time to get the round-trip time.
+//
+// For example, A sends its time 100. B replies 30 later, with the echo 130. If the reply reaches A
+// at its time 134, the round trip took 4.
 #pragma once
 
 #include <algorithm>
@@ -13,12 +16,14 @@ namespace mainstay::peer_link {
 // All times are in microseconds of a monotonic clock. The value 0 means that there is no time.
 class RoundTrip {
  public:
+  // Handles a peer's report, which holds the peer's time (`sent`) and its echo of this node's time.
   void received(std::uint64_t sent, std::uint64_t echoed, std::uint64_t now) {
     peer_sent_ = sent;
     received_at_ = now;
     if (echoed == 0) return;
     samples_[count_++ % samples_.size()] = now > echoed ? now - echoed : 1;
   }
+  // Returns the echo for this node's next report.
   std::uint64_t echo(std::uint64_t now) const {
     return peer_sent_ == 0 ? 0 : peer_sent_ + (now - received_at_);
   }

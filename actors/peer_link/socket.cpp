@@ -44,7 +44,8 @@ void set_option(int socket, int level, int option, int value) {
   ::setsockopt(socket, level, option, &value, sizeof value);
 }
 
-// [::] means all addresses of IPv4 and IPv6, also on a host that has no IPv6 address.
+// Returns the addresses to listen on. The host "::" means all addresses of both IPv4 and IPv6. On a
+// host without IPv6 sockets, it falls back to all IPv4 addresses.
 Result<std::vector<SocketAddress>> listen_addresses(const HostPort& where) {
   if (where.host != "::") return resolve(where);
   return numeric_addresses({sys::has_ipv6_sockets() ? "::" : "0.0.0.0", where.port});
@@ -62,6 +63,7 @@ Result<HostPort> split_address(const std::string& address) {
   bool good = colon != std::string::npos && colon > 0;
   if (good) {
     parts.host = address.substr(0, colon);
+    // An IPv6 address must be in brackets. Any other host must not contain a colon.
     if (parts.host.size() > 2 && parts.host.front() == '[' && parts.host.back() == ']')
       parts.host = parts.host.substr(1, parts.host.size() - 2);
     else

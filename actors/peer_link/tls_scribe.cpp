@@ -43,6 +43,8 @@ class TlsScribe final : public caf::io::scribe {
     if (wanted_ > limits_.frame_bytes_max) cut(descriptor_);
     add_to_loop();
   }
+  // Schedules one send for the end of the network loop's current pass, so that all output of that
+  // pass is written together.
   void flush() override {
     if (output_.size() > limits_.output_bytes_max) return cut(descriptor_);
     if (output_.empty() || std::exchange(sending_, true)) return;
@@ -62,8 +64,9 @@ class TlsScribe final : public caf::io::scribe {
   }
   void add_to_loop() override {
     if (std::exchange(receiving_, true)) return;
-    // Reset BASP's idle time for this connection. For a dialled connection, BASP would otherwise
-    // measure it from its clock's zero point and close the connection at the next heartbeat.
+    // Reset BASP's time of last activity for this connection. For a dialled connection, that time
+    // would otherwise stay at zero. BASP would then consider the connection idle and close it at
+    // the next heartbeat.
     dynamic_cast<caf::io::basp_broker&>(*parent()).set_context(hdl());
     receive_soon();
   }
@@ -88,8 +91,8 @@ class TlsScribe final : public caf::io::scribe {
     boost::asio::post(loop_.context(), [self = Self{this}] { self->receive(); });
   }
 
-  // One read from the socket usually yields several headers and messages, so this loops while TLS
-  // has buffered data.
+  // Reads `wanted_` bytes at a time and passes them to BASP. One read from the socket usually
+  // yields several headers and messages, so this loops while TLS has buffered data.
   void receive() {
     for (std::size_t received = 0; !detached();) {
       if (wanted_ > limits_.frame_bytes_max) return wait_or_close(tls::Progress::failed, nullptr);
@@ -121,6 +124,8 @@ class TlsScribe final : public caf::io::scribe {
         sent_ = 0;
       }
       const auto moved = stream_->write(writing_.data() + sent_, writing_.size() - sent_);
+      // `done` without any bytes written means that the stream has ended, which counts as a
+      // failure.
       if (moved.count == 0)
         return moved.progress == tls::Progress::done ? tls::Progress::failed : moved.progress;
       sent_ += moved.count;
@@ -159,7 +164,7 @@ class TlsScribe final : public caf::io::scribe {
   std::vector<char> output_;  // BASP appends to this buffer.
   // The buffer being written. It must not change until TLS has consumed all of it.
   std::vector<char> writing_;
-  std::size_t sent_ = 0;  // The bytes of that buffer already written.
+  std::size_t sent_ = 0;  // The bytes of `writing_` already written.
   bool receiving_ = false;
   bool sending_ = false;
 };

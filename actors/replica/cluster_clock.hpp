@@ -30,6 +30,7 @@ class ClusterClock final : public sys::Clock {
 
  private:
   const sys::Clock& system_;
+  // Micros::min() means that the offset is unknown.
   std::atomic<Micros> offset_{Micros::min()};
 };
 

@@ -29,6 +29,8 @@ bool write_last_words(void* driver, int descriptor) {
   return true;
 }
 
+// Returns whether two views agree on the leader, this node's role and drain state, and the
+// availability of the members.
 bool has_same_standing(const View& one, const View& other) {
   const auto availability = [](const consensus::MemberStatus& member) {
     return std::tuple{member.id, member.recently_active, member.draining};
@@ -68,6 +70,8 @@ caf::behavior Replica::make_behavior() {
   await_tick();
   return {
       [this](peer_link::FrameReceived& received) {
+        // Most handlers join two calls with a comma. They pass the input to the driver and then
+        // schedule a run. An empty NodeId marks a request as coming from this node.
         on_frame(std::move(received.frame)), run_effects_soon();
       },
       [this](const AskReadPoint& ask) {
@@ -178,7 +182,8 @@ void Replica::on_run_effects() {
 
 void Replica::on_frame(wire::Frame frame) {
   participation_.observe(frame.body, clock_.monotonic());
-  // The version may have changed since the last tick.
+  // An administrative request needs the current cluster version, which may have changed since the
+  // last tick.
   if (std::holds_alternative<wire::AdminRequest>(frame.body))
     driver_.set_version(storage_->version);
   const auto* report = std::get_if<wire::ClockReport>(&frame.body);
@@ -211,6 +216,8 @@ void Replica::compare_clocks() {
 void Replica::show_clock(const ClockStatus& clock) {
   const ClockStatus before = std::exchange(shown_clock_, clock);
   const auto is_far = [](std::int64_t millis) { return std::abs(millis) > clock_warning_ms; };
+  // Warn only about an offset that is large and has also changed greatly since the last call, so
+  // that the same warning is not repeated.
   if (is_far(clock.jump_ms) && is_far(clock.jump_ms - before.jump_ms))
     log_warn("replica",
              "the clocks of most nodes jumped by {} s. Check NTP, and run `mainstay doctor`",
@@ -237,6 +244,7 @@ void Replica::publish() {
   view.clock = majority_.status(view.published);
   show_clock(view.clock);
   storage_->suspect = driver_.suspect();
+  // A follower whose records may differ from the leader's must not send them to other nodes.
   storage_->records_doubted =
       view.status.role != consensus::CoreRole::leader &&
       (driver_.damaged() || view.quarantined || view.status.conflict || !view.hashes_agree);
@@ -262,6 +270,8 @@ void Replica::measure(const View& view) {
   metrics_.checked_index.set(static_cast<double>(view.checked_index));
   metrics_.hashes_agree.set(view.hashes_agree ? 1 : 0);
   metrics_.hash_no_majority.set(view.no_majority ? 1 : 0);
+  // `differs` means that a majority agrees on the state hash and some replica has another hash. The
+  // counter increases once each time that this begins.
   const bool differs = !view.hashes_agree && !view.no_majority;
   if (!std::exchange(differs_, differs) && differs) metrics_.replicas_differed.add();
   metrics_.quarantined.set(view.quarantined && view.lost_writes.empty() ? 1 : 0);

@@ -1,7 +1,11 @@
 // The replica actor runs the Driver, which contains this node's Raft core, and connects it to the
-// other actors. The actor and its timer run on the network thread, so it must not block. It never
-// writes to disk, and it reads from disk only log entries that are no longer in memory. If it
-// fails, the process stops (guarantee P7 in docs/guarantees.md).
+// other actors. It passes each input to the driver, and then runs the driver, which acts through
+// the Effects interface. Time advances in ticks of 10 ms. The actor regularly publishes a View of
+// its state for other threads.
+//
+// The actor and its timer run on the network thread, so it must not block. It never writes to disk,
+// and it reads from disk only log entries that are no longer in memory. If it fails, the process
+// stops (guarantee P7 in docs/guarantees.md).
 #pragma once
 
 #include <functional>
@@ -70,16 +74,20 @@ class Replica final : public kit::NetworkActor, private Effects {
 
  private:
   Driver& ticked_driver();
+  // Passes the ticks that have become due to the driver.
   void take_ticks();
   void await_tick();
   void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
   void publish_soon();
   void on_run_effects();
   void on_frame(wire::Frame frame);
+  // Recomputes the cluster time, on which a majority of the voters' clocks agree.
   void compare_clocks();
+  // Updates the clock metrics, and warns about a wrong clock.
   void show_clock(const ClockStatus& clock);
   void run_effects_soon();
   void publish();
+  // These two functions update the metrics.
   void measure(const View& view);
   void measure_members(const consensus::Status& status);
 
@@ -104,20 +112,25 @@ class Replica final : public kit::NetworkActor, private Effects {
   const std::shared_ptr<const Ports> ports_;
   Driver driver_;
   std::optional<sys::CrashDump> crash_dump_;
+  // Derives the cluster time from the clocks that the nodes report.
   MajorityClock majority_;
   ClockStatus shown_clock_;
-  ProcessorShortage shortage_{300};    // The window is 300 ticks, or three seconds.
+  // Detects CPU overload from the lateness of the last 300 ticks, or three seconds.
+  ProcessorShortage shortage_{300};
   std::optional<kit::TickPace> pace_;  // Empty if a test sends the ticks.
   // The number of ticks that the idle replica skips before its next alarm.
   std::uint32_t sleeps_ = 0;
   MonotonicTime alarm_due_{};
+  // True while a RunEffects message is waiting in the mailbox.
   bool scheduled_ = false;
   bool disk_low_ = false;  // The value last passed to the driver.
   // Whether a replica had diverged from the majority at the last comparison.
   bool differs_ = false;
   std::uint32_t ticks_since_publish_ = 0;
   MonotonicTime leader_contact_{};
+  // The last count of messages that the core dropped because of a wrong sender or receiver.
   std::uint64_t strangers_ = 0;
+  // Tracks which voters respond, have caught up and are not draining.
   ParticipationTracker participation_{options_.driver.core.incarnation};
   // The members that have a series in the metric mainstay_member_match_index.
   std::vector<NodeId> measured_members_;

@@ -27,7 +27,8 @@ struct BatchAnswered {
   wire::ProposeReply reply;
 };
 
-// Sent periodically by the gateway while its clients wait for entries to be applied.
+// Sent periodically by the gateway to tell the replica that this node's clients are waiting for
+// entries to be applied, for example for writes that were forwarded to the leader.
 struct ExpectOutcomes {};
 
 // Sent by the gateway to request the log index for a linearizable read. The response is ReadPoints.

@@ -15,7 +15,7 @@ namespace mainstay::services {
 
 namespace {
 
-// The tickets of Self::submit.
+// The numbers that tell the two kinds of writes apart in the responses of Self::submit.
 constexpr std::uint64_t merge_ticket = 1;
 constexpr std::uint64_t upkeep_ticket = 2;
 
@@ -25,6 +25,7 @@ constexpr Millis upkeep_within{5'000};
 // poll.
 constexpr Millis peer_responds_within{5'000};
 constexpr Millis arbiter_responds_within{3'000};
+// The delay before the next step if the records cannot be read.
 constexpr Millis view_again_after{100};
 
 // Returns a callback that stores the result of an HTTP call in `message` and sends it to the
@@ -46,6 +47,7 @@ Result<region::ArbiterAnswer> arbiter_answer_of(const RemoteResult& result, bool
   if (result.error) return Failure{*result.error};
   if (!was_read) return region::ArbiterAnswer{};
   region::ArbiterAnswer answer{0, result.reply.body};
+  // The ETag is the record's version in quotes, so the parse skips the opening quote.
   if (const std::string_view tag = result.reply.headers.find("ETag").value_or(""); !tag.empty())
     std::from_chars(tag.data() + 1, tag.data() + tag.size(), answer.version);
   if (answer.version == 0) return fail(Errc::corrupt, "the arbiter's response has no valid ETag");
@@ -115,6 +117,7 @@ void RegionLink::log_changes(const record::StateReader& view) {
     self_.log(needs_operator(fault->cause) ? LogLevel::error : LogLevel::warn,
               describe(*fault, peer).text + ". " + remedy_of(fault->cause, peer));
   };
+  // An unreachable peer that is not known to exist has simply not joined yet.
   if (report.link && report.link->cause == region::Cause::unreachable &&
       !region::peer_exists(pairing))
     report.link->cause = region::Cause::not_joined;
@@ -122,6 +125,7 @@ void RegionLink::log_changes(const record::StateReader& view) {
     log_fault(report.link, "the link to region " + peer + " is up");
   if (!has_same_cause(logged_.arbiter, report.arbiter))
     log_fault(report.arbiter, "the problem with the arbiter has ended");
+  // `taken_at` is the revision of the last take-over. The first call only records it.
   if (logged_take_over_ && pairing.taken_at > *logged_take_over_)
     self_.log(LogLevel::warn, "this region has taken over from region " + peer);
   logged_ = report;
@@ -147,6 +151,8 @@ void RegionLink::ask_arbiter(const region::ArbiterCall& wanted) {
   http::Call call;
   call.target = fmt::format("/v1/collections/{}/records/{}", settings_.arbiter_collection,
                             percent_encode(wanted.key));
+  // An empty value means a read. A write requires that the record has the given version, or that it
+  // does not exist if the version is 0.
   if (!wanted.value.empty()) {
     call.method = http::Method::put;
     call.body = Bytes{wanted.value};
@@ -187,6 +193,7 @@ void RegionLink::on_duties_fetched(const DutiesFetched& fetched) {
 void RegionLink::on_arbiter_answered(const ArbiterAnswered& answered) {
   arbiter_->note(*answered.result);
   auto answer = arbiter_answer_of(*answered.result, answered.was_read);
+  // After a failure, try the arbiter's next node. A failed write condition is a valid response.
   if (!answer && answer.error().code != Errc::precondition_failed)
     arbiter_endpoint_ = (arbiter_endpoint_ + 1) % arbiter_->endpoints();
   link_.on_arbiter(std::move(answer));

@@ -1,7 +1,14 @@
-// The service `region`, which runs this region's end of the link to the other region. All decisions
-// are made in runtime/region, and this actor performs the HTTP calls and the commits. It does not
-// exit on errors, because a service that fails repeatedly is suspended for longer than the region's
-// lease lasts.
+// The service `region`, which runs this region's end of the link to the other region (the peer).
+// All decisions are made in runtime/region, and this actor performs the HTTP calls and the commits
+// that they ask for:
+//
+//   page      A batch of the peer's changes, which is fetched and then merged into the records.
+//   duties    The list of the adapters and services that the peer runs.
+//   upkeep    A heartbeat, report or cleanup command.
+//   arbiter   An optional cluster at a third site that settles which region may take over.
+//
+// The service does not exit on errors. A service that fails repeatedly is suspended for longer than
+// the region's lease, its time-limited permission to write, lasts.
 #pragma once
 
 #include <memory>
@@ -21,6 +28,7 @@ struct DutiesFetched {
   std::shared_ptr<RemoteResult> result;
 };
 struct ArbiterAnswered {
+  // True if the call was a read, and false if it was a write.
   bool was_read = false;
   std::shared_ptr<RemoteResult> result;
 };
@@ -33,6 +41,7 @@ class RegionLink {
   caf::behavior make_behavior();
 
  private:
+  // Asks `link_` what to do next, starts that work, and sets the timer for the next step.
   void step();
   Result<region::Work> decide();
   void log_changes(const record::StateReader& view);

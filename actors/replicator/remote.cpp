@@ -41,6 +41,7 @@ RemoteSettings take_remote_settings(DefinitionTable& table) {
 // Reads the token, ignoring the byte order mark and the line break that editors may add.
 Result<std::string> read_link_token(const std::string& file) {
   TRY_ASSIGN(const std::string text, sys::read_text_file(file, token_file_bytes_max));
+  // A token is one run of printable ASCII characters without spaces.
   const auto is_visible = [](char c) { return c > ' ' && c < '\x7f'; };
   const auto first = std::ranges::find_if(text, is_visible);
   const auto last = std::find_if_not(first, text.end(), is_visible);
@@ -49,6 +50,8 @@ Result<std::string> read_link_token(const std::string& file) {
   return std::string{first, last};
 }
 
+// Converts an error response to an Error. A Mainstay node names the error in the field `type`, as
+// in "/errors/not_found". For any other response, the HTTP status decides.
 Error error_of_reply(const http::Reply& reply, const std::string& address) {
   constexpr std::string_view prefix = "/errors/";
   const json::Value problem = json::parse(reply.body).value_or(json::Value{});

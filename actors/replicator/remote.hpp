@@ -1,5 +1,5 @@
-// The HTTP client with which the service `region` calls another cluster, which is either the other
-// region or the arbiter.
+// The HTTP client with which the service `region` calls another cluster. That cluster is either the
+// other region or the arbiter, a cluster at a third site that settles which region may take over.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@
 namespace mainstay::services {
 
 struct RemoteSettings {
-  std::string table;  // The table that holds these settings, such as "settings.arbiter".
+  std::string table;  // The name of the TOML table with these settings, such as "settings.arbiter".
   std::vector<config::Endpoint> endpoints;
   bool tls = true;
   std::string ca;          // The CA file. If empty, the system's CAs are used.
@@ -54,6 +54,7 @@ class Remote {
   void note(const RemoteResult& result);
 
  private:
+  // Loads the CA file and the token file, unless they are already loaded.
   std::optional<region::Fault> load_files();
 
   const RemoteSettings settings_;

@@ -16,6 +16,7 @@ constexpr std::size_t shard_calls_max = 64;
 constexpr Millis owners_age_max{20};
 constexpr Millis resend_after{1'000};
 
+// Returns the bytes that a call counts against the limits, including a fixed overhead.
 std::size_t weight_of(const wire::ActorCall& call) {
   return call.body.size() + 2 * limits::kib;
 }
@@ -29,9 +30,12 @@ wire::ActorReply no_runner() {
 CallTable::CallTable(NodeId self, std::uint64_t first_id, Glance glance, Send send)
     : self_{self}, glance_{std::move(glance)}, send_{std::move(send)}, next_id_{first_id} {}
 
-// Returns the owner of each shard of an actor kind. A removed shard keeps its placement row without
-// a node, so trailing rows without a node are not counted. If the count is briefly wrong, another
-// shard runs the call, which is still correct.
+// Returns the owner of each shard of an actor kind. The size of the result is the number of shards.
+//
+// The owners are read from the placement rows, the records that assign shards to nodes. A shard
+// that was removed keeps its row, but the row names no node. Such rows at the end are therefore not
+// counted. If the count is briefly wrong, a call runs on another shard than usual, which still
+// gives a correct result.
 const std::vector<CallTable::Owner>& CallTable::owners_of(const std::string& kind,
                                                           MonotonicTime now) {
   if (now - owners_read_at_ >= owners_age_max) {
@@ -59,6 +63,7 @@ void CallTable::add(RouteCall request, MonotonicTime now) {
     return request.done({Errc::busy, "too many calls of actors are waiting. Retry later"});
   bytes_ += weight_of(request.call);
   request.call.id = ++next_id_;
+  // A call that this node relays for another node must not be relayed again.
   const bool may_relay = !std::exchange(request.call.is_relayed, false);
   advance(calls_.emplace(next_id_, Waiting{std::move(request), may_relay}).first, now);
 }
@@ -92,6 +97,8 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
     return;
   }
   if (!owner.node || !transmit(waiting, owner.node)) {
+    // There is no reachable owner. A call that is not `is_patient` fails at once, unless an earlier
+    // copy may still get a reply.
     if (!waiting.request.is_patient && waiting.unanswered == 0) finish(call, no_runner());
     return;
   }
@@ -109,6 +116,7 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
 bool CallTable::transmit(Waiting& waiting, NodeId owner) {
   wire::ActorCall& frame = waiting.request.call;
   const bool may_relay = waiting.may_relay && owner != self_;
+  // The first copy goes directly. If the chosen route is unavailable, the other route is tried.
   frame.is_relayed = may_relay && waiting.unanswered != 0 && !frame.is_relayed;
   if (send_(owner, frame)) return true;
   frame.is_relayed = may_relay && !frame.is_relayed;
@@ -132,6 +140,7 @@ void CallTable::on_reply(wire::ActorReply reply, MonotonicTime now) {
   if (call == calls_.end() || call->second.unanswered == 0) return;
   Waiting& waiting = call->second;
   --waiting.unanswered;
+  // not_leader means that no runner received this copy. The next tick sends the call again.
   if (reply.error == Errc::not_leader && (waiting.request.is_patient || waiting.unanswered != 0))
     return recall(waiting);
   const auto window = windows_.find({waiting.request.call.kind, waiting.request.call.shard});
@@ -146,8 +155,8 @@ void CallTable::finish(Calls::iterator call, wire::ActorReply reply) {
   Waiting waiting = std::move(calls_.extract(call).mapped());
   recall(waiting);
   bytes_ -= weight_of(waiting.request.call);
-  // An error without a revision was not stored as a receipt, so another copy of the call may still
-  // succeed.
+  // An error with the revision 0 was not stored as the call's receipt, so it is not final. Another
+  // copy of the call may still succeed, and the outcome is therefore unknown.
   if (reply.error && reply.revision == 0 && waiting.unanswered != 0)
     reply.error = Errc::outcome_unknown;
   waiting.request.done(std::move(reply));

@@ -1,7 +1,10 @@
-// Tracks the calls to durable actors for which this node's clients are waiting. The table finds the
-// node that runs each call's shard, and resends the call until a reply arrives or the deadline
-// passes. Resending is safe, because the shard stores a receipt for each call and detects
-// duplicates. The class is not thread-safe.
+// Tracks the calls to durable actors for which this node's clients are waiting. The actors of one
+// kind are divided into shards by key. Each shard is assigned to one node (its owner), where a
+// service called the runner executes the calls.
+//
+// The table finds the owner for each call, and resends the call until a reply arrives or the
+// deadline passes. Resending is safe, because the shard stores the result of each call (a receipt)
+// and so detects duplicates. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +27,8 @@ using Glance = std::function<Result<record::Lookup>(const std::string&, const st
 class CallTable {
  public:
   // Sends a call to a node, and returns false if the node cannot be reached. A call with
-  // `is_relayed` set must be sent through a third node. The function must not call back into the
-  // table.
+  // `is_relayed` set must be sent through a third node, which forwards it. The function must not
+  // call back into the table.
   using Send = std::function<bool(NodeId, const wire::ActorCall&)>;
 
   // `first_id` must differ between tables, so that a late reply cannot match another call.
@@ -50,7 +53,8 @@ class CallTable {
     bool may_relay = true;              // False if this node is itself the relay.
     std::optional<Owner> sent_to = {};  // Empty while the call is not in flight.
     MonotonicTime sent_at = {};
-    // The number of sent copies without a reply. Each may still take effect.
+    // How often the call has been sent without getting a reply. Each of these copies may still take
+    // effect.
     std::uint32_t unanswered = 0;
   };
   // Limits the number of in-flight calls to one remote shard.
@@ -61,9 +65,11 @@ class CallTable {
   using Calls = std::map<std::uint64_t, Waiting>;
 
   const std::vector<Owner>& owners_of(const std::string& kind, MonotonicTime now);
+  // Takes the next step for one call, which is to expire, send, resend or hold it back.
   void advance(Calls::iterator call, MonotonicTime now);
   bool transmit(Waiting& waiting, NodeId owner);
   void recall(Waiting& waiting);
+  // Removes a call from the table and passes `reply` to its caller.
   void finish(Calls::iterator call, wire::ActorReply reply);
 
   const NodeId self_;
@@ -71,6 +77,7 @@ class CallTable {
   const Send send_;
   std::uint64_t next_id_;
   Calls calls_;
+  // The memory that all calls in the table are estimated to use.
   std::size_t bytes_ = 0;
   // A short-lived cache of the shard owners, by actor kind and shard number.
   std::map<std::string, std::vector<Owner>> owners_;

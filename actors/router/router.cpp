@@ -23,6 +23,7 @@ Router::Router(caf::actor_config& config, NodeId node, std::uint64_t random, Gla
     : kit::NetworkActor{config},
       node_{node},
       send_frame_{std::move(send_frame)},
+      // The first call ID is random. It is halved so that the IDs cannot overflow.
       calls_{node, random / 2, std::move(glance), std::bind_front(&Router::forward, this)},
       random_{random} {}
 
@@ -47,6 +48,7 @@ caf::behavior Router::make_behavior() {
 void Router::on_exit() {
   system().registry().erase(registry_name);
   runners_.clear();
+  // Expire all pending calls, so that each caller gets a response.
   calls_.tick(MonotonicTime::max());
 }
 
@@ -111,6 +113,7 @@ bool Router::forward(NodeId node, const wire::ActorCall& call) {
 }
 
 void Router::relay(NodeId origin, const wire::ActorCall& call) {
+  // `false` makes the call fail at once if no runner is found, because the origin retries it.
   RouteCall request{call, kit::now_of(*this) + Millis{call.within_ms}, false,
                     [this, origin, id = call.id](wire::ActorReply reply) {
                       // Send no reply, so that the origin treats this copy as lost and keeps

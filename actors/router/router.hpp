@@ -1,6 +1,7 @@
-// The router actor sends calls of durable actors to the node that runs their shard, and passes
-// arriving calls to this node's runners. CallTable holds the retry logic. The actor runs on the
-// network thread. If it fails, it is restarted without affecting other actors.
+// The router actor sends calls of durable actors to the node that runs their shard. It also passes
+// arriving calls to this node's runners, the services that each execute one shard. CallTable holds
+// the retry logic. The actor runs on the network thread. If it fails, it is restarted without
+// affecting other actors.
 #pragma once
 
 #include <cstdint>
@@ -37,8 +38,12 @@ class Router final : public kit::NetworkActor {
   void on_peer_up(const peer_link::PeerUp& up);
   void on_router_tick();
   void keep_ticking();
+  // Sends a call towards `node`. If `is_relayed` is set, the call goes to a random third node.
+  // Returns false if there is no route.
   bool forward(NodeId node, const wire::ActorCall& call);
+  // Routes a call on behalf of `origin`, which cannot reach the shard's node itself.
   void relay(NodeId origin, const wire::ActorCall& call);
+  // Passes a call to the shard's runner on this node. Returns false if there is no such runner.
   bool deliver(NodeId origin, const wire::ActorCall& call);
 
   const NodeId node_;

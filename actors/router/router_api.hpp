@@ -1,4 +1,5 @@
 // Messages of the router, which carries calls of durable actors to the node that runs their shard.
+// On that node, a service called the runner executes the shard's calls.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,15 @@
 // The runner is the built-in service that runs one shard of durable actors. It connects
 // actor::Shard, which queues the calls, and actor::Worker, the process that runs the user's
-// program, to the cluster. It returns to its mailbox after each batch of turns. A turn is one run
-// of an actor's handler.
+// program, to the cluster. A turn is one run of an actor's handler. The runner commits turns in
+// batches, and returns to its mailbox after each batch.
+//
+// Calls arrive from the router. Stored messages and the actors' timers are records, which the
+// runner finds with a scan. Four timers of its own drive the runner:
+//
+//   tend    Keeps the worker process running and reports metrics.
+//   scan    Starts the next scan.
+//   retry   Resumes work whose retry delay has passed.
+//   due     Starts a read barrier when an actor's timer is due.
 #include <algorithm>
 #include <future>
 #include <set>
@@ -24,9 +32,11 @@
 namespace mainstay::runner {
 
 struct RunBatch {};
+// Signals a write to a collection that the shard reads its input from.
 struct InputChanged {};
-// The outcome of a submitted batch. The runner uses this instead of service::Submitted, for which
-// the host would report a rejected turn as a lost write of the service.
+// The outcome of a submitted batch. The runner submits directly to the cluster instead of through
+// Self::submit, because the service host would report each rejected turn as a lost write of the
+// service.
 struct BatchFinished {
   std::uint64_t ticket = 0;
   Result<record::Outcome> outcome;
@@ -50,6 +60,7 @@ constexpr Millis scan_pause{20}, busy_scan_pause{100};
 // The node counts as busy if it applies more than one revision in this time.
 constexpr Millis busy_revision_every{2};
 constexpr Millis idle_scan_every{1'000};
+// The intervals of tend(). The shorter one applies while the worker process is starting.
 constexpr Millis tend_every{250}, tend_start_every{5};
 constexpr std::size_t custom_counters_max = 100;
 
@@ -141,11 +152,13 @@ class Runner final : actor::Records, sys::Clock {
   }
 
   void on_batch_finished(const BatchFinished& finished) {
+    // finish() returns true if a scan is likely to find more work.
     if (shard_.finish(finished.ticket, finished.outcome)) scan_soon();
     proceed();
   }
 
-  // Handles the end of a read barrier. The ticket holds the wall time at which the barrier began.
+  // Handles the end of a read barrier. The barrier's ticket is the wall time at which it began, so
+  // on success this node has applied everything that was committed before that time.
   void on_reached(const service::Reached& reached) {
     is_reaching_ = false;
     if (reached.reached) current_millis_ = reached.ticket;
@@ -156,8 +169,8 @@ class Runner final : actor::Records, sys::Clock {
     if (name == "tend") tend();
     if (name == "scan") scan();
     if (name == "retry") retry_at_.reset();
-    // Before an actor's timer fires, a read barrier makes sure that this replica has all earlier
-    // input.
+    // An actor's timer must not overtake messages that were committed before it was due. A read
+    // barrier therefore first makes sure that this node has applied them.
     if (name == "due" && !std::exchange(is_reaching_, true))
       self_.reach(sys::millis_of(wall()), catch_up_within);
     proceed();
@@ -176,6 +189,7 @@ class Runner final : actor::Records, sys::Clock {
     }
   }
 
+  // Moves the next scan forward to `pause` after the last scan, unless it is already due sooner.
   void scan_soon(Millis pause = scan_pause) {
     if (pause >= scan_after_) return;
     scan_after_ = pause;
@@ -190,6 +204,7 @@ class Runner final : actor::Records, sys::Clock {
     const record::Revision before = std::exchange(scanned_revision_, cluster_.revision());
     is_busy_ =
         scanned_revision_ - before > static_cast<record::Revision>(elapsed / busy_revision_every);
+    // Arm the watch before the view opens, so that any later write triggers InputChanged.
     watch_->is_armed = true;
     const auto state = self_.view();
     if (!state) return scan_soon(busy_scan_pause);
@@ -202,8 +217,9 @@ class Runner final : actor::Records, sys::Clock {
     if (shard_.is_behind_feed()) scan_soon(busy_scan_pause);
   }
 
-  // Returns how to start the worker process. The result is empty if the latest validated program
-  // has different settings, because the host is then about to replace this runner.
+  // Returns how to start the worker process. If the latest validated definition has other settings
+  // than this runner, the service host is about to replace the runner. The result is then empty, so
+  // that no process starts.
   actor::Launch launch() const {
     if (!host_.definition().program) return {settings_.program};
     const auto current = host_.definition().program->current();
@@ -251,7 +267,8 @@ class Runner final : actor::Records, sys::Clock {
   }
 
   service::Self& self_;
-  // Adds the fencing conditions on the epoch and the region's term to each write.
+  // This interface adds conditions to each write, which fail once the shard has been assigned to
+  // another node or the other region has taken over.
   cluster::Cluster& cluster_;
   service_host::Supervision& host_;
   const std::string kind_;
@@ -265,10 +282,12 @@ class Runner final : actor::Records, sys::Clock {
   std::uint64_t current_millis_ = 0;
   MonotonicTime scanned_at_;
   std::optional<MonotonicTime> retry_at_;
+  // The time between the last scan and the scheduled next scan.
   Millis scan_after_{0};
   record::Revision scanned_revision_ = 0;
   std::shared_ptr<cluster::Watches::Watch> watch_;
   bool is_batch_requested_ = false, is_busy_ = false;
+  // True while a read barrier is pending.
   bool is_reaching_ = false;
   std::uint64_t restarts_reported_ = 0;
   std::set<std::string> counters_;

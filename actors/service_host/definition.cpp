@@ -40,6 +40,8 @@ bool Definition::runs_actors() const {
 
 DefinitionsProvider with_shards(DefinitionsProvider provider) {
   using DefinitionPtr = std::shared_ptr<const Definition>;
+  // Caches the last input (`given`), its expansion (`sharded`) and the shards of each definition,
+  // so that unchanged definitions keep their pointers.
   struct Known {
     DefinitionsPtr given, sharded;
     std::map<DefinitionPtr, std::vector<DefinitionPtr>> shards;
@@ -96,8 +98,9 @@ Result<Definition> parse_definition(const std::string& name, const json::Value& 
   if (!out.settings.is(json::Type::object)) top.problem("settings", "expected a table");
   out.has_answer_limit = out.runs_actors() || text.find("answers_within") != nullptr;
   if (out.runs_actors()) {
-    // The runner cannot respond during a turn, so the limit must exceed `turn_within`. An invalid
-    // `turn_within` is reported by the runner's own settings check.
+    // The service that runs the shard cannot respond while a handler runs, which may take up to
+    // `turn_within`. The limit is therefore at least twice that time, and at least the default. An
+    // invalid `turn_within` is reported by that service's own settings check.
     const auto turn = config::parse_duration(text_of(out.settings, "turn_within"));
     out.answers_within = std::max({out.answers_within, Definition{}.answers_within,
                                    2 * std::min(turn.value_or(Millis{0}), hour)});

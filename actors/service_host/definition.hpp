@@ -36,6 +36,7 @@ struct Definition {
   std::string name;
   std::string kind;
   std::string library;  // Empty if the kind is built in.
+  // True for placement = "each".
   bool everywhere = false;
   kit::RestartBudget restarts{5, Millis{60'000}};
   Millis answers_within{10'000};

@@ -19,12 +19,14 @@ class FailureBackoff {
     until_ = now + period_;
     reason_ = std::move(reason);
   }
+  // Call this when a hung instance is replaced. It doubles the result of patience().
   void on_replaced() { patience_ = std::min(2 * patience_, patience_max); }
 
   // Returns the reason why the node declines to run the service, or "".
   std::string declines(MonotonicTime now) const { return now < until_ ? reason_ : ""; }
-  // Returns how long the service may stay unresponsive after it has missed `answers_within`. The
-  // time doubles with each replacement, so that work that is merely slow can eventually finish.
+  // Returns how long the service may stay unresponsive after it has missed `answers_within`. This
+  // is initially twice `answers_within`. The time doubles with each replacement of a hung instance,
+  // so that work that is merely slow can eventually finish.
   Millis patience(Millis answers_within) const { return patience_ * answers_within; }
 
  private:

@@ -22,16 +22,16 @@ constexpr Millis attempt_pause{100};
 constexpr Millis obstacle_pause{1'000};
 constexpr Millis backoff_pause_max{30'000};
 constexpr std::size_t error_bytes_max = 1'000;
-// The stored position is rewritten at this age even if nothing was delivered, so that it never
-// falls out of the change feed's retention window.
+// The stored position is rewritten at this age even if nothing was delivered. The change feed keeps
+// only recent changes, and an idle service's position would otherwise fall out of it.
 constexpr Millis position_age_max{3'600'000};
 
 struct StoredPosition {
   std::optional<record::Version> version;  // Empty if the service has never finished a batch.
   cluster::FeedPosition done;
   bool is_old = false;
-  // True if the service has since run in the other region, where it processed an unknown part of
-  // the feed.
+  // True if the position was stored before this region last became the primary. The service has run
+  // in the other region in between, and processed an unknown part of the feed there.
   bool is_superseded = false;
 };
 
@@ -82,6 +82,7 @@ Result<Follower::Step> Follower::next(const record::StateReader& view,
   is_from_start_ = is_queue_full_ = false;
   if (auto letter = next_retry(view)) return retry(view, *std::move(letter));
   TRY_ASSIGN(const StoredPosition stored, read_position(view, position_key_, clock_.wall()));
+  // Without a usable stored position, the service must read the current records (`from_start`).
   cluster::Changes changes;
   changes.from_start = true;
   changes.up_to = {view.counters().revision, 0};
@@ -127,6 +128,7 @@ Follower::Step Follower::retry(const record::StateReader& view, Letter letter) {
   completion_ = dead_letters::removal(view, letter);
   cluster::Changes& changes = step.changes.emplace();
   changes.is_retry = true;
+  // This is the feed position directly after the letter's change.
   changes.up_to = {letter.change.revision - 1, letter.change.position + 1};
   changes.changes.push_back(dead_letters::with_values(view, std::move(letter)).change);
   health_->on_offered(clock_.monotonic(), Millis{0});
@@ -202,10 +204,13 @@ bool Follower::on_failed(Obstacle obstacle, const std::string& error) {
     pause_ = backoff_ = next_backoff(backoff_, obstacle_pause, backoff_pause_max);
     failing_.clear();
   }
+  // No single change is at fault here. A temporary or setup problem is retried. A failure on a
+  // `from_start` batch is not, because that batch has no change that could be skipped.
   if (obstacle != Obstacle::change || is_from_start_) {
     health_->on_obstacle(reason, obstacle != Obstacle::temporary);
     return obstacle != Obstacle::change;
   }
+  // Deliver the changes of the failed batch one at a time, to find the change that fails.
   if (up_to_) isolate_until_ = std::max(isolate_until_, *up_to_);
   attempts_ = failing_ == single_ ? attempts_ + 1 : 1;
   failing_ = single_;

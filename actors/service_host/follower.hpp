@@ -1,13 +1,16 @@
 // Feeds record changes to a service, and decides what happens when the service fails to process
-// them.
+// them. The host repeatedly asks for the next Step, performs it, and reports the result. The
+// service's position in the change feed is stored in a record, in the same commit as the service's
+// own writes.
 //
 // After a failure, the changes of the batch are delivered one at a time. A change that fails three
-// times becomes a dead letter (Letter), and the service continues with the next change. A dead
-// letter that an operator retries is delivered before further changes. A failure that the service
-// declares temporary is retried with backoff and never leads to a dead letter.
+// times becomes a dead letter (Letter), which is stored for an operator, and the service continues
+// with the next change. A dead letter that an operator retries is delivered before further changes.
+// A failure that the service declares temporary is retried with backoff and never leads to a dead
+// letter.
 //
-// One Follower is shared by all restarts of a service within one epoch. Only one thread may use it
-// at a time.
+// One Follower is shared by all restarts of a service within one epoch, which is one assignment of
+// the service to this node. Only one thread may use it at a time.
 #pragma once
 
 #include <cstdint>
@@ -66,11 +69,17 @@ class Follower {
  private:
   using Letter = cluster::dead_letters::Letter;
 
+  // Returns the next dead letter that an operator has asked to retry.
   std::optional<Letter> next_retry(const record::StateReader& view);
+  // These two functions build the step for a retried dead letter and for changes from the feed. If
+  // the change has used up its attempts, the step stores it as a dead letter instead.
   Step retry(const record::StateReader& view, Letter letter);
   Step deliver(const record::StateReader& view, cluster::Changes changes);
   bool has_given_up(const Letter& letter) const;
+  // Returns `letter` with the latest error and the number of attempts filled in.
   Letter failed(Letter letter) const;
+  // Returns the command that stores the feed position, provided that the position's record still
+  // has `version`. An empty `version` requires that the record does not exist.
   record::Command position_update(std::optional<record::Version> version,
                                   const cluster::FeedPosition& up_to) const;
 
@@ -88,16 +97,17 @@ class Follower {
   Millis pause_{0};
   Millis backoff_{0};  // The last pause after Obstacle::external since the service made progress.
 
-  // These four fields describe the last step.
+  // These four fields describe the last step. `completion_` is the command that marks it as done.
   record::Command completion_;
   std::optional<cluster::FeedPosition> up_to_;  // Empty for a retry.
   std::string single_;  // The ID of the step's change, if it has exactly one.
   bool is_from_start_ = false;
 
-  // These fields describe the change that is currently failing.
+  // These fields describe the change that is currently failing. `failing_` is its ID.
   std::string failing_;
   std::uint64_t attempts_ = 0;
   std::string error_;
+  // True if the change cannot be skipped because the service has too many dead letters.
   bool is_queue_full_ = false;
 };
 

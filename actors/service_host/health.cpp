@@ -17,8 +17,9 @@ constexpr Millis lost_write_shown_for{3'600'000};
 constexpr std::size_t failing_timers_max = 1'000;
 constexpr std::size_t timer_reason_bytes_max = 1'000;
 constexpr Millis timer_backoff_min{1'000}, timer_backoff_max{256'000};
-// A failing timer that has not fired again after its backoff was probably cancelled. It is no
-// longer reported after the first delay, and is forgotten after the second.
+// These times count from the end of a failing timer's backoff. A timer that has not fired again by
+// then was probably cancelled. It is no longer reported after `timer_shown_for`, and is forgotten
+// after `timer_kept_for`.
 constexpr Millis timer_shown_for{60'000}, timer_kept_for{3'600'000};
 
 }  // namespace

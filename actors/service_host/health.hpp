@@ -21,19 +21,21 @@ class Health {
   void on_progress();
   // The service has failed to finish the changes. `is_lasting` means that an operator must act.
   void on_obstacle(std::string reason, bool is_lasting);
+  // Counts a write that the cluster has rejected.
   void on_rejected();
   // A write was rejected, and the service continued without it.
   void on_write_lost(MonotonicTime now, std::string reason);
   // Records whether the node has a leader. Without a leader the service receives no changes, and
   // would wrongly appear idle instead of stuck.
   void on_leader_check(MonotonicTime now, bool has_leader);
-  // Records the lag and the stuck reason that a service reports for work other than processing
-  // changes.
+  // Records the lag, and the reason for being stuck, that a service reports itself. This is for
+  // work other than processing changes.
   void on_reported(Millis lag, std::string stuck);
   // Postpones a timer whose handler has failed, with backoff, so that the service can do its other
   // work. Returns false if too many timers are already failing.
   bool on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error);
   void on_timer_handled(const std::string& name);
+  // Returns how long the timer must still be postponed. A result of zero or less means no delay.
   Millis timer_backoff(MonotonicTime now, const std::string& name) const;
   // Clears the state after the service was paused or has moved to another node.
   void reset();

@@ -27,6 +27,7 @@ namespace {
 constexpr Millis rest_max{10'000};
 // Changes that arrive within this time are delivered as one batch.
 constexpr Millis batch_delay{3};
+// The delay before another attempt after the change feed could not be read.
 constexpr Millis again_after{1'000};
 constexpr Millis same_rejection_logged_every{60'000};
 
@@ -35,6 +36,7 @@ std::shared_ptr<Instances> instances_of(const ServiceEpoch& epoch) {
   return std::make_shared<Instances>(std::make_shared<std::atomic<std::size_t>>(0));
 }
 
+// MUTANT() is false, except in test builds that plant a bug on purpose.
 std::vector<record::RecordCheck> fence_of(const Definition& definition, const ServiceEpoch& epoch) {
   std::vector<record::RecordCheck> fence;
   if (!definition.everywhere && !MUTANT(fence_without_epoch))
@@ -85,6 +87,7 @@ std::optional<Error> error_of(const Result<record::Outcome>& outcome) {
   return std::nullopt;
 }
 
+// Returns whether the write itself was refused. A failed condition or an outage does not count.
 bool is_rejection(const Result<record::Outcome>& outcome) {
   if (outcome) return outcome->refused && outcome->refused != Errc::precondition_failed;
   return outcome.error().code == Errc::invalid_argument || outcome.error().code == Errc::too_large;
@@ -197,8 +200,8 @@ void Hosted::on_spawned(const caf::actor& child) {
   instance_->adopt(child);
 }
 
-// Records the outcome of submit() as commit() does for its own. If the service then fails because
-// of this outcome, the change being processed may not be at fault.
+// Records an outage or a rejection in the outcome of submit(), as commit() does. If the service
+// then fails, on_failure() uses this to decide whether the change being processed is at fault.
 void Hosted::on_submitted(const service::Submitted& answer) {
   if (batch_ && !answer.outcome && !is_rejection(answer.outcome)) batch_->met_outage = true;
   const auto rejection = note_rejection(answer.outcome);
@@ -221,12 +224,15 @@ void Hosted::on_exit() {
   clock().cancel_timeouts(this);
 }
 
-// Decides whether a failure counts against the restart budget.
+// Decides whether a failure counts against the restart budget. A failure that does not count is
+// turned into a restart request.
 //
 // A failure on a batch of changes does not count, because a few bad records would then stop the
-// service. It leads to a dead letter, or the service is reported as stuck. A failing timer does not
-// count either, so that it cannot keep the service from processing changes. Durable actors handle
-// their own timer failures.
+// service. It leads to a dead letter, or the service is reported as stuck. The failure does count
+// if the cluster was unavailable during the batch, or if the Follower finds a retry pointless.
+//
+// A failing timer of a service that follows collections does not count either, so that it cannot
+// keep the service from processing changes. Durable actors handle their own timer failures.
 void Hosted::on_failure() {
   if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
@@ -262,8 +268,9 @@ Result<record::Outcome> Hosted::run(const record::Command& command) {
   ++instances_->commits_in_flight;
   auto outcome = port_.commit(command);
   std::string operation = command.operation;
-  // A replayed fencing rejection may have been stored for an earlier instance that used the same
-  // operation ID. Retrying under a derived ID tests this instance's own fence.
+  // The cluster stores each outcome under its idempotency key (`operation`), and replays it if the
+  // key is used again. A replayed rejection by the fence may therefore belong to an earlier
+  // instance that used the same key. A retry under a derived key tests this instance's own fence.
   for (int i = 0; i < derived_ids_max && is_fenced(outcome) && outcome->replayed; ++i) {
     record::Command again = command;
     again.operation = operation = next_operation_id(operation);
@@ -317,6 +324,8 @@ Obstacle Hosted::obstacle_of(const std::vector<std::string>& written,
   if (outcome->refused == Errc::busy) return Obstacle::temporary;
   if (outcome->refused == Errc::wrong_region) return Obstacle::setup;
   if (outcome->refused != Errc::not_found) return Obstacle::change;
+  // not_found is a setup problem if a collection has not been declared. System collections, whose
+  // names start with "_", need no declaration.
   const auto state = port_.view();
   if (!state) return Obstacle::temporary;
   const auto is_undeclared = [&state](const std::string& name) {
@@ -369,8 +378,8 @@ void Hosted::follow(std::vector<std::string> collections) {
 void Hosted::schedule_follow() {
   if (follower_->pause() != Millis{0}) return delayed_send(this, follower_->pause(), FollowTick{});
   if (follower_->seen() == 0) return send(this, FollowTick{});
-  // The revision seen() already exists, so this wait ends at once. It exists only to delay the next
-  // check while a busy node is rate-limiting its change feeds.
+  // The revision seen() already exists, so this wait normally ends at once. On a busy node that is
+  // rate-limiting its change feeds, it delays the next check.
   parts_.cluster->wait_revision(
       follower_->seen() - 1, parts_.clock->monotonic() + again_after,
       [self = caf::actor_cast<caf::actor_addr>(this)](const Result<record::Revision>&) {

@@ -1,5 +1,10 @@
 // The actor that runs one service. It gives the service's object a thread, access to the cluster
 // and the changes that it follows. All of the service's code runs on that thread.
+//
+// Changes are delivered in batches, one batch at a time, and a Follower chooses each batch. Each
+// write of the service carries a fence. A fence is a set of conditions that fail once the service
+// has been assigned to another node (its epoch has changed) or the other region has taken over (the
+// region's term has changed).
 #pragma once
 
 #include <map>
@@ -121,18 +126,23 @@ class Hosted final : public service::Self, public Supervision {
   void on_spawned(const caf::actor& child) override;
   Millis on_timer_due(const std::string& timer) override;
   void on_follow_tick();
+  // Schedules the next FollowTick, which makes follow_feed() perform the Follower's next step.
   void schedule_follow();
   Result<void> follow_feed();
+  // Commits a step that needs no work from the service, such as storing a dead letter.
   Result<void> commit_step(Follower::Step step);
   void wait_for_changes(record::Revision seen);
   void catch_temporary_errors();
   void on_failure();
   void on_submitted(const service::Submitted& answer);
+  // Adds the fence, the author and, if it is missing, an idempotency key.
   void prepare(record::Command& command) const;
+  // Commits a prepared command, and stops the service if the fence rejects it.
   Result<record::Outcome> run(const record::Command& command);
   // If the outcome is a rejection, counts it, logs it and returns its description. A failed
   // precondition does not count as a rejection.
   std::optional<std::string> note_rejection(const Result<record::Outcome>& outcome);
+  // Classifies the cause of a failed write. `written` lists the collections that it writes to.
   Obstacle obstacle_of(const std::vector<std::string>& written,
                        const Result<record::Outcome>& outcome);
   std::string metric(const std::string& name) const;
@@ -145,6 +155,7 @@ class Hosted final : public service::Self, public Supervision {
   cluster::NodePort port_;
   const std::shared_ptr<Instances> instances_;
   const std::shared_ptr<Instance> instance_;
+  // The service's own object.
   std::unique_ptr<service::Life> life_;
 
   std::vector<std::string> collections_;  // The collections that the service follows.

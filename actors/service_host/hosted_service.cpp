@@ -1,5 +1,5 @@
 // Adapts each service definition to the Service interface that the ServiceHost runs. Each such
-// service consists of a single Hosted actor.
+// service consists of a single Hosted actor, which runs the service's code.
 #include <algorithm>
 #include <utility>
 
@@ -48,8 +48,8 @@ class HostedService final : public Service {
   }
   placement::Progress progress() const override {
     const MonotonicTime now = parts_.clock->monotonic();
-    // Only a service that runs on every node can be stuck without a leader. Any other service is
-    // moved to a node that has a leader.
+    // A service that runs on every node is reported as stuck while its node has no leader. Other
+    // services need no such check, because they are moved to a node that has a leader.
     if (everywhere) health_->on_leader_check(now, parts_.cluster->standing().leader != NodeId{});
     return health_->report(now);
   }
@@ -58,10 +58,12 @@ class HostedService final : public Service {
     const placement::Progress now = progress();
     metrics::service_lag(registry, name).set(static_cast<double>(now.lag_seconds));
     metrics::service_stuck(registry, name).set(now.stuck.empty() ? 0 : 1);
+    // Adding 0 creates the counter, so that it is exported before the first rejection.
     metrics::service_rejected_writes(registry, name).add(0);
     metrics::service_dead_letters(registry, name)
         .set(static_cast<double>(cluster::dead_letters::count(view, name)));
   }
+  // Only a backup service needs the log, from the first entry that it has not backed up yet.
   std::uint64_t needs_log_from(const record::StateReader& view) const override {
     if (kind != cluster::backups::kind || parts_.store == nullptr) return 0;
     return cluster::backups::unsaved_from(view, name, parts_.store->identity().cluster);
@@ -88,6 +90,7 @@ void ServiceGauges::set(metrics::Registry& registry, const std::string& service,
   help_[service].try_emplace(name, help);
 }
 
+// Removes the gauges of services that have no definition any more, not even an invalid one.
 void ServiceGauges::remove_undefined(metrics::Registry& registry, const Services& services) {
   const std::lock_guard lock{mutex_};
   std::erase_if(help_, [&registry, &services](const auto& one) {

@@ -37,6 +37,7 @@ caf::behavior run_callbacks(caf::event_based_actor* self) {
 // retries immediately would otherwise recurse until the stack overflows.
 template <class Answer>
 void reject_call(const Instance::Done<Answer>& done, const Error& error) {
+  // `rejecting` stays unexpired for as long as `until_return` lives, which is while `done` runs.
   thread_local std::weak_ptr<bool> rejecting;
   if (!rejecting.expired()) return;
   const auto until_return = std::make_shared<bool>();
@@ -90,6 +91,7 @@ Result<void> Instance::check_open() const {
 
 cluster::Cluster& Instance::lend() {
   static std::mutex mutex;
+  // The list is never freed, so that the references stay valid while the process exits.
   static auto* const lent = new std::vector<std::shared_ptr<Instance>>;
   if (!is_lent_.exchange(true)) {
     const std::lock_guard lock{mutex};
@@ -135,6 +137,7 @@ void Instance::add_fence_and_author(record::Command& command) const {
 void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
                              Done<record::Outcome> done, int derived_ids) {
   if (const auto open = check_open(); !open) return reject_call(done, open.error());
+  // The fence's checks come last in the command, starting at this position.
   const std::size_t fence_at = command.checks.size() - parts_.fence.size();
   ++parts_.instances->commits;
   ++parts_.instances->commits_in_flight;
@@ -221,6 +224,7 @@ std::vector<cluster::Branch> Instance::branches(const std::string& service) cons
   std::size_t left = children_.size();
   for (auto at = children_.begin(); left > 0 && all.size() < shown_children_max; ++at, --left)
     all.push_back({fmt::format("{}/actor-{}", service, at->first), service, "running"});
+  // The children beyond the limit are summarized in one entry, such as "name/+5".
   if (left > 0) all.push_back({fmt::format("{}/+{}", service, left), service, "running"});
   return all;
 }

@@ -26,26 +26,30 @@ namespace mainstay::service_host {
 
 class Instance;
 
-// Derives the operation ID with which to retry a command after a replayed fencing rejection.
+// Derives the idempotency key with which to resend a command that was rejected by a fence. A fence
+// is the set of checks that fail once a service has been reassigned.
 //
-// The cluster stores the rejection of an outdated instance's command, and replays it to a successor
-// that uses the same operation ID. The successor then resends the command under the derived ID, so
-// that its own fence is checked. All instances derive the same IDs, so the command still takes
-// effect at most once.
+// The cluster stores each outcome under its idempotency key, including the rejection of an outdated
+// instance's command. A successor that uses the same key gets that rejection replayed. The
+// successor then resends the command under the derived key, so that its own fence is checked. All
+// instances derive the same keys, so the command still takes effect at most once.
 std::string next_operation_id(const std::string& refused);
+// The most derived keys that are tried for one command.
 inline constexpr int derived_ids_max = 1'000;
 
-// The host's handle to the successive instances of a service within one epoch. At most one of them
-// runs at a time.
+// The host's handle to the successive instances of a service within one epoch, which is one
+// assignment of the service to this node. At most one of them runs at a time.
 class Instances {
  public:
   using Counter = std::shared_ptr<std::atomic<std::size_t>>;
   explicit Instances(Counter children) : live_children{std::move(children)} {}
 
+  // Makes `instance` the current instance. If close() has been called, it is closed at once.
   void begin(const std::shared_ptr<Instance>& instance);
   // Closes the current instance and every later one.
   void close();
   bool is_closed() const { return is_closed_; }
+  // Returns the current instance's worker process and child actors for the supervision tree.
   std::vector<cluster::Branch> branches(const std::string& service) const;
 
   const Counter live_children;  // The number of live child actors of all the host's services.
@@ -88,10 +92,11 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
 
   void add_fence_and_author(record::Command& command) const;
   // Submits a command that has been through add_fence_and_author(), and stops the service if the
-  // fence rejects it. `done` must not block.
+  // fence rejects it. `done` must not block. `derived_ids` counts the retries with a derived key.
   void submit_fenced(record::Command command, MonotonicTime deadline, Done<record::Outcome> done,
                      int derived_ids = 0);
 
+  // Registers a child actor, which close() kills.
   void adopt(const caf::actor& child);
   void show_worker(WorkerProcess worker);
   std::vector<cluster::Branch> branches(const std::string& service) const;

@@ -40,12 +40,15 @@ bool Quarantines::settle_note(const placement::Placement& row) {
   if (notes_ == nullptr || !notes_->all().contains(row.name)) return false;
   const sys::CrashNote note = notes_->all().at(row.name);
   Result<void> stored;
+  // The row already shows a quarantine.
   if (placement::quarantine_of(row)) {
-    // A leader of release 0.5 drops the reason when it rewrites the row.
+    // A leader of release 0.5 drops the quarantine's reason when it rewrites the row, so the crash
+    // must be reported again.
     if (row.quarantine.empty()) return true;
     if (!note.is_reported) stored = notes_->mark_reported(row.name);
   } else if (note.is_reported || row.releases > note.releases) {
-    // An operator has ended the quarantine, possibly while this node was down.
+    // An operator has ended the quarantine, possibly while this node was down. `releases` counts
+    // how often a quarantine of this service has been ended.
     stored = notes_->remove(row.name);
   } else {
     return true;
@@ -57,8 +60,9 @@ bool Quarantines::settle_note(const placement::Placement& row) {
 }
 
 std::string Quarantines::reason_of(const sys::CrashNote& note) const {
-  // A thread that was started during loading inherits the "loading" label and may outlive the
-  // loading, so the message names both cases.
+  // A crash is attributed through a label on the crashing thread. A thread that was started while
+  // the definition was being loaded inherits the label "loading", and may crash much later. The
+  // message therefore names both cases.
   const char* const when =
       " while its definition was being loaded, or later on a thread that the loading started";
   return fmt::format("its code crashed node {} with {}{}", node_, note.cause,

@@ -1,5 +1,9 @@
 // Quarantines a service or adapter on all nodes after it has crashed this node, and tracks which
 // services or adapters must therefore not run. Only the host's thread may use it.
+//
+// A crash leaves a crash note on this node's disk. After the restart, the node reports the crash by
+// marking the service as quarantined in its placement row. That row is the record that assigns the
+// service to a node, and all nodes read it.
 #pragma once
 
 #include <cstdint>

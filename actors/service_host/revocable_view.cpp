@@ -15,9 +15,9 @@ namespace mainstay::service_host {
 
 namespace {
 
-// Scans by copying a few rows at a time, so that a hanging visitor never runs inside the store's
-// own scan. `scan(last, collect)` must continue after the row `last`, which is null for the first
-// page.
+// Scans by copying a few rows at a time, and calls `visit` on the copies. A visitor that hangs then
+// does not keep a scan of the store open. `scan(last, collect)` must continue after the row `last`,
+// which is null for the first page.
 template <class Value, class Scan, class Visit>
 void scan_in_pages(const Scan& scan, const Visit& visit) {
   using PageRow = std::pair<std::string, Value>;

@@ -13,8 +13,8 @@ namespace mainstay::service_host {
 class RevocableView : public record::StateReader {
  public:
   // Releases the read transaction. Each later read opens its own short transaction, and throws if
-  // that fails. These reads are not consistent with each other, so the caller must fence the
-  // reader's writes first.
+  // that fails. These reads are not consistent with each other, so the caller must first make sure
+  // that the reader can no longer write.
   virtual void revoke() = 0;
 };
 

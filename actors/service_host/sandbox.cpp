@@ -64,6 +64,7 @@ class MemoryCluster final : public cluster::Cluster {
   }
   record::Revision revision() override { return state_->counters().revision; }
   cluster::Standing standing() override {
+    // This node has started, is not draining, and is the leader and the only active node.
     return {true, false, only_node, only_node, true, {only_node}};
   }
   std::string make_operation_id() override { return "sandbox-" + std::to_string(++operations_); }
@@ -162,10 +163,13 @@ void Sandbox::start(AddServices add, const std::string& kind, const std::string&
   auto definition = std::make_shared<service_host::Definition>();
   definition->name = definition->kind = kind;
   definition->settings = must(json::parse(settings));
+  // Zero disables the liveness probe.
   definition->answers_within = Millis{0};
   definition->made_by = must(kinds.find(kind));
   must(definition->made_by.check(definition->settings));
   impl_->stop();
+  // Assign the service to the only node with a fresh epoch, as the leader would. Every write of the
+  // service checks this record.
   placement::Placement row;
   row.name = kind;
   row.node = only_node.value;

@@ -47,8 +47,8 @@ constexpr Millis stop_max{1'500};
 constexpr Millis close_after{5'000};
 // The leader has this time to move a hung service before it starts again on the same node.
 constexpr Millis move_wait{2'000};
-// Replaces `answers_within` for detecting a hang if the definition does not set it, because the
-// default says nothing about how long the service's handlers take. The first replacement happens
+// If a definition does not set `answers_within`, hang detection uses this value, because the
+// default says nothing about how long the service's handlers take. The service is first replaced
 // after twice this time.
 constexpr Millis assumed_answers_within{5 * 60'000};
 // Each hung instance keeps its thread, so a node replaces a service only this many times.
@@ -151,8 +151,6 @@ void ServiceHost::tick_at(MonotonicTime time) {
                HostTick{});
 }
 
-// Returns the time until the next tick. In a pair of regions the host always ticks quickly, because
-// no event signals the expiry of the region's lease, and the services must then stop promptly.
 Millis ServiceHost::pause() const {
   if (!watch_ || !is_settled_ || !ending_.empty()) return tick;
   if (services_->empty()) return unused_tick;
@@ -163,7 +161,7 @@ void ServiceHost::manage() {
   for (const auto& [supervisor, ending] : ending_)
     if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
-  // This runs even without a leader, because a deployment waits for it to validate programs.
+  // The definitions are loaded even without a leader, because a deployment waits for their check.
   ServicesPtr current = parts_.services();
   if (!standing.started) return;
   const ServicesPtr before = std::exchange(services_, std::move(current));
@@ -185,8 +183,6 @@ void ServiceHost::manage() {
   trouble_ = trouble;
 }
 
-// Returns whether a pass over the placement rows is due. A node without definitions makes one only
-// rarely, unless it is the leader and other nodes may have definitions.
 bool ServiceHost::must_check(const cluster::Standing& standing) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!standing.leads)
@@ -197,7 +193,6 @@ bool ServiceHost::must_check(const cluster::Standing& standing) {
          now >= next_check_;
 }
 
-// Reads the placement rows once, and reports, stops, starts and assigns services accordingly.
 Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
   is_settled_ = false;
   const bool postpones_moves = is_new_leader();
@@ -213,7 +208,7 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     next_check_ = parts_.clock->monotonic() + check_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
-    // The commits above ensure that the view has every write from before this process started.
+    // declare_collections() has committed, so the view has every write from before this process.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
     show_node(*view, standing, writes);
@@ -227,7 +222,7 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     }
   }
   for (Start& one : starts) {
-    // If the preparing write changes the service's own placement, the next tick starts it.
+    // If `first` changes the service's own placement row, the service starts at the next tick.
     const bool keeps_placement =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;
@@ -289,8 +284,6 @@ void ServiceHost::note_progress() {
   }
 }
 
-// Updates the services' metrics and the log hold once a second. The host does this itself, because
-// a service may be stuck.
 void ServiceHost::show() {
   const MonotonicTime now = parts_.clock->monotonic();
   if (now < next_show_) return;
@@ -420,13 +413,16 @@ std::optional<std::uint64_t> ServiceHost::local_epoch(
     const std::optional<Placement>& placed) const {
   if (quarantines_.reasons().contains(service.name)) return std::nullopt;
   if (placed && placed->paused) return std::nullopt;
+  // The first shard has the definition's name. Pausing it pauses all shards.
   if (const std::string first = placement::definition_name(service.name);
       first != service.name && placement::find_placement(view, parts_.tables, first).paused)
     return std::nullopt;
+  // A service of the primary region needs the lease, its collections and no shared pause.
   if (!placement::runs_in_both_regions(service.kind) &&
       (!may_act_ || lacks_declarations_ ||
        has_shared_pause(view, role_, parts_.tables, service.name)))
     return std::nullopt;
+  // A service that runs on every node has the epoch 0.
   if (service.everywhere) return 0;
   if (!placed || placed->node != parts_.node.value || placed->boot != boot_text_)
     return std::nullopt;
@@ -437,8 +433,6 @@ record::Version ServiceHost::term_of(const Service& service) const {
   return placement::runs_in_both_regions(service.kind) ? 0 : role_.term;
 }
 
-// Returns whether an instance with this epoch is still stopping and could still write. A service
-// that runs on every node has no epoch, so its old instance is fenced only once it has been closed.
 bool ServiceHost::is_ending(const Service& service, std::uint64_t epoch) const {
   return std::any_of(ending_.begin(), ending_.end(), [&service, epoch](const auto& one) {
     return one.second.service == service.name && one.second.epoch == epoch &&
@@ -459,6 +453,7 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     reset_failures_if_changed(service, placed.value_or(Placement{}));
     const std::optional<std::uint64_t> epoch = local_epoch(view, *service, placed);
     const auto running = running_.find(service->name);
+    // Stop the service if its assignment, its definition or the region's term has changed.
     if (running != running_.end() &&
         (epoch != running->second.epoch || running->second.service != service ||
          running->second.term != term_of(*service))) {
@@ -470,8 +465,10 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
       service->leave();
       failed_.erase(failed);
     }
+    // This is also true for a service that has not failed.
     const bool may = !failed_.contains(service->name) || now >= failed_.at(service->name).again;
     if (!epoch || !may || running_.contains(service->name)) continue;
+    // An earlier instance could still write. A higher epoch makes the cluster reject its writes.
     if (is_ending(*service, *epoch)) {
       // There is no epoch to increment, so wait until the old instance is closed.
       if (service->everywhere) continue;

@@ -3,12 +3,17 @@
 // services of all nodes, even if the leader has no definitions itself. It has its own thread,
 // because it blocks on calls to the cluster.
 //
-// Only one instance of a service can write at any time, unless the service runs on every node. Each
-// assignment carries an epoch, and every commit of the service checks that epoch.
+// The hosts coordinate through two kinds of records. A node row lists the services that one node
+// can run, and a placement row assigns one service to a node. In each pass, a host reads these
+// rows, updates its own node row, and stops and starts services to match the placement rows.
 //
-// A service that keeps failing or does not respond is stopped, and the node declines to run it for
-// a while. In a pair of regions, only the primary runs services, except for the kinds that serve
-// their own region.
+// Only one instance of a service can write at any time, unless the service runs on every node. Each
+// assignment carries an epoch, a number that increases with each reassignment. Every commit of the
+// service checks that epoch.
+//
+// A service that keeps failing or does not respond is stopped. The node then declines it for a
+// while, which asks the leader to prefer another node. In a pair of regions, only the primary runs
+// services, except for the kinds that serve their own region.
 //
 // Each node has two hosts, one for the integration hub's adapters and one for all other services.
 #pragma once
@@ -50,6 +55,7 @@ using Branches = replica::Published<std::vector<cluster::Branch>>;
 // The host's options and dependencies. The objects pointed to must outlive the actor.
 struct HostParts {
   std::string name = "service_host";  // The actor's name, which also appears in its log lines.
+  // The collections that hold the node rows and the placement rows.
   placement::Tables tables = placement::services;
   // The collections to declare before any service runs, as pairs of name and declaration.
   std::vector<std::pair<std::string, std::string>> collections;
@@ -69,7 +75,7 @@ struct HostParts {
   // The host publishes its services' states here. It is null for adapters, which report through
   // heartbeats instead.
   std::shared_ptr<Statuses> statuses;
-  // The part of the supervision tree that is not in `statuses`.
+  // The entries (branches) of the supervision tree that are not in `statuses`.
   std::shared_ptr<Branches> branches = std::make_shared<Branches>();
   metrics::Registry* registry = nullptr;  // Required if `statuses` is set.
   sys::CrashNotes* crashes = nullptr;     // If null, crashes on this node are not recorded.
@@ -113,6 +119,7 @@ class ServiceHost final : public caf::event_based_actor {
     caf::actor supervisor;
     ServicePtr service;
     std::uint64_t epoch = 0;
+    // The primary region's term when the service started, or 0 if the service needs none.
     record::Version term = 0;
     kit::ChildStatus status;  // The latest status from the service's supervisor.
     std::vector<kit::ChildStatus> children;
@@ -137,6 +144,7 @@ class ServiceHost final : public caf::event_based_actor {
   // an operator pauses or moves the service.
   struct FailureHistory {
     ServicePtr service;
+    // The node that an operator has chosen for the service, or 0.
     std::uint64_t prefer = 0;
     FailureBackoff backoff = {};
   };
@@ -152,32 +160,50 @@ class ServiceHost final : public caf::event_based_actor {
   void on_exit_request(const caf::exit_msg& request);
   void on_stop_deadline();
   void on_down(const caf::down_msg& down);
+  // Handles a supervisor's list of children. Updates the service's status, and detects a hang.
   void on_list(const std::string& service, const caf::actor_addr& supervisor,
                const kit::ChildList& list);
   void on_hung(const std::string& service);
   void quit_if_idle();
 
+  // Makes the next pass happen soon. tick_at() moves the next tick forward to `time`.
   void check_soon();
   void tick_at(MonotonicTime time);
+  // Returns the time until the next tick. In a pair of regions the host always ticks quickly. No
+  // event signals that the region's lease (its permission to run services) has expired, and the
+  // services must then stop promptly.
   Millis pause() const;
+  // Does the work of one tick. It reloads the definitions, and makes a pass if one is due.
   void manage();
   // Returns whether this node became the leader so recently that it may not have heard from every
   // live node.
   bool is_new_leader() const;
+  // Returns whether a pass is due. A node without definitions makes a pass only rarely, unless it
+  // is the leader and other nodes may have definitions.
   bool must_check(const cluster::Standing& standing);
+  // Makes one pass. It reads the rows once, and reports, stops, starts and assigns services.
   Result<void> check_services(const cluster::Standing& standing);
   Result<void> declare_collections();
   Result<void> write(record::Command command);
+  // Once a second, requests the supervisors' states, and updates the services' metrics and the log
+  // hold. The host does this itself, because a service may be stuck.
   void show();
   void ask_states();
+  // These three functions publish the states, the supervision tree and the quarantine metrics.
   void show_states();
   void show_branches() const;
   void show_quarantines();
+  // Refreshes `progress_`.
   void note_progress();
   std::set<std::string> defined_names() const;
   std::vector<kit::ChildStatus> states() const;
   // These four functions only append to `writes`. The caller commits the writes after it has closed
-  // the view (see Port::view).
+  // the view, because a view must not stay open during a blocking call.
+  //
+  //   show_node      updates this node's row
+  //   place          assigns the services to nodes, on the leader
+  //   share_pauses   applies the pauses that both regions of a pair share
+  //   tend           collects the running services' own maintenance writes
   void show_node(const record::StateReader& view, const cluster::Standing& standing,
                  std::vector<record::Command>& writes) const;
   void place(const record::StateReader& view, const cluster::Standing& standing,
@@ -192,12 +218,17 @@ class ServiceHost final : public caf::event_based_actor {
   void stop_undefined();
   void reset_failures_if_changed(const ServicePtr& service, const placement::Placement& placed);
   bool has_too_many_hung(const std::string& service) const;
+  // Returns the reason why this node would rather not run the service, or "".
   std::string declines(const record::StateReader& view, const Service& service) const;
   // Returns the epoch with which the service may run on this node, or nothing if it must not run
   // here.
   std::optional<std::uint64_t> local_epoch(const record::StateReader& view, const Service& service,
                                            const std::optional<placement::Placement>& placed) const;
+  // Returns the term that the service's commits check, or 0 if it runs in both regions. The term
+  // changes whenever another region becomes the primary.
   record::Version term_of(const Service& service) const;
+  // Returns whether an instance with this epoch is still stopping and could still write. A service
+  // that runs on every node has no epoch, so its old instance can write until it has been closed.
   bool is_ending(const Service& service, std::uint64_t epoch) const;
   void start(const Start& what);
   void stop(const std::string& service);
@@ -219,6 +250,8 @@ class ServiceHost final : public caf::event_based_actor {
   bool lacks_declarations_ = false;
   bool is_used_ = false;         // True if any node has, or once had, services.
   MonotonicTime leads_since_{};  // Zero while this node is not the leader.
+  // `steadiness_` tracks how long each node has been alive without restarting or draining, and
+  // `links_` tracks this node's links. The leader uses both to assign services.
   placement::Steadiness steadiness_;
   placement::LinkHistory links_;
   std::shared_ptr<cluster::Watches::Watch> watch_;
@@ -235,6 +268,7 @@ class ServiceHost final : public caf::event_based_actor {
   std::map<std::string, FailureHistory> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);
+  // The last logged error of a pass.
   std::string trouble_;
   bool quitting_ = false;
 };

@@ -21,13 +21,16 @@ namespace mainstay::service_host {
 
 class Instances;
 
-// Describes one assignment of a service to this node.
+// Describes one assignment of a service to this node. Each assignment has a higher epoch number
+// than the previous one, so that the cluster can reject the writes of an earlier instance.
 struct ServiceEpoch {
   std::uint64_t number = 0;  // 0 for a service that runs on every node.
   // Set when the node stops, so that waits end early.
   std::shared_ptr<const std::atomic<bool>> stopping;
   sys::SuspectPtr suspect = nullptr;  // Attributes a crash on the service's threads to the service.
-  record::Version term = 0;  // The region's term as the primary, or 0 if the service needs none.
+  // A number that changes whenever another region becomes the primary, or 0 if the service's writes
+  // do not depend on it.
+  record::Version term = 0;
   // Null if no host tracks the service's instances.
   std::shared_ptr<Instances> instances = nullptr;
 };
@@ -80,6 +83,7 @@ class Service {
   // Returns whether `answers_within` is a real limit for the service's handlers, and not only the
   // default.
   virtual bool has_answer_limit() const { return true; }
+  // Returns the hashes that identify the service's program on this node, and any problem with it.
   virtual placement::Content content() const { return {}; }
 };
 using ServicePtr = std::shared_ptr<const Service>;
@@ -102,6 +106,7 @@ using ServicesProvider = std::function<ServicesPtr()>;
 template <class DefinitionsPtr, class Make>
 ServicesProvider services_from(std::function<DefinitionsPtr()> provider, Make make) {
   using Definition = typename std::decay_t<decltype(provider()->usable)>::value_type;
+  // Caches the last definitions and the services made from them.
   struct Known {
     DefinitionsPtr definitions;
     std::map<Definition, ServicePtr> made;

@@ -1,4 +1,6 @@
-// The part of ServiceHost that runs on the leader and assigns the services of all nodes.
+// The part of ServiceHost that runs on the leader and assigns the services of all nodes. It reads
+// the node rows, which list what each node can run, and the placement rows, which assign each
+// service to a node. placement::plan() returns the placement rows that must change.
 #include <utility>
 
 #include "actors/service_host/service_host.hpp"
@@ -11,6 +13,7 @@ namespace mainstay::service_host {
 
 namespace {
 
+// For this long after an election, the leader may not have heard from every live node.
 constexpr Millis leader_grace{700};
 constexpr std::size_t moves_per_command_max = 100;
 
@@ -53,13 +56,19 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
     if (node.node != parts_.node.value && parts_.is_removed(NodeId{node.node}))
       writes.push_back(record::guarded_remove(view, tables.nodes, std::to_string(node.node)));
   const MonotonicTime now = parts_.clock->monotonic();
+  // `cut_off` names the actor shards whose node has lost its link to this node. They move at once,
+  // even under a new leader, and their moves are committed first and together.
   const std::set<std::string> cut_off = links_.steer(input, now);
   const bool is_new = is_new_leader();
+  // `steady` lists the nodes that have been alive for long enough to take services from a less
+  // preferred node.
   if (!is_new) input.steady = steadiness_.update(input, now, parts_.failback_delay);
   record::Command urgent;
   for (placement::Placement& row : placement::plan(input)) {
     if (is_new && !cut_off.contains(row.name)) continue;
     const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
+    // After a restore that has not been resumed yet, an adapter that is placed for the first time
+    // is paused instead.
     if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
       writes.push_back(*std::move(pause));
       continue;

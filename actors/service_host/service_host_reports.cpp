@@ -1,5 +1,6 @@
-// The part of ServiceHost that reports on its services. It writes this node's row in the cluster,
-// and publishes the services' states, metrics and supervision tree.
+// The part of ServiceHost that reports on its services. It writes this node's row, the record that
+// tells the leader which services this node can run and how they are doing. It also publishes the
+// services' states, metrics and supervision tree for this node's API.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -14,8 +15,9 @@ namespace mainstay::service_host {
 
 namespace {
 
-// Returns the status entry for an invalid definition. It is separate from the service's own entry,
-// because the service may still be running with an earlier definition.
+// Returns the status entry for an invalid definition, whose configuration error is `mistake`. It is
+// separate from the service's own entry, because the service may still be running with an earlier
+// definition.
 kit::ChildStatus invalid_definition(const std::string& name, const std::string& mistake,
                                     bool has_earlier) {
   const std::string effect = has_earlier ? "the service keeps its last valid definition only until "
@@ -40,6 +42,7 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
   row.zone = parts_.zone;
   row.priority = parts_.priority;
   for (const ServicePtr& service : services_->usable)
+    // The three empty fields are the state, its detail and the progress. They are filled in below.
     row.candidates.push_back({service->name,
                               service->kind,
                               service->hash,
@@ -61,8 +64,8 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
   row.mistakes = services_->mistakes;
   const std::string key = std::to_string(parts_.node.value);
   const json::Value value = to_value(parts_.tables, row);
-  // A node that never had a definition writes no row. A node that has lost all of its definitions
-  // overwrites its existing row.
+  // Nothing is written if the stored row is up to date, or if the node has neither a row nor any
+  // definitions. A node that has lost all of its definitions overwrites its existing row.
   const auto known = record::find_value(view, parts_.tables.nodes, key);
   if (known ? *known == value : services_->empty()) return;
   writes.push_back(record::guarded_put(view, parts_.tables.nodes, key, value));
@@ -88,6 +91,7 @@ void ServiceHost::show_states() {
 
 void ServiceHost::show_quarantines() {
   if (parts_.registry == nullptr) return;
+  // Only the host of the services has `statuses`. The other host runs the adapters.
   const auto& family =
       parts_.statuses ? metrics::service_quarantined : metrics::adapter_quarantined;
   const std::set<std::string> names = defined_names();
@@ -114,8 +118,9 @@ std::vector<kit::ChildStatus> ServiceHost::states() const {
   return all;
 }
 
-// Publishes the parts of the supervision tree that are not in `statuses`, which already lists the
-// services. Adapter names get a prefix, because a service may have the same name.
+// Publishes the entries (branches) of the supervision tree that are not in `statuses`. These are
+// the services' child actors and worker processes, or all adapters with their workers. Adapter
+// names get a prefix, because a service may have the same name.
 void ServiceHost::show_branches() const {
   std::vector<cluster::Branch> all;
   const std::string prefix = std::string{parts_.tables.one} + " ";

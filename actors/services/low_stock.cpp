@@ -28,8 +28,8 @@ Result<Names> names_of(const Value& settings) {
   return names;
 }
 
-// Returns a dimension, such as the item, of the "from" or "to" side of a ledger entry. If that side
-// does not have the dimension, the entry's top-level field applies.
+// Returns the value of a dimension, such as "item", for one side of a ledger entry. `end` is "from"
+// or "to". If that side does not have the dimension, the entry's top-level field applies.
 std::string end_of(const Value& entry, const char* end, const char* dimension) {
   const Value* part = entry.find(end);
   const std::string own = part != nullptr ? json::text_of(*part, dimension) : "";
@@ -61,6 +61,8 @@ std::map<std::string, integration::Amounts> holdings_of(const record::StateReade
   if (!declared || !declared->ledger) return holdings;
   const record::LedgerDeclaration& shape = *declared->ledger;
   view.scan_balances(
+      // Balance keys join the dimension values with '\0'. If the item is the first dimension, only
+      // its balances need to be scanned.
       ledger, shape.dimensions.front() == "item" ? item + '\0' : "", "",
       [&shape, &item, &holdings](std::string_view position, const record::Balance& balance) {
         const record::Dimensions values = record::dimensions_of(shape, position);
@@ -74,18 +76,21 @@ std::map<std::string, integration::Amounts> holdings_of(const record::StateReade
 }
 
 struct Shortage {
+  // The quantity on hand.
   Decimal left;
-  // The state is empty if there is enough stock. The second text explains why the result is
-  // uncertain.
+  // `state` is the proposal's state. It is "open" if the stock is too low, "" if there is enough,
+  // and "unknown" if that is uncertain. `doubt` explains why the result is uncertain.
   std::string state, doubt;
 };
 
-// Compares the stock with the minimum. A stock level has no unit, so the minimum may be meant in
-// the item's base unit or in the only unit that the ledger uses. If these two readings disagree,
-// the result is marked as uncertain.
+// Compares the stock (`amounts`, by unit) with the minimum. The minimum has no unit, so it may be
+// meant in the item's base unit or in the only unit that the stock has. If these two readings
+// disagree, the result is marked as uncertain. For example, 3 boxes of 10 pieces are below a
+// minimum of 20 boxes, but not below a minimum of 20 pieces.
 Shortage shortage_of(const record::StateReader& view, const std::string& item,
                      integration::Amounts amounts, const Decimal& minimum) {
   std::erase_if(amounts, [](const auto& one) { return one.second.is_zero(); });
+  // `plain` adds the amounts without converting their units. `total` is in the base unit.
   Decimal plain;
   for (const auto& one : amounts) plain = plain.plus(one.second).value_or(plain);
   integration::ItemUnits units{view, ""};
@@ -197,6 +202,8 @@ Value LowStock::proposal_for(const record::StateReader& view, const std::string&
         amounts[unit] = amounts[unit].plus(amount).value_or(amount);
   const Shortage found = shortage_of(view, item, std::move(amounts), *minimum);
   const bool was_unknown = json::text_of(known, "state") == "unknown";
+  // Nothing is written if the stock suffices, or if the stored proposal already says "unknown" and
+  // still would. A stored "unknown" is closed once the stock clearly suffices.
   if (found.state == (was_unknown ? "unknown" : "")) return {};
   Value proposal =
       Value::object({{"item", Value::string(item)},

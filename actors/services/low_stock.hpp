@@ -30,7 +30,7 @@ class LowStock {
   // Collects the keys of the stock levels that a change may affect.
   void add_level_keys(const record::StateReader& view, const service::Change& change,
                       std::set<std::string>& level_keys) const;
-  // Maps a location to the set of itself and all bins below it.
+  // Maps a location to its area, which is the set of that location and all locations below it.
   using Areas = std::map<std::string, std::set<std::string>>;
   // Returns the proposal to write for a stock level key, or JSON null if none is needed.
   json::Value proposal_for(const record::StateReader& view, const std::string& level_key,

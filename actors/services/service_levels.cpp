@@ -45,13 +45,14 @@ caf::behavior ServiceLevels::make_behavior() {
   };
 }
 
-// Starts the next probe. After an interruption the probe is a write, which also stores the span
-// that ended before the interruption.
+// Starts the next probe, unless a probe is pending. A probe is normally a read. Periodically, and
+// after an interruption, it is a write that stores the latest span in the cluster.
 void ServiceLevels::ask() {
   self_.delayed_send(&self_, ask_every, LevelTick{});
   if (asked_) return;
   const WallTime now = self_.wall();
   asked_ = now;
+  // The span ends if the clock was set back or the last successful probe is too long ago.
   if (served_ && (now < served_->until || now - served_->until > silence_max)) goes_on_ = false;
   if (!served_ || (goes_on_ && now - noted_ < levels::note_every))
     return self_.reach(0, answer_within);
@@ -62,6 +63,8 @@ void ServiceLevels::ask() {
                answer_within);
 }
 
+// Handles the result of a probe. A timely success extends the current span, or starts a span if the
+// previous probe had failed.
 void ServiceLevels::on_answered(bool served) {
   const WallTime asked = *std::exchange(asked_, {}), now = self_.wall();
   const bool went_on = std::exchange(goes_on_, served && now - asked <= answer_within);
@@ -70,6 +73,7 @@ void ServiceLevels::on_answered(bool served) {
     served_->until = now;
   } else {
     served_ = {asked, now};
+    // This makes the next probe a write, which stores the span.
     noted_ = {};
   }
   if (const auto kept = file_.write_at(0, json::to_text(to_value(*served_))); !kept)

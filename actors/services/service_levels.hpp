@@ -1,6 +1,6 @@
 // A service that measures the cluster's availability as seen from this node. It probes once a
 // second with a linearizable read, and occasionally with a write. It records each uninterrupted
-// period of availability as a Span (runtime/cluster/service_levels.hpp).
+// period of successful probes as a Span (runtime/cluster/service_levels.hpp).
 #pragma once
 
 #include <optional>
@@ -28,8 +28,8 @@ class ServiceLevels {
 
   service::Self& self_;
   const NodeId node_;
-  // A local copy of `served_` for use after a restart. It is more recent than the record in the
-  // cluster.
+  // A file with a copy of `served_`, for use after a restart. It is more recent than the record in
+  // the cluster.
   sys::File file_;
   // The span that ends at the last successful probe.
   std::optional<cluster::service_levels::Span> served_;

@@ -18,7 +18,8 @@ namespace mainstay::storage {
 
 namespace {
 
-// How long a snapshot installation waits for readers. No view may be held for this long.
+// How long a snapshot installation waits for open read views to close. If a view stays open for
+// longer, the process stops.
 constexpr Millis install_patience{60'000};
 // The pause after a failed snapshot copy.
 constexpr Millis next_copy_after{30'000};
@@ -78,6 +79,7 @@ void Applier::on_apply_entries(ApplyEntries& request) {
   const bool is_first = queued_.empty();
   queued_.insert(queued_.end(), std::make_move_iterator(request.entries.begin()),
                  std::make_move_iterator(request.entries.end()));
+  // If entries were already queued, an ApplyQueued message is already on its way.
   if (!is_first) return;
   if (kit::nothing_else_waits(*this)) return on_apply_queued();
   send(this, ApplyQueued{});
@@ -133,9 +135,10 @@ void Applier::on_install_snapshot(const InstallSnapshot& request) {
   shared_->durable_applied = records_.durable_applied();
   show_revision();
   metrics_.snapshots_installed.add();
-  // Scrub a snapshot that came as a file, because its sender may have undetected corruption.
-  // Streamed rows were verified on arrival, so they need a scrub only to clear this node's earlier
-  // corruption marker.
+  // A snapshot arrives either as a file or as a stream of the sender's rows. A file needs a scrub
+  // (a check of all stored data), because its sender may have undetected corruption. Streamed rows
+  // were verified on arrival. They need a scrub only to clear the marker of corruption that this
+  // node had found earlier (`suspect`).
   if (!consensus::is_row_stream(request.snapshot.id) || shared_->suspect)
     listeners_->check(CheckSnapshot{});
   store::ApplyResult result;
@@ -186,8 +189,10 @@ void Applier::on_sync_tick() {
 }
 
 void Applier::maintain_log() {
-  // Rows of version 1 always count as older, because release 0.5.0 cannot read a log entry that
-  // changes the version.
+  // An older release cannot start while the log holds a change of the cluster version that it
+  // cannot read. If the rows are in an older format and fully converted, serve_older_releases()
+  // therefore has that part of the log discarded. Rows of version 1 always count as older, because
+  // release 0.5.0 cannot read any log entry that changes the version.
   const record::ClusterVersion rows = records_.newest_row_version();
   const bool is_older = rows == 1 || rows < record::newest_version();
   const bool is_converted = rows <= records_.version();
@@ -235,6 +240,8 @@ void Applier::withdraw() {
 // second.
 void Applier::prune() {
   if (!prune_due_ || log_.copy_under_way()) return;
+  // Keep the current snapshot and the snapshots that peers are fetching. If peers are fetching any,
+  // prune again later.
   std::vector<consensus::Index> kept = shared_->served.with({log_.snapshot().index});
   prune_due_ = kept.size() > 1;
   send(options_.copier, PruneSnapshots{std::move(kept)});
@@ -282,8 +289,9 @@ void Applier::try_copy_later(const Error& why) {
 
 void Applier::compact() {
   const MonotonicTime now = kit::now_of(*this);
-  // A downgrade waits for the log to be compacted, so it skips the grace period after startup once
-  // all holds are known.
+  // After startup the entire log is kept for a while (`all_held`), until the services have
+  // registered their holds. A downgrade waits for the log to be compacted, so at a lowered cluster
+  // version this period ends as soon as all holds are known.
   const bool is_lowered = records_.version() < record::newest_version();
   const bool all_held =
       now < keep_whole_log_until_ && !(is_lowered && shared_->holds.is_complete());
@@ -292,12 +300,14 @@ void Applier::compact() {
   needs.log_bytes = shared_->log_used;
   needs.record_bytes = records_.bytes_used();
   needs.replayable = log_.snapshot().index != 0 && now < snapshot_used_until_;
+  // When the disk is nearly full, holds and the rollback point no longer keep entries in the log.
   if (!shared_->disk_low) {
     needs.held_from = all_held ? log_.first() : shared_->holds.first(shared_->needed_from);
     needs.replayable = needs.replayable || keeps_rollback_point();
   }
   const consensus::Index to = log_.forget(needs);
-  // This comes first, because a downgrade continues as soon as the log is compacted.
+  // Publish the rollback point before the log is compacted, because a downgrade continues as soon
+  // as it sees the compacted log, and must then see the current value.
   show_rollback_point();
   if (to != 0) send(options_.log_writer, CompactLog{log_.snapshot(), to});
 }

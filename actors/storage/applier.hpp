@@ -3,6 +3,11 @@
 // background thread writes the rows to disk. The applier periodically syncs the store, and then
 // asks the log writer to discard entries that are no longer needed.
 //
+// It also decides when the copier actor copies the records to a snapshot file. Such a file exists
+// only while a lagging member or an upgrade needs it. During an upgrade, the node keeps a rollback
+// point, which is either the entire log, or a snapshot and the log after it. The previous release
+// can rebuild the records from that.
+//
 // The actor has its own thread. If it fails, the process stops.
 #pragma once
 
@@ -36,10 +41,11 @@ struct ApplierOptions {
   std::function<std::uint64_t()> wall_millis = [] {
     return sys::millis_of(sys::system_clock().wall());
   };
-  // The entire log is kept for this long after startup, so that services have time to register
-  // their log holds again.
+  // The entire log is kept for this long after startup. A service that needs old entries protects
+  // them with a hold, and this gives the services time to register their holds again.
   Millis holds_return{0};
-  std::function<void(consensus::Index, consensus::Term)> note_commit;  // May be empty.
+  // Records the index and term of the last applied entry for recovery after a crash. May be empty.
+  std::function<void(consensus::Index, consensus::Term)> note_commit;
   caf::actor log_writer;
   caf::actor copier;
 };
@@ -64,18 +70,25 @@ class Applier final : public caf::event_based_actor {
   void on_sync_tick();
 
   Result<void> install(const consensus::SnapshotMeta& snapshot);
+  // Reports applied entries. `jumped` means that a snapshot installation has skipped entries.
   void publish_result(store::ApplyResult result, bool jumped);
   void show_revision();
   void await_sync_tick();
+  // Discards log entries and snapshot files that are no longer needed, and starts a snapshot copy
+  // if one is needed.
   void maintain_log();
   bool keeps_rollback_point() const;
+  // Calls withdraw() if the current snapshot is no longer needed or usable.
   void release_snapshot();
   void begin_copy();
+  // withdraw() stops offering the current snapshot to peers, and offer() starts offering one.
   void withdraw();
   void offer(consensus::SnapshotMeta snapshot);
   void try_copy_later(const Error& why);
+  // Asks the log writer to discard the entries that are no longer needed.
   void compact();
   void prune();
+  // Publishes whether this node has a rollback point.
   void show_rollback_point();
 
   ApplierOptions options_;

@@ -26,8 +26,8 @@ class LogHolds {
       holds_[name] = from;
   }
 
-  // Works like hold(), for a hold that is computed from stored reports and therefore also covers
-  // holders that have not started yet.
+  // Works like hold(), for a hold that the caller has computed on behalf of all backup services
+  // from their stored progress. It therefore also covers services that have not started yet.
   void hold_for_all(const std::string& name, consensus::Index from) {
     hold(name, from);
     complete_ = from != 0;
@@ -36,9 +36,10 @@ class LogHolds {
   // started must wait for the holders to register.
   bool is_complete() const { return complete_; }
 
-  // Returns the lowest index among all holds and `other`. The value 0 means that no entry is
-  // needed.
+  // Returns the lowest index among all holds and `other`. In `other` and in the result, 0 means
+  // that no entry is needed.
   consensus::Index first(consensus::Index other) const {
+    // MUTANT() is false, except in test builds that plant a bug on purpose.
     if (MUTANT(log_hold_ignored)) return other;
     const std::lock_guard lock{mutex_};
     for (const auto& [name, from] : holds_) other = other == 0 ? from : std::min(other, from);

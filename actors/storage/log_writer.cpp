@@ -99,6 +99,7 @@ void LogWriter::on_compact_step() {
   const auto first = log_.compact(to);
   if (!first) fatal_(first.error());
   shared_->log_used = log_.usage().used_bytes;
+  // Continue if this step has made progress and has not reached `to` yet.
   if (*first > before && *first <= to) {
     compacting_ = true;
     send(this, CompactStep{});

@@ -63,8 +63,8 @@ void Scrubber::on_scrub_tick() {
   delayed_send(this, ended ? every_ : std::min(every_, first_after), ScrubTick{});
 }
 
-// If the snapshot file is intact, the corruption may be in the records that it was copied from, so
-// these are scrubbed next.
+// Verifies the snapshot file that the request names, if any. If the file is intact, the suspected
+// corruption may be in the records that it was copied from, so these are scrubbed next.
 void Scrubber::on_check_snapshot(const CheckSnapshot& request) {
   sys::let_others_to_the_disk_first();
   const auto whole =

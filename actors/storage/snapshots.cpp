@@ -20,7 +20,9 @@ constexpr Millis tick{200};
 // The tick interval while a snapshot is being fetched. The rate limit applies per tick, so short
 // ticks avoid bursts.
 constexpr Millis fetch_tick{20};
-constexpr Millis served_for{30'000};  // Twice the time after which a fetching node gives up.
+// A snapshot counts as being fetched for this long after its last chunk was sent. This is twice the
+// time after which a fetching node gives up.
+constexpr Millis served_for{30'000};
 constexpr Millis space_check_every{1000};
 // How long a fetch waits for a connection to its source. The leader chooses the source without
 // knowing which nodes this node can reach. A node that has just started needs this long, because a
@@ -29,7 +31,7 @@ constexpr Millis source_connects_within{2500};
 // The backoff after failed transfers. The first retry has no delay, because the leader chooses
 // another source.
 constexpr Millis retry_delay_min{250}, retry_delay_max{10'000};
-// A transfer that is requested this much later does not count as a retry.
+// If a transfer is requested this long after the backoff has ended, the backoff is reset.
 constexpr Millis failures_count_for{60'000};
 
 }  // namespace
@@ -71,8 +73,8 @@ void Snapshots::on_exit() {
   row_server_->close_all();
 }
 
-// The receiver applies the backoff, because the leader repeats its offer one heartbeat after each
-// failure.
+// Starts the fetch, or postpones it until the backoff after a failure has passed. The backoff is
+// applied here, because the leader would otherwise cause a retry one heartbeat after each failure.
 void Snapshots::on_pull_snapshot(const PullSnapshot& request) {
   const MonotonicTime now = kit::now_of(*this);
   if (now > next_pull_ + failures_count_for) {
@@ -98,6 +100,7 @@ void Snapshots::show_outcome(const Result<void>& outcome) {
 }
 
 void Snapshots::begin_pull(const PullSnapshot& request) {
+  // The farewell is a last request, which lets the source close its stream.
   if (rows_) listeners_->send(rows_->source(), rows_->farewell());
   rows_.reset();
   if (consensus::is_row_stream(request.snapshot.id)) {
@@ -151,6 +154,8 @@ void Snapshots::on_peer_down(NodeId peer) {
 }
 
 void Snapshots::serve_rows(NodeId to, const wire::SnapshotRequest& request) {
+  // A node whose data may be wrong sends no rows. A request for zero bytes only closes a stream,
+  // and needs no refusal.
   if (shared_->suspect || shared_->records_doubted) {
     row_server_->close_all();
     if (request.bytes_max != 0) listeners_->send(to, replica::refusal_of(request));
@@ -159,10 +164,12 @@ void Snapshots::serve_rows(NodeId to, const wire::SnapshotRequest& request) {
   // Overlapping transfers share this thread, and therefore one rate limit.
   if (row_server_->is_idle()) serving_pace_ = store::CopyPace::for_replica();
   auto chunk = row_server_->answer(to, request, kit::now_of(*this));
+  // If the rows turned out to be corrupted, ask the scrubber to verify the stored data.
   if (row_server_->take_doubt()) listeners_->check(CheckSnapshot{});
   if (!chunk) return;
   metrics_.snapshot_bytes_sent.add(static_cast<double>(chunk->data.size()));
   listeners_->send(to, *std::move(chunk));
+  // Only an actor with its own thread may sleep.
   if (getf(is_detached_flag)) serving_pace_.rest_if_busy(shared_->applied);
 }
 
@@ -205,6 +212,7 @@ void Snapshots::serve(NodeId to, const wire::SnapshotRequest& request) {
   if (consensus::is_row_stream(request.id)) return serve_rows(to, request);
   const std::size_t bytes = std::min<std::size_t>(request.bytes_max, limits::snapshot_chunk_bytes);
   auto data = read_piece(to, request, bytes);
+  // The last field marks the request as refused if the chunk cannot be read.
   wire::SnapshotChunk chunk{request.id, request.offset, 0, {}, !data};
   if (data) {
     chunk.crc32c = crc32c(*data);
@@ -218,8 +226,9 @@ void Snapshots::serve(NodeId to, const wire::SnapshotRequest& request) {
 // Reads a chunk of a snapshot file. A file that cannot be read is no longer offered.
 //
 // Corruption in the file shows only when the receiver verifies the complete snapshot, and the
-// receiver then starts again at offset 0. A restart can have other causes too, so the scrubber
-// checks the file before it is withdrawn.
+// receiver then starts again at offset 0. If a peer that already got the whole file starts again,
+// the file may therefore be corrupted. There can be other causes too, so the scrubber checks the
+// file before it is withdrawn.
 Result<std::string> Snapshots::read_piece(NodeId to, const wire::SnapshotRequest& request,
                                           std::size_t bytes) {
   const consensus::SnapshotMeta offered = store_.log().snapshot();
@@ -298,6 +307,8 @@ void Snapshots::finish(bool ok) {
 
 void Snapshots::report(const consensus::SnapshotMeta& snapshot, bool ok) {
   if (ok) {
+    // A snapshot must not be installed if it lacks writes that this node has applied. That case is
+    // reported as a failure with the flag `lacks_writes`.
     const Result<bool> lacks = store_.records().staged_lacks_writes();
     if (lacks && *lacks) return listeners_->pulled(SnapshotPulled{snapshot, false, true});
     if (!lacks)
@@ -323,6 +334,7 @@ void Snapshots::on_snapshot_tick() {
   const MonotonicTime now = kit::now_of(*this);
   if (now < next_tick_) return;  // tick_within() has superseded this timer with an earlier one.
   next_tick_ = MonotonicTime::max();
+  // Tick fastest during a fetch, more slowly while a fetch is postponed, and slowest when idle.
   tick_within(window_ || rows_ ? fetch_tick : delayed_ ? tick : space_check_every);
   shared_->served.forget_before(now - served_for);
   row_server_->expire(now);

@@ -1,6 +1,11 @@
-// The snapshots actor transfers snapshots between nodes. It sends peers chunks of this node's rows
-// or snapshot files, and fetches a peer's snapshot when the Raft core requests it. It also monitors
-// the free disk space. It has its own thread, because it blocks on the disk.
+// The snapshots actor transfers snapshots between nodes. It serves this node's data to peers, and
+// fetches (pulls) a peer's snapshot when the Raft core requests it. It also monitors the free disk
+// space. It has its own thread, because it blocks on the disk.
+//
+// A snapshot travels in chunks that the receiver requests, in one of two forms. A file transfer
+// copies a snapshot file and can be resumed. A row stream sends the rows directly from the sender's
+// record store and cannot be resumed. The receiver stages the data, which means that it stores it
+// on disk for a later installation.
 //
 // A disk failure stops the process. So does a failure of this actor, because the core requests a
 // fetch only once, and a restarted actor would have lost that request.
@@ -54,19 +59,25 @@ class Snapshots final : public caf::event_based_actor {
 
   void begin_pull(const PullSnapshot& request);
   void back_off();
+  // Publishes a lack of disk space through `show_problem_`. Any other outcome clears the problem.
   void show_outcome(const Result<void>& outcome);
 
+  // These four functions handle row streams. They answer a request, store a chunk, end the fetch,
+  // and check the fetch on each tick.
   void serve_rows(NodeId to, const wire::SnapshotRequest& request);
   void take_rows(NodeId from, const wire::SnapshotChunk& chunk);
   void finish_rows(const Result<void>& outcome);
   void wake_rows();
+  // Tells the replica how a fetch has ended.
   void report(const consensus::SnapshotMeta& snapshot, bool ok);
 
   Result<void> make_room(const consensus::SnapshotMeta& wanted);
+  // serve() answers a peer's request for a chunk, and take() stores a received chunk.
   void serve(NodeId to, const wire::SnapshotRequest& request);
   Result<std::string> read_piece(NodeId to, const wire::SnapshotRequest& request,
                                  std::size_t bytes);
   void take(NodeId from, const wire::SnapshotChunk& chunk);
+  // Sends the next chunk requests of the running fetch.
   void ask();
   void finish(bool ok);
   void note_served(const std::string& id);
@@ -79,8 +90,10 @@ class Snapshots final : public caf::event_based_actor {
   const store::FatalHandler fatal_;
   const ShowProblem show_problem_;
   replica::ChunkWindowOptions window_options_;
+  // The running fetch of a snapshot file.
   std::optional<replica::ChunkWindow> window_;
-  std::unique_ptr<replica::RowFetch> rows_;  // At most one of `window_` and `rows_` is set.
+  // The running fetch of a row stream. At most one of `window_` and `rows_` is set.
+  std::unique_ptr<replica::RowFetch> rows_;
   MonotonicTime rows_began_;
   std::set<NodeId> connected_;
   std::unique_ptr<replica::RowServer> row_server_;

@@ -90,9 +90,9 @@ struct SnapshotPulled {
   bool lacks_writes = false;  // Installing it would undo writes that this node has applied.
 };
 // Asks the scrubber to verify a snapshot file after a member's transfer of it has failed. A
-// corrupted file results in SnapshotLost. If the file is intact, the scrubber verifies the stored
-// data instead. With an empty `id`, it verifies only the stored data, for example after a snapshot
-// installation.
+// corrupted file results in SnapshotLost. If the file is intact, the scrubber goes on to verify
+// this node's log and records. With an empty `id`, it verifies only the log and the records, for
+// example after a snapshot installation.
 struct CheckSnapshot {
   std::string id;
 };
@@ -136,7 +136,9 @@ struct SharedState {
   std::atomic<std::uint64_t> revision{0};
   // The stored cluster time, updated periodically.
   std::atomic<std::uint64_t> replicated_millis{0};
-  // These three values are updated periodically too (see replica::StoredTime).
+  // These values belong to the stored cluster time too, and are updated with it. They hold the
+  // longest span that this time has recently skipped, and the revision of the last `mainstay time
+  // reset`.
   std::atomic<std::uint64_t> time_gap_from{0}, time_gap_until{0}, time_reset{0};
   std::atomic<record::ClusterVersion> version{1};  // The cluster version.
   // Written by the snapshots actor.
@@ -151,13 +153,14 @@ struct SharedState {
   std::atomic<std::uint64_t> needed_from{0};  // The first entry that a lagging member needs.
   std::atomic<bool> snapshot_wanted{false};   // A member cannot catch up without a snapshot.
   std::atomic<bool> processor_short{false};   // The CPU has been overloaded for some seconds.
-  // True while this node has encountered corruption and neither serves nor applies
-  // (replica::DriverOptions::suspect). The node sets the initial value before the replica starts.
+  // True after this node has found corrupted data, until its data has been verified or replaced.
+  // Meanwhile it neither serves requests nor applies entries. The node sets the initial value
+  // before the replica starts.
   std::atomic<bool> suspect{false};
   // Written by the upgrader, with initial values from the node. `upgrading` is true while the
-  // cluster moves to another release. `on_trial` is true while this node runs that release on
-  // trial. The node then keeps the snapshot and the log from which the previous release can rebuild
-  // the records.
+  // cluster moves to another release. `on_trial` is true while this node runs that release but
+  // could still be rolled back. While either is true, the node keeps the snapshot and the log from
+  // which the previous release can rebuild the records.
   std::atomic<bool> upgrading{false}, on_trial{false};
   // The upgrader sets this while an open upgrade plan is going to switch this node to another
   // release.

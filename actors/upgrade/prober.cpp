@@ -26,6 +26,7 @@ std::function<void(bool)> Prober::stopwatch(const sys::Clock& clock,
                                             std::shared_ptr<Answers> answers, Times times) {
   const std::lock_guard lock{answers->mutex};
   const std::size_t at = (answers.get()->*times).size();
+  // Store the worst value first. The callback overwrites it if the request succeeds.
   (answers.get()->*times).push_back(answer_max.count());
   return [&clock, answers, times, at, began = clock.monotonic()](bool answered) {
     if (!answered) return;
@@ -48,6 +49,7 @@ void Prober::read(cluster::Cluster& cluster, const sys::Clock& clock,
 }
 
 std::optional<upgrade::Window> Prober::probe(Millis length, const std::string& release) {
+  // `now` is the number of the current window, counted from the Unix epoch.
   const std::uint64_t now =
       sys::millis_of(clock_.wall()) / static_cast<std::uint64_t>(length.count());
   std::optional<upgrade::Window> ended;
@@ -60,6 +62,7 @@ std::optional<upgrade::Window> Prober::probe(Millis length, const std::string& r
                               .read_us = median_of(answers->reads_us),
                               .write_us = median_of(answers->writes_us),
                               .memory_kib = sys::process_memory() >> 10};
+    // The first window began before the first probe, so it is incomplete and is not reported.
     whole_ = window_ != 0;
     window_ = now;
   }

@@ -32,6 +32,7 @@ class Prober {
     std::mutex mutex;
     std::vector<std::uint64_t> reads_us, writes_us;
   };
+  // Selects the list of read latencies or the list of write latencies.
   using Times = std::vector<std::uint64_t> Answers::*;
   // Starts timing a request. The returned callback takes whether the request succeeded, and records
   // the latency if it did.

@@ -30,8 +30,9 @@ Failure no_rehearsal(const Error& why) {
                             ". To upgrade without a rehearsal, use --skip-rehearsal");
 }
 
-// Returns whether there are too few entries to replay. A log that starts at index 1 always
-// suffices, because it holds every write that the cluster has ever had.
+// Returns whether there are too few entries to replay. The rehearsal replays the entries after the
+// snapshot, so it needs a snapshot that the log continues, and enough entries after it. A log that
+// starts at index 1 always suffices, because it holds every write that the cluster has ever had.
 bool lacks_writes(store::NodeStore& store) {
   const consensus::Index first = store.log().first_index();
   const consensus::Index snapshot = store.log().snapshot().index;
@@ -49,6 +50,7 @@ void await_writes(store::NodeStore& store, const storage::SharedState& storage, 
   std::uint64_t revision = storage.revision;
   std::mutex mutex;
   std::unique_lock lock{mutex};
+  // Nothing notifies this variable. Waiting on it is a sleep that a stop request interrupts.
   std::condition_variable_any never;
   while (!ended.stop_requested() && lacks_writes(store) &&
          clock.monotonic() < std::min(until, idle_at)) {
@@ -58,8 +60,9 @@ void await_writes(store::NodeStore& store, const storage::SharedState& storage, 
   }
 }
 
-// Prepares the copy for the rehearsal, and retries while the store is busy. A node may first have
-// to make a snapshot from which its log continues, which it does when the upgrade begins.
+// Copies the snapshot and the log entries that the rehearsal replays, and retries while the store
+// is busy. The store is also busy while the node has no snapshot that its log continues. The node
+// makes such a snapshot when the upgrade begins.
 Result<store::Staged> stage_when_possible(store::NodeStore& store, const std::stop_token& ended) {
   std::mutex mutex;
   std::unique_lock lock{mutex};
@@ -77,6 +80,7 @@ Result<store::Staged> stage_when_possible(store::NodeStore& store, const std::st
 Result<store::Staged> rehearse(store::NodeStore& store, storage::SharedState& storage,
                                const upgrade::Installation& installation,
                                const std::string& release, const std::stop_token& ended) {
+  // Keep the entire log from being discarded while it is being copied.
   storage.holds.hold(hold_name, 1);
   const auto staged = stage_when_possible(store, ended);
   storage.holds.hold(hold_name, 0);
@@ -90,6 +94,8 @@ Result<store::Staged> rehearse(store::NodeStore& store, storage::SharedState& st
   if (!ran)
     return fail(ran.error().code, fmt::format("release {} failed the upgrade rehearsal: {}",
                                               release, ran.error().message));
+  // The other release prints the index and the state hash that it has reached. Its output must
+  // contain the line that this node's own state gives.
   if (ran->find(store::rehearsed_line(staged->end)) != std::string::npos) return *staged;
   return fail(
       Errc::corrupt,

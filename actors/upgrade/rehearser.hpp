@@ -31,6 +31,7 @@ class Rehearser {
 
  private:
   std::atomic<bool> waiting_{false};
+  // True if the rehearsal replayed the log from its first entry.
   std::atomic<bool> whole_log_{false};
   std::promise<Result<std::uint64_t>> promise_;
   const std::shared_future<Result<std::uint64_t>> outcome_ = promise_.get_future().share();

@@ -50,6 +50,8 @@ class OwnExchange final : public http::Exchange {
   }
 
  private:
+  // Returns the next posted work. Returns null once the response has arrived or the wait has timed
+  // out, and later work is then dropped.
   std::function<void()> next_work() {
     std::unique_lock lock{mutex_};
     changed_.wait_for(lock, response_max, [this] { return response_ || !work_.empty(); });
@@ -67,6 +69,7 @@ class OwnExchange final : public http::Exchange {
   bool is_awaited_ = true;
 };
 
+// Sends a GET request to this node's API routes, without a network connection.
 std::optional<http::Response> own_get(const http::Router& router, const std::string& target) {
   const auto exchange = std::make_shared<OwnExchange>();
   http::Request request;
@@ -82,7 +85,8 @@ std::string_view etag_in(const http::Response& response) {
 }
 
 // Returns whether the response is a temporary error, which does not indicate a problem with the
-// release.
+// release. These are 429 (too many requests) and the statuses from 502 on, such as 503
+// (unavailable).
 bool is_temporary_error(const http::Response& response) {
   return response.status == 429 || response.status > 501;
 }
@@ -102,6 +106,7 @@ Result<std::string> ShadowReader::ask(const upgrade::Plan& plan) {
   next_question_ = port_.monotonic() + ask_every;
   if (std::exchange(plan_, plan.number) != plan.number) expected_.clear();
   if (std::string found = difference(plan); !found.empty()) return found;
+  // The current time serves as the round's ID, and its hash picks a random commit.
   question_ = sys::millis_of(port_.wall());
   {
     TRY_ASSIGN(const auto view, port_.view());

@@ -1,10 +1,13 @@
-// Shadow reads check during an upgrade that both releases return the same API responses, which
-// equal records do not guarantee.
+// Shadow reads check during an upgrade that both releases return the same API responses. Equal
+// records alone do not guarantee that.
 //
-// Once a second, the node that is upgraded last picks a commit, reads the data around it through
-// its own API, and writes the commit's revision to the row `shadow`. Each upgraded node performs
-// the same reads and writes its results to `shadow/<id>`. A difference counts only if the first
-// node still gets its original result. Only one thread may use the class, and its calls may block.
+// The asking node is the node that is upgraded last, so it still runs the old release. Once a
+// second it starts a round (a `question`). It picks a commit, reads the data of that commit through
+// its own API, and writes the commit's revision to the record `shadow`. Each upgraded node performs
+// the same reads and writes its results (`answers`) to `shadow/<id>`.
+//
+// The asking node then repeats its reads. A difference counts only if its own result is unchanged.
+// Only one thread may use the class, and its calls may block.
 #pragma once
 
 #include <optional>

@@ -26,14 +26,15 @@ constexpr Millis silent_after{5'000};
 // A node counts as lost after this much silence. It is longer than a release on trial may take to
 // become ready, so that the node's own, more specific report arrives first.
 constexpr Millis lost_after{60'000};
+// A node that has just become the leader waits this long before it advances the plan.
 constexpr Millis leader_grace{700};
 constexpr Millis watch_workloads_every{1'000};
 constexpr Millis read_max{1'000};
 // The timeout and retry interval for changing the cluster version. The change is slow, because
 // counting the records that would lose data reads all records.
 constexpr Millis set_version_max{10'000}, set_version_again{5'000};
-// A node on trial rolls back after this long without a leader, because the release may be the
-// cause.
+// A node on trial rolls back after this long without a leader, because the release on trial may be
+// the cause.
 constexpr Millis no_leader_max{60'000};
 constexpr const char* no_space_for_snapshot =
     "there is not enough free disk space for the snapshot that a rollback would need. Free as "
@@ -142,12 +143,15 @@ Result<void> Upgrader::poll_plan() {
   const upgrade::Health health =
       upgrade::health_of(plan, upgrade::facts_of(parts_.backend->cluster(), {}), wall,
                          parts_.backend->check_current().has_value());
+  // The gauge is 1 while the upgrade has a problem or a cluster version waits to be finalized.
   if (health.state != upgrade::Health::State::unknown)
     parts_.metrics->upgrade_waits.set(!health.problem.empty() || health.version_to_finalize ? 1
                                                                                             : 0);
   parts_.storage->upgrading = plan && plan->is_open();
   const upgrade::Choice choice = parts_.installation->choice();
   parts_.storage->on_trial = choice.trial == self_.release;
+  // `upgrade_ahead` tells the applier that this node has yet to switch, and needs a snapshot for a
+  // rollback.
   parts_.storage->upgrade_ahead = plan && plan->is_open() && self_.release == plan->from &&
                                   plan->state != upgrade::State::returning;
   if (plan) follow_plan(*plan, choice);
@@ -164,9 +168,9 @@ Result<void> Upgrader::poll_plan() {
   return compared;
 }
 
-// Switches this node to the release that the plan assigns to it. A finished plan still applies to a
-// node on trial that missed its end. A plan is ignored if the running release is neither its source
-// nor its target, as can happen after a restore.
+// Switches this node to the release that the plan assigns to it. A plan that has ended still
+// applies to a node on trial, which may have missed the end. A plan is ignored if the running
+// release is neither its source nor its target, as can happen after a restore.
 void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   const std::string release = plan.release_for(parts_.node.value);
   const bool on_trial = choice.trial == self_.release;
@@ -174,16 +178,19 @@ void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& cho
   if (self_.release != plan.from && self_.release != plan.to) return;
   if (!plan.is_open() && !on_trial) return;
   if (release == self_.release) {
-    // Confirm the running release. The next plan may begin before this node has seen the end of the
-    // plan that installed this release.
+    // Make the running release permanent, which ends its trial. This is due when the plan has
+    // ended. It is also due if the release on trial is the plan's source, because the next plan has
+    // then begun before this node saw the end of the previous plan.
     if (!plan.is_open() || (on_trial && release == plan.from))
       succeeded_or_log(parts_.installation->choose(release));
     return;
   }
+  // Do not switch again to a release whose trial has failed on this node.
   if (release == choice.failed) return;
   const auto accepted = parts_.installation->check(release);
   self_.problem = accepted ? "" : accepted.error().message;
   if (!accepted) return;
+  // A switch to the target release is a trial. It waits until the data for a rollback is ready.
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
   if (as_trial && !succeeded_or_log(announce_leaving(plan))) return;
@@ -232,8 +239,8 @@ void Upgrader::leave() {
   parts_.start_again();
 }
 
-// Rolls a node on trial back to the previous release without the cluster. This is safe, because no
-// data that the previous release cannot read is written before the upgrade ends.
+// Rolls a node on trial back to the previous release without waiting for the plan. This is safe,
+// because until the upgrade ends, the cluster writes only data that the previous release can read.
 void Upgrader::return_alone() {
   if (parts_.installation->choice().trial != self_.release) return;
   const auto value = row(upgrade::plan_key);
@@ -243,13 +250,14 @@ void Upgrader::return_alone() {
     leave();
 }
 
-// Restores this node's latency measurements from its row after a restart. They are kept until the
-// next upgrade, so that operators can compare the releases.
+// Reloads this node's latency measurements (`windows`) from its row after a restart. They are kept
+// until the next upgrade, so that operators can compare the releases.
 void Upgrader::take_windows_over(const upgrade::Plan& plan) {
   if (!plan.is_open() || plan.window() == Millis{} || !self_.windows.empty()) return;
   if (const auto stored = row(upgrade::node_key(parts_.node.value)))
     if (const auto host = upgrade::host_of(*stored); host && host->answered == plan.number) {
-      // Otherwise the measurements would be discarded as belonging to another upgrade.
+      // `answered` is the number of the last plan that this node has checked. Without it,
+      // publish_status() would treat this plan as unchecked and discard the measurements.
       self_.answered = host->answered;
       self_.windows = host->windows;
     }
@@ -302,7 +310,9 @@ Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
   return update ? write(*std::move(update)) : Result<void>{};
 }
 
-// Runs the shadow reads, which are possible only while the last node still has the old release.
+// Runs the shadow reads, which compare the API responses of the two releases. They are possible
+// only while the last node in the plan's order still runs the old release. That node asks, and the
+// upgraded nodes answer.
 Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
   if (!plan.shadow_reads || plan.state != upgrade::State::moving || plan.moved == plan.order.size())
     return {};
@@ -314,7 +324,8 @@ Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
 
 Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) {
   if (plan && plan->state == upgrade::State::checking && self_.answered != plan->number) {
-    // The stored failure belongs to an earlier upgrade.
+    // This is the node's first look at this plan, so it checks the target release. A stored failure
+    // belongs to an earlier upgrade and is cleared.
     TRY(parts_.installation->forget_failure());
     const auto accepted = parts_.installation->check(plan->to);
     self_.answered = plan->number;
@@ -327,6 +338,8 @@ Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) 
   self_.stored = parts_.backend->cluster().cluster_version_stored;
   const auto point = parts_.storage->upgrade_ahead ? parts_.storage->rollback_point.load()
                                                    : storage::RollbackPoint::ready;
+  // `preparing` reports that the snapshot for a rollback is still being made. The problem of
+  // missing disk space is set and cleared without overwriting any other problem.
   self_.preparing = point == storage::RollbackPoint::missing;
   if (self_.problem.empty() || self_.problem == no_space_for_snapshot)
     self_.problem = point == storage::RollbackPoint::no_space ? no_space_for_snapshot : "";
@@ -336,6 +349,7 @@ Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) 
     self_.failed = self_.release;
     self_.why = workloads_.fault(*plan);
   }
+  // Every start of the release on trial after the first means that it had exited unexpectedly.
   self_.lost_starts =
       choice.trial == self_.release ? std::max<std::uint64_t>(choice.starts, 1) - 1 : 0;
   return write_self();
@@ -376,6 +390,7 @@ upgrade::Facts Upgrader::facts() {
     if (silence > lost_after) facts.lost.push_back(member.id.value);
   }
   for (const upgrade::Host& host : facts.hosts) {
+    // A node counts as unready only if it responds and has not been ready for a long time.
     const bool excused = host.ready_since != 0 ||
                          std::count(facts.silent.begin(), facts.silent.end(), host.node) > 0;
     if (excused || !ready_seen_.contains(host.node)) ready_seen_[host.node] = now;
@@ -400,6 +415,8 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const upgrade::Facts seen = facts();
   if (const auto version = upgrade::next_version(plan, seen)) return set_version(plan, *version);
   version_asked_ = {};
+  // A downgrade below cluster version 5 must remove the hub's rows that only version 5 knows. They
+  // are removed in batches, for about one tick at a time.
   if (plan.state == upgrade::State::lowering && seen.version < integration::beginnings_version) {
     for (bool has_removed = true; has_removed;) {
       TRY_ASSIGN(has_removed, integration::remove_rows_of_version_five(port_));
@@ -409,6 +426,7 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
   const auto further = upgrade::next(plan, seen, wall);
   if (!further) return {};
+  // Before the next node switches or the last step ends, all services and adapters must work.
   if (further->moved > plan.moved || further->state == upgrade::State::soaking) {
     TRY(watch_workloads(plan));
     if (!workloads_.is_settled(plan)) return {};

@@ -1,7 +1,21 @@
-// The upgrader actor switches this node to the release that the upgrade plan assigns to it, and
-// reports which release the node runs. On the leader, it also advances the plan from step to step
-// (runtime/upgrade/plan.hpp). It is not used on a node that runs without the starter, the launcher
-// that selects the release. It has its own thread, because it blocks on calls to the cluster.
+// The upgrader actor performs this node's part of a rolling upgrade. One record, the plan
+// (runtime/upgrade/plan.hpp), assigns a release to each node. The actor switches this node to its
+// release, and reports the node's status in a record of its own (the node's row). On the leader, it
+// also advances the plan through its states:
+//
+//   checking    Each node checks that the target release would start.
+//   rehearsing  One node tries that release on a copy of its data.
+//   lowering    For a downgrade, the cluster version is lowered.
+//   moving      The nodes switch one by one.
+//   soaking     All nodes have switched, and an operator must finalize the upgrade.
+//   finalizing  The cluster version is raised.
+//   returning   The nodes roll back.
+//
+// A node is on trial while it runs the target release and could still be rolled back. A plan is
+// open until it has ended.
+//
+// The actor is not used on a node that runs without the starter, the launcher that selects the
+// release. It has its own thread, because it blocks on calls to the cluster.
 #pragma once
 
 #include <atomic>
@@ -58,23 +72,30 @@ class Upgrader final : public caf::event_based_actor {
  private:
   void on_upgrade_tick();
   bool is_up_to_date();
+  // Updates `self_.ready_since`, which tells the leader whether this node is ready.
   void check_readiness();
+  // Reads the plan, and does everything that it currently requires of this node.
   Result<void> poll_plan();
   void follow_plan(const upgrade::Plan& plan, const upgrade::Choice& choice);
   void take_windows_over(const upgrade::Plan& plan);
+  // Probes this node's latencies and memory use. Each period's result is stored as a window.
   void measure(const upgrade::Plan& plan);
+  // Starts or polls the rehearsal if it is this node's turn.
   void rehearse(const upgrade::Plan& plan);
   Result<void> watch_workloads(const upgrade::Plan& plan);
   Result<void> compare_answers(const upgrade::Plan& plan);
   Result<void> announce_leaving(const upgrade::Plan& plan);
   static bool succeeded_or_log(const Result<void>& change);
+  // Restarts the node with the selected release.
   void leave();
   void return_alone();
+  // Brings `self_` up to date, and stores it as this node's row with write_self().
   Result<void> publish_status(const std::optional<upgrade::Plan>& plan);
   Result<void> write_self();
   Result<void> advance_plan(const upgrade::Plan& plan);
   Result<void> change(const std::function<std::optional<upgrade::Plan>(const upgrade::Plan&)>& to);
   Result<void> set_version(const upgrade::Plan& plan, record::ClusterVersion version);
+  // Collects the state of all nodes, from which the leader decides the plan's next step.
   upgrade::Facts facts();
   std::optional<json::Value> row(const std::string& key) const;
   Result<void> write(record::Command command);
@@ -85,15 +106,22 @@ class Upgrader final : public caf::event_based_actor {
   bool declared_ = false;
   bool leaving_ = false;
   std::string trouble_;
+  // This node's status, as stored in its row.
   upgrade::Host self_;
   Prober prober_;
   ShadowReader shadow_reader_;
   std::optional<Rehearser> rehearser_;
   WorkloadWatch workloads_;
   MonotonicTime workloads_watched_{};
-  // The time at which each condition began or each event last happened. Zero means that there is no
-  // such time.
+  // Each time is zero if there is none:
+  //
+  //   unready_since_   since when the readiness checks have been failing
+  //   serves_since_    since when they have been passing
+  //   leader_seen_     when a leader was last known
+  //   leads_since_     since when this node has been the leader
+  //   version_asked_   when a change of the cluster version was last requested
   MonotonicTime unready_since_{}, serves_since_{}, leader_seen_{}, leads_since_{}, version_asked_{};
+  // When each member last responded to this leader.
   std::map<NodeId, MonotonicTime> heard_;
   // When each node was last ready or unreachable.
   std::map<std::uint64_t, MonotonicTime> ready_seen_;

@@ -18,13 +18,16 @@ namespace mainstay::upgrader {
 namespace {
 
 constexpr const char* workloads_key = "workloads";
+// The first release that stores which workloads worked before an upgrade.
 constexpr const char* first_to_record_workloads = "0.7.0";
-// An unresponsive service may be in a long handler. By default, its host waits just as long.
+// The longest outage of any kind that is tolerated. An unresponsive service may just be in a long
+// handler, and by default its host also waits this long before it replaces the service.
 constexpr Millis silence_max{10 * 60'000};
 
 struct Workload {
-  // A stall may have an external cause, so it counts only if the workload worked under the old
-  // release.
+  // `silent` means that the workload does not respond, and `failed` that it has stopped. `stalled`
+  // means that it makes no progress or has an invalid definition. A stall may have an external
+  // cause, so it counts only if the workload is known to have worked under the old release.
   enum class State : std::uint8_t { working, starting, silent, stalled, failed };
   State state = State::working;
   std::string detail;
@@ -36,19 +39,21 @@ struct Workload {
   }
 };
 
-// Returns nothing if the workload is not meant to run. A quarantined workload is ignored too,
-// because its crash triggers a rollback anyway.
+// Converts a workload's reported health. Returns nothing if the workload is not meant to run. A
+// workload that is quarantined for crashing a node is ignored too, because that crash triggers a
+// rollback anyway.
 std::optional<Workload> workload_of(const placement::Health& health) {
   using State = placement::Health::State;
   if (health.state == State::working) return Workload{};
   if (health.state == State::starting) return Workload{Workload::State::starting, health.cause};
   if (health.state != State::stopped || quarantine_of(health.placed)) return std::nullopt;
+  // No node has a valid definition. `mistakes` holds the configuration errors.
   if (health.hosts.empty()) {
     if (health.mistakes.empty()) return std::nullopt;
     return Workload{Workload::State::stalled, health.mistakes.begin()->second};
   }
-  // The workload is merely unresponsive as long as its host has not declared it hung, which the
-  // host does by declining to run it.
+  // An unresponsive workload counts as `silent` until its node declares it hung. The node does that
+  // by declining to run it, and the workload then counts as failed.
   const auto host = health.hosts.find(health.placed.node);
   if ((health.cause == to_string(kit::ChildState::not_answering) ||
        health.cause == to_string(kit::ChildState::not_started)) &&
@@ -66,6 +71,7 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
   std::map<std::string, Workload> all;
   const auto flows = integration::adapter_health(view, wall, {});
   for (const placement::Tables* tables : {&placement::services, &placement::adapters}) {
+    // The nodes that run the other release. Their reports are ignored.
     std::set<std::uint64_t> others;
     record::scan_rows(view, tables->nodes, "",
                       [&others, &plan, &release](std::string_view, const json::Value& row) {
@@ -77,8 +83,9 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
     for (const auto& [name, health] : placement::health_of(view, *tables, others)) {
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
-      // Release 0.6 reports no state for an adapter, so the state is derived from the adapter's
-      // heartbeats.
+      // An adapter's heartbeats (`flows`) refine its state. Release 0.6 reports no state for an
+      // adapter, which then appears to be starting, so that state is refined too under the old
+      // release. A known `delay` means that all parts of the adapter have sent a heartbeat.
       const bool is_up = one->state == Workload::State::working ||
                          (one->state == Workload::State::starting && release == plan.from);
       if (const auto flow = flows.find(name);
@@ -120,6 +127,8 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
   const json::Value known = stored && number_at(*stored, "plan") == plan.number
                                 ? *stored
                                 : json::Value::object({{"plan", json::Value::number(plan.number)}});
+  // `worked` maps a workload's name to whether it worked under the old release. For an adapter, the
+  // entry "<name> upgraded" records that it has worked under the target release.
   json::Value worked = known;
   for (const auto& [name, one] : workloads_under(plan.from, view, plan, wall))
     if (one.state != Workload::State::starting)
@@ -130,6 +139,8 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
     const std::string upgraded = name + " upgraded";
     if (one.state == Workload::State::working && name.starts_with(placement::adapters.one))
       worked.set(upgraded, json::Value::boolean(true));
+    // Skip a workload that works, or that already failed under the old release. If there is no
+    // entry for it, a stall is skipped and any other outage counts.
     if (plan.state != upgrade::State::moving || one.state == Workload::State::working ||
         !json::flag_at(worked, name, one.state != Workload::State::stalled))
       continue;
@@ -146,6 +157,8 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
       continue;
     const std::string failure =
         fmt::format("{} does not work under release {}: {}", name, plan.to, one.detail);
+    // Roll back, unless the old release is too old to have recorded whether this workload worked.
+    // In that case, pause the upgrade so that an operator decides.
     if (worked.find(name) != nullptr || !upgrade::is_older(plan.from, first_to_record_workloads)) {
       fault_ = failure + ". To upgrade without it, pause it first";
     } else if (!pausing) {

@@ -1,9 +1,9 @@
-// Detects that an upgrade has stopped a service or an adapter from working.
+// Detects that an upgrade has stopped a workload, which is a service or an adapter, from working.
 //
 // The leader may still run a release that lacks this check. Each upgraded node therefore performs
-// the check itself and reports its trial as failed, which makes a leader of any release roll back.
-// The row "workloads" records whether each service or adapter worked under the old release, so that
-// the upgrade is not blamed for an earlier failure.
+// the check itself and reports that the target release has failed, which makes a leader of any
+// release roll back. The record "workloads" stores whether each workload worked under the old
+// release, so that the upgrade is not blamed for an earlier failure.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,8 @@ class WorkloadWatch {
  private:
   struct Outage {
     MonotonicTime began;
-    // The later of `began` and the last time that the workload was unresponsive.
+    // The time from which the outage counts against its limit. It is `began`, or the last time that
+    // the workload was merely unresponsive, if that is later.
     MonotonicTime counts_from;
   };
 

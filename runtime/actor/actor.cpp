@@ -1,3 +1,13 @@
+// This code runs in the user's program. The program exchanges JSON with the node, one value per
+// line:
+//
+//   1. The node sends the kind and its settings, and the program replies with its methods.
+//   2. The node sends one turn, or a group of turns.
+//   3. During a single turn, the program may send a "read" request and wait for the response.
+//   4. The program sends each turn's result, whose field "end" says how the turn ended.
+//
+// Writes, messages and timers (the effects) are collected, and are sent with the next read or with
+// the result.
 #include "runtime/actor/actor.hpp"
 
 #include <algorithm>
@@ -20,6 +30,7 @@ namespace {
 // The node starts this program with the connection open on this file descriptor.
 constexpr int node_descriptor = 3;
 
+// Ends a turn early. `end` is the value for the result's field "end".
 struct TurnEnded : std::runtime_error {
   TurnEnded(const char* how, const std::string& reason) : std::runtime_error{reason}, end{how} {}
   const char* end;
@@ -89,7 +100,8 @@ class Connection {
 
 // Runs a group of turns and returns one result line for each. The lines are sent together, so the
 // node wakes up only once. A turn in a group cannot read records. If it tries, it ends with
-// "needs_read", and the node runs it again on its own.
+// "needs_read", and the node runs it again on its own. The group ends early with "out_of_time" once
+// its time has passed.
 std::string run_group(const Kind& kind, const Json& group, const Json& settings) {
   const auto until = std::chrono::steady_clock::now() + Millis{group.integer("within")};
   bool needs_read = false;
@@ -140,6 +152,7 @@ std::int64_t Json::integer(std::string_view field, std::optional<std::int64_t> o
     const auto exact = decimal_in(value);
     if (!exact) return std::nullopt;
     const auto whole = exact->rescaled(0);
+    // Reject a number that has a fraction or does not fit in 64 bits.
     if (!whole || whole->units() != static_cast<std::int64_t>(whole->units())) return std::nullopt;
     return static_cast<std::int64_t>(whole->units());
   };
@@ -189,6 +202,7 @@ Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask,
 }
 
 void Turn::end_early(const char* how, const std::string& reason) const {
+  // The first early end is recorded, so that it still applies if the handler catches the exception.
   if (early_end_.is_null()) early_end_ = {{"end", how}, {"reason", reason}};
   throw TurnEnded{how, reason};
 }
@@ -222,7 +236,8 @@ Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
                            {"after", after},
                            {"limit", limit}});
   Page page{records_in(found)};
-  // A node of release 0.7.0 does not send the field "more".
+  // A node of release 0.7.0 does not send the field "more". A full page then implies that more
+  // records may follow.
   page.more = found.flag("more", page.size() == limit);
   return page;
 }
@@ -325,6 +340,8 @@ json::Value Kind::run(const json::Value& request, const Json& settings,
   json::Value last = catching(handle, [](const std::string& what) {
     return Json{{"end", "failed"}, {"reason", what}};
   });
+  // catching() would report bad_alloc as an ordinary failure. It is thrown again here, so that
+  // serve() reports it and ends the program.
   if (is_out_of_memory) throw std::bad_alloc{};
   if (!early_end.is_null()) last = std::move(early_end);
   return last;

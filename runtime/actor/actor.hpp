@@ -98,8 +98,8 @@ class Turn {
   const std::string sender;
   const WallTime now;      // The cluster time.
   const WallTime sent_at;  // When the message was sent, the record changed or the timer was due.
-  // The message is about a record that already existed when the actor's kind began to follow its
-  // collection.
+  // True if the message is about a record that already existed when this kind of actor began to
+  // follow (subscribe to) the record's collection.
   const bool initial;
   const Json& settings;  // The table [settings.values] of the kind's definition file.
   // The caller's identity, with the fields `kind`, `name` and optionally `note`. It is null if the
@@ -111,8 +111,9 @@ class Turn {
 
   void reply(const Json& value) { reply_ = value.dump(); }
   // Rejects the message and ends the turn by throwing. All effects are discarded, even if the
-  // handler catches the exception. A caller, or a sender that passed `reply_to`, gets the error
-  // conflict. Any other message becomes a dead letter.
+  // handler catches the exception. A client that called the actor, or an actor that passed
+  // `reply_to` to send(), gets the error conflict. Any other message becomes a dead letter, which
+  // is stored for an operator.
   [[noreturn]] void refuse(std::string reason) const;
   // Ends the turn by throwing, and discards all effects. A caller gets the error not_ready. A
   // stored message stays queued and is retried.

@@ -21,12 +21,13 @@ constexpr Millis refresh_pause_min{250}, refresh_pause_max{5'000};
 // A failed check is repeated with backoff, because the cause may lie outside the files, such as a
 // package that the host lacks.
 constexpr Millis check_again_min{5'000}, check_again_max{60'000};
-// An older marker file is ignored, because a deployment that was killed leaves its marker.
+// A deployment creates the marker file while it installs files. A marker older than this is
+// ignored, because a deployment that was killed leaves its marker behind.
 constexpr Millis deployment_max{600'000};
 constexpr const char* deployment_mark = ".deploying";
 constexpr const char* frozen_copy = "frozen";
 
-// An idle runner notices within this time that it must stop its worker.
+// The service that owns an idle worker notices within this time that it must stop the worker.
 constexpr Millis worker_ends_within{500};
 
 Settings settings_in(const json::Value& definition) {
@@ -94,6 +95,8 @@ Millis CheckedProgram::refresh(const std::stop_token& stop) {
   const Millis pause = std::clamp(std::chrono::ceil<Millis>(20 * (sys::monotonic_now() - began)),
                                   refresh_pause_min, refresh_pause_max);
   const bool is_first = current()->definition.is(json::Type::null);
+  // While files are being deployed or have just changed, the check is postponed until they are
+  // stable. Workers start from the copy of the last passed version meanwhile.
   if (is_being_deployed() || (!is_first && (is_redefined || has_changed))) {
     needs_check_ = true;
     retry_after_ = Millis{0};
@@ -115,6 +118,7 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
   if (command.empty()) return fail(Errc::invalid_argument, "the definition is invalid");
   Settings settings = settings_in(definition);
   settings.program = noting_start_data(options_.kept / "python", std::move(command));
+  // Only the first attempt logs the program's problems, so that rechecks do not repeat them.
   const auto log = [this](LogLevel level, std::string_view text) {
     if (level != LogLevel::info && retry_after_ == Millis{0}) log_at(level, kind_, "{}", text);
   };
@@ -125,12 +129,15 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
   std::error_code ignored;
   const std::string frozen =
       (std::filesystem::weakly_canonical(options_.kept, ignored) / frozen_copy / "").string();
+  // Remember the data files that the program has read, so that a change to them triggers a check. A
+  // file in the frozen copy stands for the installed file of the same name.
   for (const std::string& path : first.data_files()) {
     const std::string name = path.substr(path.starts_with(frozen) ? frozen.size() : 0);
     data_[name] = start_data_stamp(directory_ / name);
   }
   if (runs_alone == nullptr) return {};
-  // The second process may wait for the lock instead of failing.
+  // A program that takes a lock may make the second process wait instead of fail. The second start
+  // therefore gets a limit of about five times the first start's duration, plus 3 s.
   const MonotonicTime end = began + 5 * (sys::monotonic_now() - began) + Millis{3'000};
   Worker second{kind_, settings, directory_.string(), [](LogLevel, std::string_view) {}};
   *runs_alone =
@@ -144,9 +151,12 @@ Result<void> CheckedProgram::try_instead_of_worker(const json::Value& definition
                                                    const std::stop_token& stop, bool* runs_alone) {
   Current paused = *current();
   const Millis turn = settings_in(paused.definition).turn_within;
+  // An empty command with a higher serial stops the worker without starting another.
   paused.launch = {{}, "", paused.launch.serial + 1};
   publish(std::move(paused));
   Result<void> started;
+  // Try once after an idle worker has had time to stop, and again after the longest time that a
+  // handler may run.
   for (const Millis pause : {worker_ends_within, turn}) {
     if (std::unique_lock lock{mutex_}; std::condition_variable_any{}.wait_for(
             lock, stop, pause, [&stop] { return stop.stop_requested(); }))
@@ -167,6 +177,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
   const std::string files_hash = hash_program(seen_);
   const Version version{installed_.table, files_hash,
                         hex_of(xxh3_128(installed_.hash + files_hash)).substr(0, 16)};
+  // Whether two processes can run at once is tested only for a version that has not passed before.
   bool* const to_learn = passed_ && passed_->hash == version.hash ? nullptr : &runs_alone;
   const auto started = must_stop ? try_instead_of_worker(version.definition, stop, to_learn)
                                  : try_out(version.definition,
@@ -190,8 +201,8 @@ void CheckedProgram::check(const std::stop_token& stop) {
 }
 
 // Returns whether the files stayed the same during the check, apart from the files that the program
-// generates. The third check in a row is accepted anyway, so that a program that keeps writing
-// differently named files can still start.
+// generates. After the third disturbed check in a row it returns true anyway, so that a program
+// that keeps writing differently named files can still start.
 bool CheckedProgram::has_stayed_unchanged(const ProgramFiles& before) {
   const std::set<std::string> changed = changed_files(before, list());
   const bool is_expected = changed == generated_;
@@ -252,6 +263,7 @@ void CheckedProgram::accept(const Version& version) {
 void CheckedProgram::reject(const Version& version, const std::string& problem,
                             const std::stop_token& stop) {
   const auto before = current();
+  // Without an earlier version, nothing can start. The last field (`cannot_start`) says so.
   Current next{version.definition,
                {settings_in(version.definition).program, "", before->launch.serial},
                {"", version.hash, problem, true}};
@@ -261,6 +273,8 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
     next.launch.hash = passed_->hash;
     next.content.cannot_start = !try_out(next.definition, next.launch.command, stop);
   }
+  // If installed data files have changed, the copy's command is wrapped in `env -C`, which makes
+  // the copy the working directory.
   const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
   // The frozen copy is the last resort, because files that a worker creates in it are lost when it
   // is replaced.
@@ -274,9 +288,9 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   if (stop.stop_requested()) return;
   const bool has_copy = !next.content.cannot_start;
   if (has_copy) next.content.hash = next.launch.hash;
-  // Restart the worker from the copy if more than the failing file has changed. The running worker
-  // has already loaded the old version of that file, but it could still import another changed file
-  // or read changed data.
+  // The running worker has already loaded the old version of the file that fails, so it can
+  // continue if only that file has changed. Otherwise it could still import another changed file or
+  // read changed data, and it is restarted from the copy.
   if (has_copy && (has_new_data || changed_files(accepted_, seen_).size() > 1) &&
       !std::exchange(has_switched_to_copy_, true))
     ++next.launch.serial;

@@ -1,18 +1,20 @@
 // Decides which version of a durable actor kind's program and definition this node runs.
 //
-// Each installed version is started once as a check. If it passes, the node keeps a copy of it.
-// Workers still run the installed files, because a program may rely on their location. While the
-// installed files have not passed the check, workers start from the copy instead, also after a
-// restart.
+// The program's files are installed next to the definition. Each installed version is started once
+// as a check. If it passes, the node keeps a copy of it. Workers, the processes that run the
+// program, still start from the installed files, because a program may rely on their location.
+// While the installed files have not passed the check, workers start from the copy instead, also
+// after a restart of the node.
 //
 // KEPT is the directory in Options::kept:
 //
 //   KEPT/passed    The hashes and the definition of the last version that passed.
-//   KEPT/HASH/     That version's files.
-//   KEPT/frozen/   Its files plus the data files that it read at startup, in case they break.
+//   KEPT/HASH/     The copy of that version's files.
+//   KEPT/frozen/   A second copy that also has the data files that the program read at startup.
+//                  It is used if the program cannot start with the current data files.
 //   KEPT/checked   The problem that the last check found, for the deployment script.
 //   KEPT/alone     Exists if two processes of that version cannot run at once, for example
-//                  because it takes a lock.
+//                  because the program takes a lock.
 #pragma once
 
 #include <functional>
@@ -44,7 +46,9 @@ class CheckedProgram {
   };
   struct Current {
     json::Value definition;  // JSON null until the first check has ended.
+    // How to start a worker. Raising `launch.serial` makes a running worker restart.
     Launch launch;
+    // The hashes of the running and the installed version, and the problem of a failed check.
     placement::Content content;
   };
 
@@ -61,9 +65,11 @@ class CheckedProgram {
     std::string files_hash, hash;
   };
 
+  // Lists the installed program files.
   ProgramFiles list() const;
   bool is_being_deployed() const;
   bool has_data_settled();
+  // Starts the installed version as a check, and then calls accept() or reject().
   void check(const std::stop_token& stop);
   // Starts the program once as a check. If `runs_alone` is given, a second process is started
   // alongside the first, and `*runs_alone` is set if that process cannot start.
@@ -72,9 +78,14 @@ class CheckedProgram {
   Result<void> try_instead_of_worker(const json::Value& definition, const std::stop_token& stop,
                                      bool* runs_alone);
   bool has_stayed_unchanged(const ProgramFiles& before);
+  // stage() copies the installed files to KEPT/new. keep() makes that copy the last passed version,
+  // and removes older copies.
   Result<void> stage(const Version& version) const;
   Result<void> keep(const Version& version) const;
+  // Returns the command that starts the copy of the last passed version.
   std::vector<std::string> command_of_copy() const;
+  // accept() publishes the installed version as the one to run. reject() publishes the problem, and
+  // falls back to the last passed version if there is one.
   void accept(const Version& version);
   void reject(const Version& version, const std::string& problem, const std::stop_token& stop);
   void publish(Current next);
@@ -82,9 +93,11 @@ class CheckedProgram {
   const Options options_;
   const std::string kind_;
   const sys::Path directory_;
+  // A file stamp is a string that changes whenever the file changes.
   std::string definition_stamp_;
   Definition installed_;  // The last valid definition that was read.
   std::optional<Version> passed_;
+  // The installed files at the last refresh(), and at the last check that passed.
   ProgramFiles seen_, accepted_;
   // `disturbed_` lists the files that changed during the last check. `generated_` lists the files
   // that changed during two checks in a row, which the program itself is assumed to write.
@@ -93,6 +106,7 @@ class CheckedProgram {
   // files at any time, so they are not part of `seen_`, where a change would postpone the check.
   std::map<std::string, std::string> data_;
   bool is_data_changing_ = false, has_new_data_ = false;
+  // The number of consecutive checks during which files changed unexpectedly.
   int disturbances_ = 0;
   bool needs_check_ = true, has_switched_to_copy_ = false;
   Millis retry_after_{0};

@@ -10,8 +10,8 @@ namespace mainstay::actor {
 
 namespace {
 
-// The "- 2" leaves room for the host's two fencing conditions. The "+ 2" allows for a turn's reads
-// of its own message and state.
+// The "- 2" leaves room for the two conditions that the service host adds to reject the writes of
+// an outdated instance. The "+ 2" allows for a turn's reads of its own message and state.
 constexpr std::size_t batch_rows_max = limits::transaction_checks_max - 2;
 constexpr std::size_t turn_conditions_max = 200 + 2;
 constexpr std::size_t turn_written_bytes_max = 768 * limits::kib;
@@ -19,9 +19,12 @@ constexpr std::size_t batch_written_bytes_max = 900 * limits::kib;
 constexpr std::size_t read_bytes_max = 4 * limits::mib;
 
 // Returns true only if a deliberate bug (MUTANT) is enabled that omits this kind of condition.
-// Tests use these bugs to prove that they would detect the omission.
+// Tests use these bugs to prove that they would detect the omission. In a normal build, every
+// MUTANT() is false.
 bool is_unchecked(const std::string& collection, const std::string& key, bool is_state) {
   if (is_state) return MUTANT(actor_state_unchecked);
+  // An actor kind's internal records are in a "hub-" collection. Their keys start with 'c' for a
+  // client's call and its stored result (receipt), 't' for a timer, and 'm' for a message.
   if (!collection.starts_with("hub-")) return MUTANT(actor_record_unchecked);
   if (key.starts_with('c')) return MUTANT(actor_receipt_unchecked);
   return key.starts_with('t') ? MUTANT(actor_timer_unchecked) : MUTANT(actor_message_unchecked);
@@ -104,6 +107,7 @@ Result<record::LedgerDeclaration> Draft::ledger_of(const std::string& name) {
 }
 
 void Draft::write(const Name& name, Bytes value, bool is_entry) {
+  // A record keeps the position of its first write, even if the turn writes it again.
   const Write first{{}, is_entry, writes_.size()};
   writes_.try_emplace(name, first).first->second.value = std::move(value);
 }
@@ -164,6 +168,7 @@ bool Draft::is_current() const {
 }
 
 bool Draft::can_absorb(const Draft& turn) const {
+  // A turn does not fit if adding its ledger movements would overflow a sum.
   for (const auto& [name, change] : turn.movements_)
     if (const auto sum = movements_.find(name);
         sum != movements_.end() && !sum->second.plus(change))
@@ -192,6 +197,7 @@ void Draft::add_step(const Draft& turn) {
     if (!written.value.empty())
       actions_.push_back({written.is_entry ? ActionKind::post : ActionKind::put, name.first,
                           name.second, written.value});
+    // An empty value is a deletion, which is needed only if the record existed.
     else if (!turn.reads_.at(name).value.empty())
       actions_.push_back({ActionKind::remove, name.first, name.second, {}});
   }
@@ -210,6 +216,8 @@ Draft::Extent Draft::absorb(Draft&& turn) {
   for (Query& one : turn.queries_)
     if (known_query(one.range) == nullptr) queries_.push_back(std::move(one));
   minimums_.insert(minimums_.end(), turn.minimums_.begin(), turn.minimums_.end());
+  // merge() leaves behind the records that the batch has already written. The turn's values then
+  // replace them.
   writes_.merge(turn.writes_);
   for (auto& [name, write] : turn.writes_) writes_[name] = std::move(write);
   for (const auto& [name, change] : turn.movements_) {
@@ -225,6 +233,8 @@ Draft::Extent Draft::absorb(Draft&& turn) {
 record::Command Draft::command() const {
   record::Command command;
   for (const auto& [name, seen] : reads_) {
+    // `is_state` matters only for the deliberate bugs. A collection holds actor states if there is
+    // a mail collection for it.
     const bool is_state = (MUTANT(actor_state_unchecked) || MUTANT(actor_record_unchecked)) &&
                           records_.declaration("hub-mail-" + name.first);
     if (is_unchecked(name.first, name.second, is_state)) continue;

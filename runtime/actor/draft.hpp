@@ -1,9 +1,13 @@
 // A Draft collects the reads and writes of durable actor turns until they are committed. A turn is
 // one run of an actor's handler, and several turns form a batch that is committed as one command.
 //
-// This is optimistic concurrency control. Each read becomes a condition of the command, so a stale
-// replica or a second runner can cause a retry but never a wrong commit. Each turn becomes one step
-// of the command and gets its own revision. The class is not thread-safe.
+// This is optimistic concurrency control. Each read becomes a condition of the command, which fails
+// if the data has changed since. A stale replica, or a second process that runs the same actors,
+// can therefore cause a retry but never a wrong commit. A read of a range of rows becomes a range
+// condition, which compares a digest of the rows.
+//
+// The actions of each turn form one step of the command, and each step gets its own revision. If a
+// later step is rejected, the steps before it still commit. The class is not thread-safe.
 #pragma once
 
 #include <map>
@@ -102,13 +106,14 @@ class Draft {
   // depends on what the turn has read.
   void discard_writes();
 
-  // These return the newest stamp and revision among the records that were read.
+  // These return the newest timestamp and revision among the records that were read.
   HlcStamp stamp() const { return stamp_; }
   record::Revision revision() const { return revision_; }
   // Errors: too_large if the turn exceeds a read or write limit. The limits leave room in the
-  // command for the turn's receipt or dead letter.
+  // command for the record that stores the turn's result or failure.
   Result<void> check_size() const;
-  // Returns whether the batch has neither read nor written any record that this turn has read.
+  // Returns whether the batch has neither read nor written any record that this turn has read. A
+  // turn that was run ahead of its place in the batch is valid only in that case.
   bool is_current() const;
 
   // The remaining functions are for the draft of a batch. absorb() merges a turn's draft into it.
@@ -128,6 +133,7 @@ class Draft {
   };
   struct Write {
     Bytes value;
+    // True for a ledger entry.
     bool is_entry = false;
     std::size_t order = 0;  // The position of this record in the order of the turn's writes.
   };
@@ -136,10 +142,13 @@ class Draft {
     std::shared_ptr<const record::RangeRows> rows;
   };
 
+  // read_stored() returns a record as it was before this turn. read() also remembers the record,
+  // which makes it a condition of the command.
   Result<Read> read_stored(const Name& name);
   Result<Bytes> read(const Name& name);
   Result<record::LedgerDeclaration> ledger_of(const std::string& name);
   void write(const Name& name, Bytes value, bool is_entry = false);
+  // Appends the turn's writes to the batch's actions as one step.
   void add_step(const Draft& turn);
   std::size_t written_bytes() const;
 
@@ -157,7 +166,9 @@ class Draft {
   const record::ClusterVersion version_;
   std::map<Name, Read> reads_;
   std::vector<Query> queries_;
-  // These two fields replace range conditions at cluster versions that lack them.
+  // Cluster versions without range conditions use these two fields instead. `minimums_` requires
+  // that a balance has not fallen below the value that was read. `guard_rows_` holds the rows that
+  // every querying turn writes, so that concurrent turns conflict.
   std::vector<record::BalanceCheck> minimums_;
   std::map<Name, Read> guard_rows_;
   std::map<Name, Write> writes_;  // The last value of each record.
@@ -168,6 +179,7 @@ class Draft {
   record::Revision revision_ = 0;
 
   std::vector<record::Action> actions_;  // The actions of the absorbed turns.
+  // The index in `actions_` at which each step after the first begins.
   std::vector<std::uint32_t> steps_;
   std::size_t action_bytes_ = 0;
 };

@@ -1,5 +1,10 @@
-// The part of Draft that reads ranges. A result combines the stored rows, which a condition of the
-// command protects, with the writes that are not committed yet.
+// The part of Draft that reads ranges: lists of records, index lookups and ledger balances. A
+// result combines the stored rows with the writes of this turn and its batch, which are not
+// committed yet. The stored rows become a range condition of the command, which fails if they
+// change before the commit.
+//
+// Cluster versions below 5 have no range conditions, and has_steps() is false for them. MUTANT() is
+// false, except in test builds that plant a bug on purpose.
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -21,8 +26,9 @@ constexpr std::size_t found_balances_max = 1'000;
 // No row limit. The limit on the cost of a scan still applies.
 constexpr std::uint32_t all_rows = std::numeric_limits<std::uint32_t>::max();
 
-// Returns how many stored rows to read to find out whether more than `wanted` remain after
-// `changed` of them have been removed.
+// Returns how many stored rows to read in order to get `wanted` rows and to learn whether more
+// follow. Up to `changed` stored rows may drop out because of uncommitted writes. For example, a
+// page of 100 rows with 2 uncommitted deletions needs 103 rows.
 std::uint32_t rows_for(std::size_t wanted, std::size_t changed) {
   return static_cast<std::uint32_t>(wanted + 1 + (MUTANT(actor_range_too_short) ? 0 : changed));
 }
@@ -40,8 +46,8 @@ json::Value indexed_value(const Bytes& record, const std::string& pointer) {
   return value != nullptr ? *value : json::Value::object();
 }
 
-// Converts a number to the canonical text that is used as an actor key, so that 7.0 and 7 are
-// equal. Any other value is returned unchanged.
+// Converts a number to a string without trailing zeros, so that 7.0, 7 and "7" compare as equal.
+// Actor keys use the same form. Any other value is returned unchanged.
 json::Value as_key_text(const json::Value& value) {
   if (!value.is(json::Type::number)) return value;
   auto number = Decimal::parse(value.text());
@@ -55,6 +61,7 @@ std::optional<WallTime> as_instant(const json::Value& value) {
   return value.is(json::Type::string) ? time_of(value.text()) : std::nullopt;
 }
 
+// Returns whether two values are equal, or are spellings of the same number or the same instant.
 bool is_found_by(const json::Value& stored, const json::Value& wanted) {
   return stored == wanted || as_key_text(stored) == as_key_text(wanted) ||
          (as_instant(wanted) && as_instant(stored) == as_instant(wanted));
@@ -76,6 +83,8 @@ std::set<std::string> forms_in_index(const record::StateReader& view, const std:
   const auto stored = view.find_collection(collection).value_or(record::Collection{});
   const auto index = std::ranges::find(stored.indexes, name, &record::IndexState::name);
   using namespace std::chrono_literals;
+  // For each time zone, format the local time to the second, and visit every distinct index key
+  // that starts with that text. add() keeps the keys that denote the same instant.
   for (std::chrono::minutes zone = -12h; index != stored.indexes.end() && zone <= 14h;
        zone += 15min) {
     const std::string clock = time_text(*time + zone);
@@ -85,6 +94,7 @@ std::set<std::string> forms_in_index(const record::StateReader& view, const std:
       view.scan_index(stored.id, index->id, std::exchange(next, {}), "",
                       [&](std::string_view form, std::string_view) {
                         if (!form.starts_with(second)) return false;
+                        // The first byte of an index key is a type tag.
                         add(json::Value::string(std::string{form.substr(1)}));
                         next = record::after_index_key(form);
                         return false;
@@ -112,9 +122,10 @@ Result<const record::RangeRows*> Draft::query(const record::RowRange& range) {
   return queries_.back().rows.get();
 }
 
-// Serializes queries at cluster versions without range conditions, where no condition detects an
-// added record or an increased balance. The replica must first catch up. All turns that query a
-// collection then write the same guard row, so that concurrent turns conflict.
+// Protects a query at cluster versions without range conditions, where no condition detects an
+// added record or an increased balance. The replica first catches up, so that the query sees all
+// earlier commits. Every turn that queries a collection also reads and writes one record, the
+// collection's guard row. Of two concurrent turns, only one can therefore commit.
 Result<void> Draft::take_guard_row(const std::string& collection) {
   const Name name{follow_positions, "%queries/" + collection};
   if (guard_rows_.contains(name)) return {};
@@ -159,8 +170,9 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   if (!record::index_key(value))
     return fail(Errc::invalid_argument, "an index has no arrays or objects to find");
   const auto written = written_to(collection);
-  // No condition detects a record that is added with another spelling of the time, so the replica
-  // must be up to date.
+  // The range conditions cover only the spellings of the time that are already in the index. They
+  // would miss a record with another spelling that this replica has not applied yet, so the replica
+  // catches up first.
   if (as_instant(value)) TRY(or_wait(records_.catch_up()));
   TRY_ASSIGN(auto view, or_wait(records_.view()));
   const auto forms = forms_in_index(*view, collection, index, value);
@@ -197,6 +209,8 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
 Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
                                              const record::Dimensions& at) {
   TRY_ASSIGN(const auto declared, ledger_of(ledger));
+  // Start with the uncommitted movements of this turn and its batch. The stored balances are added
+  // below.
   std::map<std::string, Decimal> sums;
   for (const Draft* draft = this; draft != nullptr;
        draft = MUTANT(actor_balance_misses_batch) ? nullptr : draft->batch_)
@@ -211,6 +225,7 @@ Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
                                .dimensions = record::in_order(declared, at)};
   const bool is_new = known_query(range) == nullptr;
   TRY_ASSIGN(const auto* stored, query(range));
+  // Without range conditions, require instead that the balance has not fallen at commit time.
   if (is_new && is_single && (!has_steps() || MUTANT(actor_balance_may_rise)))
     minimums_.push_back({ledger, at, stored->keys.empty() ? Decimal{} : stored->quantities[0]});
   for (std::size_t row = 0; row < stored->keys.size(); ++row) {

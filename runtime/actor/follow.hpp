@@ -2,10 +2,10 @@
 // collection, the field that selects the actor, and the method to call. Converting a change into a
 // message is called routing.
 //
-// One command stores a page of messages together with the updated feed position, so each change is
-// routed exactly once. An added rule first receives the existing records, which is called loading.
-// If the change feed no longer reaches back to the position, all rules receive the records that
-// have changed since. This code does no I/O.
+// One command stores a page of messages together with the updated position in the change feed, so
+// each change is routed exactly once. When a rule is added, the collection's existing records are
+// routed first, which is called loading. If the change feed no longer reaches back to the stored
+// position, the records that have changed since are routed for all rules. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -43,8 +43,8 @@ class Following {
 
   Following(std::string kind, std::vector<FollowRule> rules);
 
-  // Returns the next step. Only one shard routes. The others pass false for `routes`, and only
-  // learn how far routing has progressed.
+  // Returns the next step. Of the shards into which an actor kind is divided, only one routes. The
+  // others pass false for `routes`, and only learn how far routing has progressed.
   Result<Step> next(const record::StateReader& view, bool routes, record::ClusterVersion version);
   const std::vector<FollowRule>& rules() const { return rules_; }
   // Returns the reason why a rule cannot deliver anything, or "".
@@ -53,6 +53,7 @@ class Following {
  private:
   class Page;
 
+  // Removes the rules from the stored position when the actor kind has no rules left.
   Step retire_last_rules(const record::StateReader& view);
   Result<Step> load(const record::StateReader& view, const FollowPosition& position) const;
   Result<Step> follow_feed(const record::StateReader& view, bool routes, FollowPosition position);
