@@ -21,6 +21,7 @@ namespace {
 using Definition = std::shared_ptr<const integration::AdapterDefinition>;
 using Kinds = std::shared_ptr<const integration::AdapterKinds>;
 
+// One adapter, in the form that the service host can assign to a node and start.
 class AdapterService final : public service_host::Service {
  public:
   AdapterService(Definition definition, Kinds kinds, const AdapterParts& parts)
@@ -29,6 +30,8 @@ class AdapterService final : public service_host::Service {
         kinds_{std::move(kinds)},
         parts_{parts} {}
 
+  // Identifies this node's copy of the adapter by the hash of its definition and, if the adapter
+  // reads files, by its directory.
   placement::Content content() const override {
     placement::Content own{definition_->content_hash};
     if (integration::reads_files(*definition_))
@@ -36,6 +39,7 @@ class AdapterService final : public service_host::Service {
     return own;
   }
 
+  // Describes the adapter's supervisor, which has one worker for each job.
   kit::SupervisorSpec supervise(const service_host::ServiceEpoch& epoch) const override {
     JobParts parts;
     parts.definition = definition_;
@@ -48,13 +52,16 @@ class AdapterService final : public service_host::Service {
     parts.stopping = epoch.stopping;
     kit::SupervisorSpec spec;
     spec.name = "adapter " + name;
+    // The supervisor allows 20 restarts per minute before it fails itself.
     spec.budget = {20, Millis{60'000}};
     for (NamedJob& job : jobs_of(parts))
       spec.children.push_back(worker(std::move(job), epoch.suspect));
     return spec;
   }
 
-  // Creates the adapter's status rows before any of its workers starts.
+  // Returns the writes that create the adapter's status rows before any of its workers starts. They
+  // also pause an adapter that has never started and appears to be another adapter under a new
+  // name.
   std::vector<record::Action> prepare(const record::StateReader& view) const override {
     auto actions = integration::prepare_adapter(view, *definition_, parts_.clock->wall());
     for (record::Action& action : integration::pause_if_renamed(view, *definition_))
@@ -62,8 +69,9 @@ class AdapterService final : public service_host::Service {
     return actions;
   }
 
-  // Periodic housekeeping. It fails operator commands that no worker can execute, advances the
-  // verification after a restore, and removes old finished commands.
+  // Returns the writes for periodic housekeeping. They fail operator commands that no worker can
+  // execute. When `rarely` is true (once a minute), they may instead advance the verification that
+  // follows a restore, or remove old finished commands.
   std::vector<record::Action> tend(const record::StateReader& view, bool rarely) const override {
     auto actions = integration::refused_commands(view, *definition_);
     if (rarely && actions.empty())
@@ -73,11 +81,14 @@ class AdapterService final : public service_host::Service {
     return actions;
   }
 
+  // Publishes the adapter's heartbeat metrics.
   void show(const record::StateReader& view) const override {
     show_paths_of(*parts_.registry, view, name, parts_.clock->wall());
   }
 
  private:
+  // Describes the child actor that runs `job`. `suspect` identifies the adapter, so that a crash of
+  // the process can be attributed to it.
   kit::ChildSpec worker(NamedJob job, const sys::SuspectPtr& suspect) const {
     kit::ChildSpec child;
     child.name = job.name;
@@ -103,6 +114,8 @@ class AdapterService final : public service_host::Service {
 
 service_host::ServicesProvider services_of(integration::DefinitionsProvider definitions,
                                            AdapterParts parts) {
+  // Returns the current definitions. Whenever they have changed, it also updates the gauges that
+  // report configuration errors.
   const auto provider = [definitions = std::move(definitions), registry = parts.registry,
                          seen = std::make_shared<integration::DefinitionsPtr>(),
                          shown = std::make_shared<std::set<std::string>>()] {
@@ -134,6 +147,7 @@ std::vector<record::Command> save_factors(cluster::Cluster& cluster,
   save.actions = integration::save_some_factors(view, cursor);
   if (save.actions.empty()) return {};
   std::vector<record::Command> commands;
+  // The factors are stored in the collection hub::states, which is declared first if it is missing.
   for (const integration::DeclaredCollection& one : integration::hub_collections())
     if (std::string_view{one.name} == integration::hub::states && !view.find_collection(one.name))
       commands.push_back(record::declare_rows(one.name, one.declaration));

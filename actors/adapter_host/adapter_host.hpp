@@ -3,8 +3,16 @@
 //
 //   adapter_host ─ adapter "erp" (supervisor) ─ source · reconcile · export · lane × n
 //
-// A lane is a delivery worker. Every commit of a worker checks the adapter's epoch, and every call
-// to an external system is preceded by a commit.
+// The workers of an adapter have these tasks:
+//
+//   source     reads messages from the external system
+//   reconcile  compares the records with the external system's data
+//   export     turns record changes into outbound operations
+//   lane       sends those operations (the manual calls it a delivery worker)
+//
+// Each assignment of an adapter has a number, its epoch. Every commit of a worker checks the epoch,
+// and every call to an external system is preceded by a commit. A node that has lost the adapter
+// therefore stops calling that system.
 #pragma once
 
 #include "actors/service_host/service_host_api.hpp"
@@ -30,12 +38,14 @@ service_host::ServicesProvider services_of(integration::DefinitionsProvider defi
                                            AdapterParts parts);
 
 // Returns the name and declaration of each collection that the hub needs. These are its internal
-// collections and those of the canonical records.
+// collections and those of the canonical records (orders, items and so on in the hub's own format).
 std::vector<std::pair<std::string, std::string>> collections();
 
-// Returns commands that copy the replaced unit conversion factors of the next few items after
-// `cursor`, before the items' history expires. Advances `cursor`. This also works in a cluster
-// without adapters.
+// An item (a product) has unit conversion factors, such as 12 pieces per box. When a factor is
+// replaced, the old value remains only in the item's record history, which expires.
+//
+// Returns commands that copy such old factors to a permanent row, for the next few items after
+// `cursor`. Advances `cursor`. This also works in a cluster without adapters.
 std::vector<record::Command> save_factors(cluster::Cluster& cluster,
                                           const record::StateReader& view, std::string& cursor);
 

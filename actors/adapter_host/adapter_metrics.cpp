@@ -88,6 +88,7 @@ void LaneMetrics::show(const integration::Lane& lane) {
   grow(unknown_, shown_.unknown, now.unknown);
   grow(parked_, shown_.parked, now.parked);
   waiting_.set(static_cast<double>(lane.waiting()));
+  // Converts milliseconds to seconds.
   oldest_.set(static_cast<double>(lane.oldest_age().count()) / 1000);
   breaker_.set(static_cast<double>(lane.breaker()));
 }

@@ -1,6 +1,10 @@
-// Publishes the metrics of an adapter's workers. Counters count from this node's start, and gauges
-// show the adapter's state while it runs on this node. Each object belongs to one worker. The
-// registry is thread-safe and must outlive the objects.
+// Publishes the metrics of an adapter's workers. In each class, show() copies the worker's current
+// counts to the registry. `shown_` holds the counts from the previous call, so that only the
+// increase is added. In metric names, "parked" means moved to the dead-letter queue.
+//
+// Counters count from this node's start, and gauges show the adapter's state while it runs on this
+// node. Each object belongs to one worker. The registry is thread-safe and must outlive the
+// objects.
 #pragma once
 
 #include <set>
@@ -14,20 +18,25 @@
 
 namespace mainstay::adapter_host {
 
+// The metrics of the worker that reads messages from the external system.
 class SourceMetrics {
  public:
   SourceMetrics(metrics::Registry& registry, const std::string& adapter);
-  ~SourceMetrics();  // Resets the "up" gauge to 1, because the source may continue on another node.
+  // Resets `up_` to 1 (healthy), because the source may continue on another node.
+  ~SourceMetrics();
   SourceMetrics(const SourceMetrics&) = delete;
   SourceMetrics& operator=(const SourceMetrics&) = delete;
   void show(const integration::Source& source);
 
  private:
+  // `stale_` counts updates that were older than the stored record. `unmapped_` counts messages
+  // with fields that the mapping does not use, and `grown_` messages with a field not seen before.
   metrics::Counter accepted_, duplicates_, parked_, stale_, unmapped_, grown_, records_;
   metrics::Gauge up_;
   integration::SourceCounts shown_;
 };
 
+// The metrics of the worker that turns record changes into outbound operations ("intents").
 class ExportMetrics {
  public:
   ExportMetrics(metrics::Registry& registry, const std::string& adapter);
@@ -63,7 +72,9 @@ void show_definitions(metrics::Registry& registry, const integration::Definition
 void show_reconciliations(metrics::Registry& registry, const record::StateReader& view,
                           const std::string& adapter);
 
-// Publishes the age and the delay of the latest heartbeat on each of the adapter's data paths.
+// Publishes the age and the delay of the latest heartbeat of each worker. A heartbeat is a test
+// signal that takes the same route as real data, so that a stuck worker is noticed. The routes are
+// called paths, and are named "source", "export" and "lane-N".
 void show_paths_of(metrics::Registry& registry, const record::StateReader& view,
                    const std::string& adapter, WallTime now);
 

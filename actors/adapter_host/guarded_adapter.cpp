@@ -147,6 +147,8 @@ class GuardedAdapter final : public integration::Adapter,
   }
 
   const std::unique_ptr<integration::Adapter> inner_;
+  // Repeats the wrapped adapter's checks of its own setup, and reports problems as notices. It is
+  // empty if the adapter has no such checks.
   std::optional<integration::SetupWatch> setup_;
 };
 

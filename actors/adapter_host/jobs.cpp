@@ -34,20 +34,26 @@ Result<std::unique_ptr<Adapter>> make_adapter(const JobParts& parts) {
   return guarded(std::move(adapter));
 }
 
+// Returns the author that the record history shows for this adapter's writes.
 Bytes author_of_job(const JobParts& parts) {
   return record::encode_author({record::AuthorKind::adapter, parts.definition->name});
 }
 
+// Gives the adapter access to counters in the cluster, if it needs them. For example, the EDI
+// adapter takes its control numbers from them.
 void give_numbers(Adapter& adapter, integration::Numbers& numbers) {
   if (auto* numbered = dynamic_cast<integration::Numbered*>(&adapter))
     numbered->take_numbers(numbers);
 }
 
+// Lets the adapter store notices, which are reports for an operator. The cast cannot fail, because
+// the wrapper from guarded() always implements this interface.
 void give_notices(Adapter& adapter, cluster::Port& port, const integration::AdapterEpoch& epoch) {
   connect_notices(dynamic_cast<integration::ReportsNotices&>(adapter), port, epoch);
 }
 
-// An adapter and the source that reads through it.
+// The objects that read from the external system: an Adapter, the Source that fetches and commits
+// its messages, and their metrics. They are replaced together when the read position changes.
 struct Reading {
   Reading(const JobParts& parts, std::unique_ptr<Adapter> made, cluster::Port& port)
       : adapter{std::move(made)},
@@ -66,6 +72,8 @@ struct Reading {
   SourceMetrics metrics;
 };
 
+// Reads inbound messages. Between steps, it also executes an operator's request to change the read
+// position.
 class SourceJob final : public Job {
  public:
   SourceJob(const JobParts& parts, std::unique_ptr<Adapter> adapter)
@@ -77,6 +85,7 @@ class SourceJob final : public Job {
   Result<Step> step() override {
     if (port_.monotonic() >= next_collection_check_) {
       next_collection_check_ = port_.monotonic() + check_collections_every;
+      // Raises a notice for each collection that the source writes to but that has no schema.
       TRY(report_bare_collections(port_, parts_.epoch, *parts_.definition->source));
     }
     TRY_ASSIGN(auto asked, asked_position());
@@ -110,6 +119,7 @@ class SourceJob final : public Job {
   Result<Step> reposition(integration::CommandRow command) {
     show();
     reading_.reset();
+    // A temporary Adapter tests the requested position with one fetch before it is saved.
     TRY_ASSIGN(auto trial, make_adapter(parts_));
     give_numbers(*trial, numbers_);
     TRY_ASSIGN(const Step step,
@@ -129,6 +139,7 @@ class SourceJob final : public Job {
   MonotonicTime next_collection_check_{};
 };
 
+// Turns record changes into queued outbound operations, which the LaneJobs send.
 class ExportJob final : public Job {
  public:
   ExportJob(const JobParts& parts, bool is_idempotent)
@@ -143,6 +154,8 @@ class ExportJob final : public Job {
   bool follows_records() const override { return true; }
 
  private:
+  // Returns true if the cluster version allows the exporter to shrink the stored rows of old
+  // outbound operations.
   bool may_shrink() const {
     return parts_.cluster->standing().cluster_version >= integration::purge_version;
   }
@@ -180,6 +193,7 @@ class LaneJob final : public Job {
   LaneMetrics metrics_;
 };
 
+// Compares the records with the external system's data, to find discrepancies.
 class ReconcileJob final : public Job {
  public:
   ReconcileJob(const JobParts& parts, std::unique_ptr<Adapter> adapter)

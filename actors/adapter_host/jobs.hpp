@@ -16,8 +16,8 @@
 
 namespace mainstay::adapter_host {
 
-// The dependencies that all jobs of an adapter share during one epoch. The objects behind the
-// pointers must outlive the jobs.
+// The dependencies that all jobs of an adapter share during one epoch, which is one assignment of
+// the adapter to a node. The objects behind the pointers must outlive the jobs.
 struct JobParts {
   std::shared_ptr<const integration::AdapterDefinition> definition;
   std::shared_ptr<const integration::AdapterKinds> kinds;

@@ -31,7 +31,8 @@ Worker::Worker(caf::actor_config& config, std::string name, MakeJob make_job,
       suspect_{std::move(suspect)} {}
 
 // All of the adapter's code runs inside this call, including its constructor and its destructor.
-// RunningAs can therefore attribute a crash to the adapter.
+// RunningAs marks the thread for that time, so that the crash handler can name the adapter if the
+// process crashes.
 caf::resumable::resume_result Worker::resume(caf::execution_unit* unit, std::size_t messages_max) {
   const sys::RunningAs running{suspect_};
   return caf::event_based_actor::resume(unit, messages_max);
@@ -45,6 +46,8 @@ caf::behavior Worker::make_behavior() {
   };
 }
 
+// Creates the job on the first call. Then runs steps until the job is idle, the time slice is used
+// up or a message is waiting.
 void Worker::on_work_tick() {
   if (!job_) {
     auto made = make_job_();
@@ -77,6 +80,9 @@ void Worker::on_work_tick() {
   send(this, WorkTick{});
 }
 
+// Schedules the next WorkTick after an idle step. A job that follows the records is woken by the
+// next commit, or at the end of its pause. If the wait itself fails, it is retried after
+// `time_slice`.
 void Worker::rest() {
   const Millis pause = std::max(job_->pause(), pause_min);
   if (!job_->follows_records()) {

@@ -1,7 +1,7 @@
 // A Worker is an actor with its own thread that runs one job of an adapter (see
-// runtime/integration) step by step. It exits normally when the adapter's epoch has ended. It exits
-// with an error if a request to the cluster fails. Its supervisor then starts another worker, which
-// resumes from the committed state.
+// runtime/integration) step by step. It exits normally when the adapter's epoch has ended, which
+// means that the cluster has reassigned the adapter. It exits with an error if a request to the
+// cluster fails. Its supervisor then starts another worker, which resumes from the committed state.
 #pragma once
 
 #include <functional>
@@ -22,6 +22,8 @@ namespace mainstay::adapter_host {
 class Job {
  public:
   virtual ~Job() = default;
+  // Does a small amount of work. The result is `worked`, `idle` (there was nothing to do) or
+  // `ended` (the adapter has been reassigned).
   virtual Result<integration::Step> step() = 0;
   // Updates the job's metrics. The worker calls this periodically between steps.
   virtual void show() = 0;
@@ -36,6 +38,7 @@ class Worker final : public caf::event_based_actor {
   using MakeJob = std::function<Result<std::unique_ptr<Job>>()>;
 
   // `cluster` and `clock` must outlive the worker. `make_job` is called on the worker's own thread.
+  // If the process crashes in this worker, the crash is attributed to `suspect`.
   Worker(caf::actor_config& config, std::string name, MakeJob make_job, cluster::Cluster& cluster,
          const sys::Clock& clock, sys::SuspectPtr suspect = nullptr);
 

@@ -6,6 +6,7 @@
 
 namespace mainstay::adapters {
 
+// One table of the settings, either the top-level table or a nested one.
 struct Settings::Node {
   const json::Value* table;
   std::string where;  // The prefix for names in error messages, such as "settings.in[0].".
@@ -13,6 +14,7 @@ struct Settings::Node {
   std::vector<std::string> known;
 };
 
+// The state that a Settings object shares with all nested Settings, so that done() covers them too.
 struct Settings::State {
   std::optional<Error> error;
   std::vector<std::shared_ptr<Node>> nodes;
@@ -148,6 +150,7 @@ Result<void> Settings::done() const {
       if (node->table->is(json::Type::null)) continue;
       return fail(Errc::invalid_argument, node->where + " expected a table");
     }
+    // Reports the first setting that no getter has read, and suggests the most similar valid name.
     for (const auto& [name, unused] : node->table->members()) {
       const auto& known = node->known;
       if (std::find(known.begin(), known.end(), name) != known.end()) continue;

@@ -24,6 +24,7 @@ class Settings {
 
   bool has(std::string_view name) const;
 
+  // In all getters, `otherwise` is the default for a setting that is not present.
   std::string text(std::string_view name, std::string_view otherwise);
   std::string required_text(std::string_view name);
   bool boolean(std::string_view name, bool otherwise);
@@ -54,13 +55,16 @@ class Settings {
   struct Node;
   struct State;
   Settings(const json::Value& table, std::string where, std::shared_ptr<State> state);
+  // Marks the setting as read and returns its value. Returns nullptr if it is not set or has
+  // another type. A wrong type is recorded as an error that quotes `expected`.
   const json::Value* take(std::string_view name, std::string_view expected, json::Type type);
 
   std::shared_ptr<State> state_;
   std::shared_ptr<Node> node_;
 };
 
-// Returns the settings table for one type of outbound operation, or nullptr if there is none.
+// Returns the entry of `tables` whose `type` field equals `type`, or nullptr if there is none.
+// Adapters use it to find the [[settings.out]] table for an outbound operation.
 template <class Table>
 const Table* table_of(const std::vector<Table>& tables, std::string_view type) {
   for (const Table& table : tables)

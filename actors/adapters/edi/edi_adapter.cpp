@@ -1,3 +1,9 @@
+// Inbound, split() turns each transaction of a file into a message, and decode() converts a message
+// to JSON. The functions with "answer" in their names write acknowledgements: a 997 for X12, and a
+// CONTRL for EDIFACT.
+//
+// Outbound, apply() writes one file for each outbound operation (an Effect). If a file with the
+// operation's name already exists, the operation counts as done.
 #include "actors/adapters/edi/edi_adapter.hpp"
 
 #include <algorithm>
@@ -38,6 +44,7 @@ using json::Value;
 // record.
 constexpr std::size_t items_max = 200;
 
+// Formats the number with leading zeros up to `size` characters.
 std::string digits(std::uint64_t number, std::size_t size) {
   std::string text = std::to_string(number);
   return text.size() >= size ? text : std::string(size - text.size(), '0') + text;
@@ -57,6 +64,8 @@ std::string series_of(const edi::Envelope& envelope) {
          name(envelope.receiver);
 }
 
+// Returns the message ID "<sender>/<interchange>/<group>/<transaction>". The last three parts are
+// control numbers, and the group is omitted if it has none.
 std::string id_of(const Interchange& interchange, const Group& group,
                   const Transaction& transaction) {
   std::string id = interchange.sender.id + "/" + interchange.control;
@@ -97,8 +106,9 @@ Value envelope_of(const Interchange& interchange, const Group& group,
   return value;
 }
 
-// Adds the control numbers to the receipt, because the partner's acknowledgement refers to them.
-// They are read from the file, so they are correct even if an earlier attempt wrote it.
+// Adds the control numbers to the operation's receipt (the stored proof of delivery), because the
+// partner's acknowledgement refers to them. They are read from the file, so they are correct even
+// if an earlier attempt wrote it.
 void add_controls(const EdiOut& out, std::string_view file, const std::string& encoding,
                   Value& receipt) {
   receipt.set("set", Value::string(out.set));
@@ -109,6 +119,7 @@ void add_controls(const EdiOut& out, std::string_view file, const std::string& e
   if (!sent->front().groups.empty()) set_text(receipt, "group", sent->front().groups[0].control);
 }
 
+// The tag and the elements of each segment in an interchange's transactions, without the envelopes.
 using TransactionContent = std::vector<std::pair<std::string, std::vector<edi::Element>>>;
 Result<TransactionContent> transaction_content(std::string_view file, const std::string& encoding) {
   TRY_ASSIGN(const std::string text, edi::text_of(file, encoding));
@@ -121,6 +132,7 @@ Result<TransactionContent> transaction_content(std::string_view file, const std:
   return content;
 }
 
+// Compares the transactions of two files. Returns false if either file cannot be parsed.
 bool transactions_differ(std::string_view a, std::string_view b, const std::string& encoding) {
   const auto first = transaction_content(a, encoding), second = transaction_content(b, encoding);
   return first && second && *first != *second;
@@ -144,6 +156,7 @@ void add_messages(const std::vector<Guide>& guides, std::string_view text,
   const auto add = [&](std::string name, std::string_view content) {
     message.id = std::move(name);
     message.version = content_hash(content);
+    // The body repeats the original envelope, so that decode() can parse it on its own.
     message.body = edi::alone(text, interchange, group, content);
     messages.push_back(message);
   };
@@ -177,9 +190,9 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
       clock_{clock},
       options_{std::move(options)},
       source_{
-          *folder_,
-          clock,
-          options_.source,
+          *folder_, clock, options_.source,
+          // The three callbacks select the files to read, split a file into messages, and
+          // acknowledge a file before it is archived.
           [this](std::string_view name) -> std::optional<std::string> {
             if (!matches(options_.pattern, name)) return std::nullopt;
             return "";
@@ -193,8 +206,9 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
   source_.report_to(*this);
 }
 
-// Starts the counter right away. Every operation that is attempted from then on gets a counted
-// number, even if the attempt succeeds only later.
+// Starts the counter for control numbers right away. An operation that was attempted before the
+// counter existed keeps a number derived from a hash. Starting early ensures that all later
+// operations get their numbers from the counter, even if their first attempt fails.
 void EdiAdapter::take_numbers(integration::Numbers& numbers) {
   numbers_ = &numbers;
   folder_->remember_in(numbers);
@@ -219,14 +233,16 @@ Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) {
       return fail(Errc::invalid_argument, "the interchange " + interchange.control +
                                               " is addressed to '" + interchange.receiver.id +
                                               "', but own_id is '" + us + "'");
+    // `answers` are the partner's TA1 acknowledgements of our interchanges. "A" means accepted.
     for (const edi::InterchangeAnswer& answer : interchange.answers)
       if (answer.code != "A") messages.push_back(rejection(interchange, answer));
     for (const Group& group : interchange.groups)
       for (const Transaction& transaction : group.transactions)
         add_messages(options_.guides, text, interchange, group, transaction, messages);
   }
-  // Functional rejections are appended last. A read position from an earlier release, which did not
-  // create them, then still refers to the same messages.
+  // Rejections in a 997, 999 or CONTRL are appended last. A saved read position counts the messages
+  // within a file, and earlier releases did not create these messages. Appending them keeps such a
+  // position valid.
   for (const Interchange& interchange : interchanges) {
     if (interchange.test && !options_.read_tests) continue;
     for (RawMessage& message : functional_rejections(interchange)) {
@@ -251,6 +267,7 @@ Result<integration::Page> EdiAdapter::backfill(const integration::Range& range,
 }
 
 Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
+  // This is a placeholder for an unreadable file or a rejection. Its first line is the reason.
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(message.body));
@@ -291,17 +308,20 @@ Result<void> EdiAdapter::answer_file(const std::string& file) {
   return answer(text, content_hash(text).substr(0, 16));
 }
 
-// Acknowledges a replayed dead letter, because the partner has received a rejection for this
-// transaction. Like any acknowledgement, it only confirms that the transaction is stored and
-// well-formed. It does not depend on the result of the mapping.
+// Acknowledges a dead letter that an operator replays, because our earlier acknowledgement told the
+// partner that the transaction was rejected. Like any acknowledgement, it only confirms that the
+// transaction is stored and well-formed. It does not depend on the result of the mapping.
 Result<void> EdiAdapter::answer_replay(const RawMessage& message) {
   if (!options_.acknowledge || !decode(message)) return {};
   return answer(message.body, "replay-" + content_hash(message.id + message.version).substr(0, 16));
 }
 
-// Writes the acknowledgements for a file that has been committed. Their file names are derived from
-// the input, so a repeated call writes nothing. A group without a control number is not
-// acknowledged, because the partner could not match the acknowledgement to it.
+// Writes the acknowledgements for EDI text whose messages have been committed. `occasion`
+// identifies the inbound file or the replay, and becomes part of the file names. A repeated call
+// therefore finds the same files and writes nothing.
+//
+// A group without a control number is not acknowledged, because the partner could not match the
+// acknowledgement to it.
 Result<void> EdiAdapter::answer(const std::string& text, const std::string& occasion) {
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
   for (const Interchange& interchange : interchanges) {
@@ -333,6 +353,9 @@ Result<void> EdiAdapter::answer(const std::string& text, const std::string& occa
   return {};
 }
 
+// Writes one acknowledgement file, unless an equal one exists. `about` identifies the acknowledged
+// interchange or group, and `set` is "997" or "CONTRL". An acknowledgement that cannot be built is
+// logged and skipped.
 Result<void> EdiAdapter::put_answer(const std::string& about, edi::Envelope envelope,
                                     std::string_view set, const Value& document) {
   const FolderSink& sink = options_.acknowledgements;
@@ -346,8 +369,9 @@ Result<void> EdiAdapter::put_answer(const std::string& about, edi::Envelope enve
     return {};
   }
   if (there) {
-    // If the file is delivered again after the guides have changed, the acknowledgement may differ.
-    // It is then written under another name.
+    // An acknowledgement with this name exists. If the inbound file was delivered again after the
+    // guides have changed, the result may differ. It is then written under another name. The
+    // comparison uses a dummy control number.
     envelope.control = "1";
     const auto sent = folder_->read(text_of(*there, "file"), options_.source.file_bytes_max);
     const auto trial = edi::write_interchange(envelope, guide->set, guide->group, *segments);
@@ -382,12 +406,14 @@ edi::Envelope EdiAdapter::envelope_now() const {
   return envelope;
 }
 
-// Returns the control number for the document `name`. The first call takes the next number for this
-// partner, and later calls return the same number.
+// Returns the control number for the document `name`. The first call takes the next number from
+// this partner's counter, and later calls return the same number. Without a counter, or for a
+// document that predates it, the number is derived from a hash of the name.
 Result<std::string> EdiAdapter::count(const edi::Envelope& envelope, const std::string& name) {
   if (numbers_ == nullptr) return hashed_control(name);
   TRY_ASSIGN(const auto number, numbers_->number_of(series_of(envelope), name));
   if (!number) return hashed_control(name);
+  // The counter starts at 1, which maps to `first_control`. After `control_max`, numbers wrap to 1.
   return digits((*number + options_.first_control - 2) % control_max + 1, 9);
 }
 
@@ -417,6 +443,7 @@ EffectResult EdiAdapter::apply(const Effect& effect) {
   if (!before) return failed(before.error());
   if (*before) {
     const EffectResult done = EffectResult::done(**before);
+    // The file exists. known_otherwise() tells the hub that it holds a different document.
     return has_other_content(*out, effect, text_of(**before, "file")) ? known_otherwise(done)
                                                                       : done;
   }
@@ -432,7 +459,9 @@ EffectResult EdiAdapter::apply(const Effect& effect) {
   return result;
 }
 
-// Envelopes differ in their times and control numbers, so only the transactions are compared.
+// Returns true if the existing file at `path` differs from the file that the operation would
+// produce, or if the operation cannot be converted to EDI. Envelopes differ in their times and
+// control numbers, so only the transactions are compared.
 bool EdiAdapter::has_other_content(const EdiOut& out, const Effect& effect,
                                    const std::string& path) {
   const auto there = folder_->read(path, options_.source.file_bytes_max);
@@ -441,8 +470,9 @@ bool EdiAdapter::has_other_content(const EdiOut& out, const Effect& effect,
   return transactions_differ(*there, *wanted, options_.encoding);
 }
 
-// Builds the file content for an outbound operation. A trial run does not use up a control number.
-// Neither does an invalid document, because it is first written with a dummy number.
+// Builds the file content for an outbound operation. The content is first built with the dummy
+// control number 1, so that an invalid document does not use up a real number. With `is_trial`, the
+// function returns that first result.
 Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& effect,
                                                bool is_trial) {
   edi::Envelope envelope = envelope_now();

@@ -1,6 +1,10 @@
 // The `edi` adapter reads and writes X12 and EDIFACT files in a directory, and sends functional
-// acknowledgements. The counters for its control numbers are stored in the cluster, one per
-// partner. See docs/integration/adapters/edi.md.
+// acknowledgements. See docs/integration/adapters/edi.md.
+//
+// An EDI file holds interchanges (envelopes). An interchange holds groups, and a group holds
+// transactions, such as purchase orders. Each of these has a control number. The counters for
+// outbound control numbers are stored in the cluster, one per partner. A guide describes the
+// segments of one type of transaction, and is used to convert it to and from JSON.
 #pragma once
 
 #include <memory>
@@ -100,7 +104,8 @@ class EdiAdapter final : public integration::Adapter,
   FolderFiles files_;
   // The source of control numbers. If it is null, they are derived from a hash.
   integration::Numbers* numbers_ = nullptr;
-  // Set during a backfill, which reports rejections without creating dead letters.
+  // Set only during a backfill, which reads archived files again. It collects the partner's
+  // rejections in those files, so that they become notices instead of dead letters.
   std::optional<std::vector<integration::Notice>> old_rejections_;
 };
 

@@ -15,6 +15,8 @@ namespace {
 
 constexpr std::size_t guide_bytes_max = 1U << 20;
 
+// Parses the setting `delimiters`, which has five characters. A space marks an unused delimiter,
+// which is stored as '\0'.
 void take_delimiters(Settings& settings, edi::Envelope& envelope) {
   envelope.delimiters = edi::usual_delimiters(envelope.standard);
   const std::string text = settings.text("delimiters", "");
@@ -56,6 +58,8 @@ edi::Envelope take_envelope(Settings settings, EdiAdapterOptions& options) {
   return envelope;
 }
 
+// Reads one [[settings.out]] table. `done` is the default for its `done_directory`, to which the
+// partner moves the files that it has collected.
 EdiOut take_out(Settings settings, const std::string& done, const EdiAdapterOptions& options) {
   EdiOut out;
   out.type = settings.required_text("type");
@@ -109,7 +113,8 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
   }
   if (auto envelope = settings.table("envelope"))
     options.envelope = take_envelope(*envelope, options);
-  // An adapter that sends test interchanges also accepts them by default.
+  // An adapter that sends test interchanges also accepts them by default. With "park", an inbound
+  // test interchange becomes a dead letter.
   const char* tests = options.envelope.test ? "read" : "park";
   options.read_tests = settings.choice("tests", tests, {"park", "read"}) == "read";
   std::set<std::string> types;

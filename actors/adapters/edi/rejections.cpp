@@ -23,6 +23,8 @@ bool is_rejecting(const edi::Segment& segment) {
   return (tag == "UCI" || tag == "UCF") && segment.text(4) == "4";
 }
 
+// Builds the message for a rejection of our control number `control`. Its content type makes
+// decoding fail with `reason`, so the message becomes a dead letter.
 RawMessage rejection_of(const edi::Interchange& interchange, const std::string& type,
                         const std::string& control, std::string reason) {
   RawMessage message;
@@ -49,6 +51,8 @@ std::vector<RawMessage> functional_rejections(const edi::Interchange& interchang
   for (const edi::Group& group : interchange.groups)
     for (const edi::Transaction& transaction : group.transactions) {
       const std::vector<edi::Segment>& segments = transaction.segments;
+      // An acknowledgement starts with AK1 (X12) or UCI (EDIFACT). That segment holds the control
+      // number of the group or interchange that we sent.
       if (segments.empty() || segments.front().tag != (is_x12 ? "AK1" : "UCI")) continue;
       const auto verdict = std::find_if(segments.begin(), segments.end(), is_rejecting);
       if (verdict == segments.end()) continue;

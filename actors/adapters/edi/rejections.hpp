@@ -1,6 +1,9 @@
-// Converts an EDI partner's rejections of our documents into messages that become dead letters.
-// runtime/integration/hub/inbound/rejections.hpp describes the form of their IDs. The functions
-// have no side effects.
+// Converts an EDI partner's rejections of our documents into messages that become dead letters. The
+// ID of such a message has this form, from which the hub finds the rejected operation:
+//
+//   <partner>/<message type>/<our control number>/<partner's control number>
+//
+// The functions have no side effects.
 #pragma once
 
 #include <vector>

@@ -1,3 +1,12 @@
+// A table is split into parts in two passes:
+//
+// 1. check_rows() validates the rows, and finds out whether the rows of each group are adjacent.
+// 2. GroupedRows labels each row with its group. AdjacentGroups then streams the parts. If the
+// groups are scattered, gather() collects them in memory instead.
+//
+// A group is the set of rows with the same key, which consists of the `group_by` values. A row can
+// have three kinds of problems. A `fault` is an error from the table parser. An `objection` comes
+// from RowRules, for example for a totals row. A `doubt` is only a warning.
 #include "actors/adapters/file/csv.hpp"
 
 #include <algorithm>
@@ -23,9 +32,11 @@ using text::TableForm;
 using text::TableRow;
 
 constexpr std::size_t piece_bytes = 256U << 10;
-// Starts a line before the table that names the delimiter, as in Excel.
+// The prefix of an optional first line that names the delimiter, such as "sep=;". Excel uses the
+// same convention.
 constexpr std::string_view separator_word = "sep=";
-// Starts the first line of a rejected message. The reason follows on the same line.
+// The prefix of the first line of a rejected part. The reason follows on the same line, and
+// csv_rows() returns it as an error.
 constexpr std::string_view rejected_word = "#rejected: ";
 // The limit for the rows of a sheet that are held in memory at once. The text of a sheet can be far
 // larger than its compressed file.
@@ -96,6 +107,7 @@ class Grouping {
     for (const std::size_t column : columns_) {
       const std::string field = column < row.fields.size() ? row.fields[column] : "";
       any = any || !field.empty();
+      // The length prefix keeps the keys ("ab", "c") and ("a", "bc") distinct.
       name += std::to_string(field.size()) + ":" + field;
     }
     return any ? name : std::string{};
@@ -161,6 +173,7 @@ class GroupedRows {
     return std::nullopt;
   }
 
+  // Returns a part that starts at `row` and so far contains only the header.
   FilePart part_at(const GroupedRow& row) const { return {row.number, head_}; }
 
  private:
@@ -172,6 +185,8 @@ class GroupedRows {
   std::size_t number_ = 0;
 };
 
+// Appends a row to the part. The first rejected row also marks the part as rejected, and puts the
+// reason on the part's first line.
 void add_row(FilePart& part, GroupedRow row) {
   part.body.append(row.text).append("\n");
   append_origins(part.cells, row.cells);
@@ -189,7 +204,8 @@ class AdjacentGroups {
 
   std::optional<FilePart> next() {
     if (ready_.empty() && ahead_) read_group(*std::move(ahead_));
-    // The group in progress may lack rows, so it is dropped.
+    // If reading the table has failed, the group in progress may lack rows. It is replaced by a
+    // final part that carries the error.
     if (rows_.failure() && !std::exchange(has_failed_, true))
       ready_ = {FilePart{.body = {}, .failure = rows_.failure()}};
     if (ready_.empty()) return std::nullopt;
@@ -221,6 +237,8 @@ class AdjacentGroups {
   bool has_failed_ = false;
 };
 
+// Returns an iterator over finished parts. It inserts the header `head` into each part, after the
+// line with the rejection if there is one.
 FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
   const auto all = std::make_shared<std::vector<FilePart>>(std::move(parts));
   return [all, head = std::move(head), at = std::size_t{0}]() mutable -> std::optional<FilePart> {
@@ -235,6 +253,7 @@ FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
 Result<FileParts> gather(GroupedRows rows, const CsvForm& form) {
   std::vector<FilePart> parts;
   std::unordered_map<std::string, std::size_t> part_indexes;
+  // The part of the current group. A row without a key is appended to this part.
   std::size_t part_index = 0;
   std::size_t bytes = 0;
   while (auto row = rows.next()) {
@@ -248,6 +267,8 @@ Result<FileParts> gather(GroupedRows rows, const CsvForm& form) {
       if (first) parts.push_back({row->number, {}});
     }
     FilePart& part = row->is_alone ? parts.back() : parts[part_index];
+    // A part is `gathered` if it has a row without a key, or if its group resumes after another
+    // group.
     part.gathered =
         part.gathered || row->name.empty() || (part_index != before && !part.body.empty());
     add_row(part, *std::move(row));
@@ -289,6 +310,8 @@ std::string shape_of_value(std::string_view field) {
       ++digits;
     }
   constexpr std::size_t article_digits = 7;
+  // A mixed value needs four digits to count as data. A value of digits only needs seven, like an
+  // article number.
   return digits >= (digits < kind.size() ? 4 : article_digits) ? kind : std::string{};
 }
 
@@ -348,6 +371,7 @@ Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& group
   }
   if (rows > 0 && faults == rows) return fail(Errc::invalid_argument, fault);
   rules.finish_learning();
+  // A key that starts more than one run belongs to a scattered group.
   std::sort(names.begin(), names.end());
   return std::adjacent_find(names.begin(), names.end()) != names.end();
 }
@@ -375,6 +399,8 @@ Value object_of(const std::vector<std::string>& columns, std::vector<std::string
   return Value::object(std::move(members));
 }
 
+// Returns the text of one output cell. `column` is a JSON pointer if it starts with '/', and a
+// field name otherwise.
 Result<std::string> field_of(const Value& row, const std::string& column) {
   const Value* found = column.starts_with('/') ? json::find(row, column)
                        : row.is(Type::object)  ? row.find(column)
@@ -475,6 +501,7 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
                 std::string{body.substr(0, body.find('\n')).substr(rejected_word.size())});
   const auto text = std::make_shared<const std::string>(body);
   CsvForm own = form;
+  // A part was produced by this module, so its layout is known and needs no detection.
   if (!whole) {
     own.delimiter = body.starts_with(separator_word) ? '\0' : delimiter_of(form);
     own.header_line = 1;

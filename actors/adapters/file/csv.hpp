@@ -1,6 +1,6 @@
 // Splits CSV files and spreadsheets into messages, converts their rows to JSON, and writes JSON
-// documents as CSV. A "part" is the content of one message (see parts.hpp). The functions have no
-// side effects.
+// documents as CSV. A "part" is the text of one message: the header and either one row or one group
+// of rows, such as the lines of an order. The functions have no side effects.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@
 
 namespace mainstay::adapters {
 
-// How to treat a row that holds totals instead of data.
+// How to treat a row that holds totals instead of data. It becomes a dead letter (`reject`), is
+// ignored (`skip`), or is read like any other row (`read`).
 enum class TotalsRows : std::uint8_t { reject, skip, read };
 
 // The settings that describe the layout of a table.
@@ -44,8 +45,8 @@ text::TableForm table_form_of(const CsvForm& form);
 // table, a column of `group_by` is missing, or no row has the right number of fields.
 Result<FileParts> csv_parts(const SharedText& text, const CsvForm& form);
 
-// Works like csv_parts() for any table. `open` is called twice, because a first pass validates all
-// rows.
+// Works like csv_parts() for any table, such as a spreadsheet. `open` must return the table from
+// its start. It is called twice, because a first pass validates all rows.
 Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
                               const CsvForm& form);
 // Returns all rows of a sheet as one part. Errors: invalid_argument for the first rejected row.

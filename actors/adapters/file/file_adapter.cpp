@@ -1,3 +1,10 @@
+// FolderSource finds and archives the inbound files, and this file handles their content. split()
+// cuts a file into parts, each of which becomes one message, and decode() converts a message to
+// JSON. apply() writes one file for each outbound operation (an Effect).
+//
+// The hub treats a message as a duplicate if it has seen the same ID and version before. The ID is
+// the file name, followed by "#<row number>" if the file is split. The version is based on a hash
+// of the file's content.
 #include "actors/adapters/file/file_adapter.hpp"
 
 #include <algorithm>
@@ -69,7 +76,8 @@ void take_split(Settings& settings, FileForm& form, std::string_view otherwise) 
 
 void take_totals(Settings& settings, FileForm& form, std::string_view otherwise) {
   if (!form.is_table()) return;
-  // The mapping of a whole CSV file sees all rows, and may rely on the last one.
+  // If a whole CSV file is one message, totals rows are read by default. The mapping then sees all
+  // rows, and may rely on the last one.
   if (form.whole && form.format == FileFormat::csv) otherwise = "read";
   const std::string totals = settings.choice("totals", otherwise, {"reject", "skip", "read"});
   form.csv.totals = totals == "reject" ? TotalsRows::reject
@@ -165,6 +173,8 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
                       FilePart part) {
   RawMessage message;
   message.id = in.form.whole ? name : name + "#" + std::to_string(part.number);
+  // A part with scattered or keyless rows gets its own version, and so does a rejected part.
+  // Neither is then a duplicate of a plain part with the same ID from the same file.
   message.version = part.gathered ? content_hash(version + "gathered") : version;
   if (part.is_rejected) message.version = content_hash(version + part.body);
   message.type = in.type;
@@ -250,6 +260,7 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
   TRY(report_doubts(*this, archive_name(name, version), file));
   const std::string read_as_set =
       file.reading.empty() ? version : content_hash(version + file.reading);
+  // The iterator stores an error here if the rest of the file cannot be read.
   const auto failure = std::make_shared<std::optional<Error>>();
   auto next_message = [&in, name, read_as_set, failure,
                        next = std::move(file.parts)]() -> std::optional<RawMessage> {
@@ -264,6 +275,7 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
 Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
+  // Finds the table that produced the message, by its type and by the file name in its ID.
   const auto reads = [&message](const FileIn& in, bool with_case) {
     const std::size_t name = in.form.whole ? std::string::npos : message.id.rfind('#');
     return in.type == message.type && matches(in.pattern, message.id.substr(0, name), with_case);
@@ -277,6 +289,7 @@ Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
                 "the adapter definition has no [[settings.in]] table with the type '" +
                     message.type + "' and a file name pattern that matches '" + message.id + "'");
   TRY_ASSIGN(Value document, read_part(message.body, in->form));
+  // The checks are skipped if the hub decodes the message only to learn the keys of its records.
   if (message.content_type != integration::keys_only_content) {
     const auto known = mappings_.find(message.type);
     const integration::Mapping* mapping = known == mappings_.end() ? nullptr : known->second.get();
@@ -318,7 +331,9 @@ Result<void> FileAdapter::probe() {
   return {};
 }
 
-// The cursor `after` has the form "<number of parts already returned>:<file name>".
+// Returns one page of the objects in the external system's export files, for a reconciliation. The
+// cursor `after` is "" for the first page. Later it has the form "<number of parts already
+// returned>:<file name>".
 Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::string& after) {
   const auto at = std::find_if(options_.observe.begin(), options_.observe.end(),
                                [&kind](const FileObserve& each) { return each.kind == kind; });
@@ -340,6 +355,8 @@ Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::st
   if (at->last && files.empty())
     return fail(Errc::unavailable,
                 "no file matches '" + at->pattern + "' in '" + at->directory + "'");
+  // Keeps only the latest export. Sorting drops files that have vanished, so the list may become
+  // empty.
   if (at->last && files.size() > 1) {
     if (!options_.source.by_name) TRY(export_order_.sort(at->directory, files));
     if (files.size() > 1) files.erase(files.begin(), files.end() - 1);

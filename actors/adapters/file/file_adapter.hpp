@@ -37,7 +37,8 @@ struct FileOut {
   FileForm form;
 };
 // One [[settings.observe]] table. It describes files in which the external system exports its
-// current data for reconciliation.
+// current data, such as stock levels. A reconciliation reads them with observe() and compares them
+// with the records.
 struct FileObserve {
   std::string kind;
   std::string directory;
@@ -90,12 +91,14 @@ class FileAdapter final : public integration::Adapter,
   std::optional<WallTime> observed_at() const override { return observed_at_; }
 
  private:
+  // Returns the [[settings.in]] table whose pattern matches the file name, or nullptr. A match with
+  // the exact case is preferred.
   const FileIn* in_of_name(std::string_view name) const;
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
   void warn_of_missing_columns(const std::string& name, const std::vector<std::string>& columns);
-  // Adds the file's objects to `page`, skipping the first `given` parts. Sets `page.next` if the
-  // page is full.
+  // Adds one object to `page` for each part (row or group of rows) of the file. It skips the first
+  // `given` parts, which earlier pages have returned. Sets `page.next` if the page is full.
   Result<void> observe_file(const FileObserve& what, const FolderEntry& file, std::uint64_t given,
                             integration::ObservedPage& page);
 
@@ -104,13 +107,16 @@ class FileAdapter final : public integration::Adapter,
   FolderSource source_;
   FolderFiles files_;
   ArrivalOrder export_order_;
+  // The time at which the export file of the current reconciliation was written.
   std::optional<WallTime> observed_at_;
   integration::MappingsByType mappings_;
 
   // The missing columns that were last logged, to avoid repeating the warning.
   std::string missing_;
 
-  // Caches the parser's state, so that the next page of observe() need not read the file again.
+  // The parser's state, which is cached so that the next page of observe() need not read the file
+  // again. `stamp` is the file's fingerprint, `given` counts the parts already returned, and
+  // `ahead` is the next part.
   struct BeingObserved {
     std::string file, stamp;
     std::uint64_t given = 0;

@@ -61,7 +61,8 @@ FileParts items_as_parts(const SharedText& text, std::string_view array) {
   };
 }
 
-// Senders confuse JSON arrays and NDJSON, so this function and ndjson_parts() accept both.
+// Splits the JSON array at the pointer `rows` into one part per item. Senders confuse JSON arrays
+// and NDJSON, so a file with one JSON value per line is accepted too, if `rows` is empty.
 Result<FileParts> json_parts(const SharedText& text, const std::string& rows) {
   std::string_view all = *text;
   const auto first = take_line(all);
@@ -76,6 +77,9 @@ Result<FileParts> json_parts(const SharedText& text, const std::string& rows) {
   return items_as_parts(text, *array);
 }
 
+// Splits NDJSON into one part per line. A file that is a single JSON array over several lines is
+// split into its items instead. Otherwise, one valid line is enough to accept the file, and each
+// invalid line fails later as a message of its own.
 Result<FileParts> ndjson_parts(const SharedText& text) {
   std::string_view all = *text;
   auto line = take_line(all);
@@ -137,6 +141,7 @@ Result<std::string> write_ndjson(const Value& document, const std::string& point
   return out;
 }
 
+// Serializes the document in the configured format, as UTF-8.
 Result<std::string> written(const Value& document, const FileForm& form) {
   switch (form.format) {
     case FileFormat::csv:
@@ -189,6 +194,7 @@ Result<FileText> text_of_file(std::string_view content, const FileForm& form) {
   if (form.format == FileFormat::xml) hints.declared = text::declared_by_xml(content);
   TRY_ASSIGN(text::Decoded decoded, text::to_utf8(content, hints));
   const std::string set = form.encoding.empty() ? "utf-8" : form.encoding;
+  // The prefix test lets "utf-16" match either byte order. Pure ASCII always counts as a match.
   const bool as_set = decoded.encoding.starts_with(set) || is_ascii(decoded.text);
   return FileText{std::make_shared<const std::string>(std::move(decoded.text)), as_set};
 }
@@ -215,6 +221,8 @@ Result<FileParts> cut(const SharedText& text, const FileForm& form) {
 
 Result<Value> read_part(std::string_view body, const FileForm& form) {
   if (form.is_table()) {
+    // Only a whole CSV file is stored as it was sent. Other bodies were built by splitting or from
+    // a workbook.
     const bool is_as_sent = form.whole && form.format == FileFormat::csv;
     TRY_ASSIGN(json::Array rows, csv_rows(body, form.csv, is_as_sent));
     if (form.whole || !form.csv.group_by.empty()) return rows_of(std::move(rows));

@@ -19,9 +19,11 @@ enum class FileFormat : std::uint8_t { csv, json, ndjson, xml, xlsx };
 
 // How the sheet of a workbook is read. CsvForm has the settings that all tables share.
 struct SheetForm {
+  // The name of the sheet or its position from 1, as given in the setting `sheet`.
   std::string sheet;
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
   char decimal_mark = '.';
+  // The pattern for converting date cells to text, such as "%d.%m.%Y".
   std::string date_format;
 };
 

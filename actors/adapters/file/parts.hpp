@@ -42,8 +42,8 @@ struct FilePart {
   CellOrigins cells = {};
 };
 
-// Returns the next part, or nullopt at the end. Errors in the file as a whole were detected before
-// this function was created.
+// Returns the next part, or nullopt at the end. Errors that concern the whole file are reported
+// earlier, by the function that creates this iterator.
 using FileParts = std::function<std::optional<FilePart>()>;
 
 }  // namespace mainstay::adapters

@@ -41,12 +41,13 @@ std::pair<const json::Value*, const json::Value*> contradiction_in(const json::A
 }
 
 // Runs the mapping as if every row had the value `cell` in `column`, and returns the results for
-// comparison. With `only_parties`, it returns only the order-level fields. Returns null if the
-// mapping fails.
+// comparison. With `only_parties`, it returns only the order, customer, supplier, address and
+// currency of each record. Returns null if the mapping fails.
 json::Value mapped_with_cell(const integration::Mapping& mapping, json::Value document,
                              const std::string& column, const json::Value& cell,
                              bool only_parties) {
   for (json::Value& row : document.find("rows")->items()) row.set(column, cell);
+  // The second argument is a dummy description of the message.
   auto mapped = mapping.apply(document, {"file", "1", "1", "2026-01-01T00:00:00Z"});
   if (!mapped) return {};
   json::Array values;
@@ -89,6 +90,7 @@ bool RowRules::is_totals(const text::TableRow& row) const {
                                   [](const std::string& field) { return !field.empty(); });
   if (fields.size() != names_.size() || label == fields.end()) return false;
   if (text::is_full_totals_row(fields)) return true;
+  // A totals row normally starts with a label such as "Total".
   if (keys_.empty() || has_key(row))
     return text::is_totals_row(fields, static_cast<std::size_t>(label - fields.begin()));
   // A totals row without a key may also repeat a date, customer or unit, so its label can be in any
@@ -99,6 +101,7 @@ bool RowRules::is_totals(const text::TableRow& row) const {
          });
 }
 
+// Compares each cell with the same column in the first row of its group, and counts the outcome.
 void RowRules::learn(const text::TableRow& row) {
   if (keys_.empty() || is_declared_ || row.fields.size() != names_.size() || is_totals(row)) return;
   const bool is_keyed = has_key(row);
@@ -127,6 +130,8 @@ void RowRules::finish_learning() {
   for (std::size_t i = 0; i < names_.size(); ++i) {
     if (std::find(keys_.begin(), keys_.end(), i) != keys_.end()) continue;
     const Evidence& evidence = evidence_[i];
+    // The run of leading columns ends at the last column, or at a column that varies within a group
+    // or has no evidence of being constant.
     is_leading = is_leading && evidence.different == 0 && i + 1 < names_.size() &&
                  (evidence.same != 0 || evidence.blank > evidence.other);
     if (is_leading || (evidence.different == 0 && names_order_data(names_[i])))
@@ -134,6 +139,7 @@ void RowRules::finish_learning() {
   }
 }
 
+// Returns the reason why a row without a key cannot continue the group above it, or "" if it can.
 std::string RowRules::contradiction(const text::TableRow& row) const {
   const std::string& key = names_[keys_.front()];
   if (rejected_line_ != 0)
@@ -186,12 +192,17 @@ Result<void> check_group(const json::Value& document, const CsvForm& form,
   for (const auto& [column, unused] : rows.front().members()) {
     const auto [first, other] = contradiction_in(rows, column);
     if (other == nullptr) continue;
+    // With `group_columns`, only the listed columns are checked. Without it, the check needs a
+    // mapping.
     if (is_declared ? !is_column_among(column, *form.group_columns) : mapping == nullptr) continue;
     if (mapping != nullptr) {
       if (!is_read) is_read = integration::values_read_by(*mapping, document);
+      // Nothing is lost if the mapping reads the differing cell too. An unlisted column that the
+      // mapping does not read at all is irrelevant.
       if (is_read(*other) || (!is_read(*first) && !is_declared)) continue;
       // Different values are harmless if they map to the same result, as two spellings of a date
-      // do.
+      // do. If the mapping fails with the other value, the difference is harmless only in a column
+      // that is neither listed nor named like a customer, supplier or order date.
       const json::Value result = mapped_with_cell(*mapping, document, column, *other, !is_declared);
       const bool is_harmless =
           result.is(json::Type::null)

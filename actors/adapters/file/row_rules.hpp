@@ -1,6 +1,9 @@
-// Decides which rows of a table must not become part of a message. These are totals, signatures,
-// and rows without a `group_by` value that contradict the group above them. The `group_by` values
-// of a row are called its key.
+// Decides which rows of a table must not become part of a message. The `group_by` values of a row
+// are called its key, and rows with the same key form a group, such as the lines of one order. A
+// row without a key continues the group above it.
+//
+// A "group column" has one value for the whole group, such as the customer. The rules reject
+// totals, signature lines, and rows without a key that differ from their group in a group column.
 #pragma once
 
 #include <cstddef>
@@ -32,10 +35,14 @@ class RowRules {
 
  private:
   // Counts how the values in one column compare with the value in the first row of their group.
+  // finish_learning() uses the counts to choose the group columns.
   struct Evidence {
-    // Rows with the group's key and an equal or different value.
+    // The number of rows that have the group's key and an equal (or empty) value, and the number
+    // with a different value.
     std::size_t same = 0, different = 0;
-    std::size_t blank = 0, other = 0;  // Rows without a key and with an empty or different value.
+    // The number of rows without a key that have an empty value, and the number with a different
+    // value.
+    std::size_t blank = 0, other = 0;
   };
 
   bool is_totals(const text::TableRow& row) const;
@@ -46,8 +53,10 @@ class RowRules {
   std::vector<std::string> names_;
   std::vector<std::size_t> keys_;
   std::vector<std::size_t> group_columns_;
+  // True if the setting `group_columns` lists the group columns, so that they need not be inferred.
   bool is_declared_ = false;
   TotalsRows totals_;
+  // Recognizes the lines of a printed report that are not data, such as signatures.
   text::ReportRows report_;
   std::string doubt_;               // The reason why the current row may not be a record, or "".
   std::vector<Evidence> evidence_;  // One entry for each column.
@@ -56,9 +65,12 @@ class RowRules {
   std::uint64_t rejected_line_ = 0;
 };
 
-// Checks that the rows of a decoded group agree in the columns of `group_columns`. If that is not
-// set, it checks only columns that decide the order, customer, supplier, address or currency and
-// that `mapping` reads from only some rows. `mapping` may be null. Errors: invalid_argument.
+// Checks that the rows of a decoded group agree in their group columns. For example, two rows of
+// one order must not name different customers if the mapping reads only the first row.
+//
+// If `group_columns` is not set, a column is checked only if it decides the order, customer,
+// supplier, address or currency, and `mapping` reads it from only some rows. `mapping` may be null.
+// Errors: invalid_argument.
 Result<void> check_group(const json::Value& document, const CsvForm& form,
                          const integration::Mapping* mapping);
 

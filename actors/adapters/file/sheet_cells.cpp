@@ -1,3 +1,12 @@
+// cells_parameter() appends JSON such as this to a message's content type, and fit_cells() reads
+// it:
+//
+//   ; cells={"of": "<hash of the body>", "merged": [{"column": 2, "row": 1}],
+//            "numbers": [{"column": 3, "mark": ".", "mixed": false}]}
+//
+// "merged" lists cells that only repeat the value of a merged cell. A quantity in such a cell would
+// be counted twice. "numbers" lists the columns whose number cells were written with the decimal
+// mark "mark". "mixed" is true if text cells in the column have the same mark.
 #include "actors/adapters/file/sheet_cells.hpp"
 
 #include <algorithm>
@@ -31,6 +40,7 @@ char fraction_mark(std::string_view text) {
                                                                                      : '\0';
 }
 
+// Returns the rows of a message, which is either {"rows": [...]} or a single row.
 std::span<Value> rows_within(Value& document) {
   Value* list = document.find("rows");
   if (list != nullptr && list->is(Type::array)) return list->items();
@@ -59,6 +69,10 @@ Result<void> check_error_cells(Value& document, const std::vector<std::string>& 
   return {};
 }
 
+// Rewrites number cells with the decimal mark that the mapping expects, for example 1.5 as 1,5.
+// `columns` is the "numbers" array. Text cells must not be rewritten, and the CSV body does not
+// distinguish them. A mixed column is therefore an error, or is left unchanged if an operator has
+// edited the message.
 Result<void> fit_number_cells(Value& document, const json::Array& columns, bool is_edited,
                               const Mapping& mapping) {
   if (columns.empty()) return {};
@@ -89,6 +103,7 @@ Result<void> fit_number_cells(Value& document, const json::Array& columns, bool 
   return {};
 }
 
+// Returns true if the name of a record field suggests that it holds a quantity.
 bool names_quantity(const std::string& field) {
   constexpr std::array names{
       "amount",  "available", "book",     "cancelled", "count",     "expected", "good",  "open",
@@ -155,6 +170,7 @@ bool repeats_records(Value& row, const json::Array& merged, const Mapping& mappi
     const auto other = try_other_value(mapping, row, row.members()[at].second);
     if (!other || other->keys != real.keys) return false;
   }
+  // The keys must not depend on the message ID either, which differs for each row.
   return try_mapping(mapping, row, "2").value_or(real).keys == real.keys;
 }
 
@@ -171,10 +187,12 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
     auto& [name, cell] = rows[row].members()[column];
     // Skips cells that do not start with a nonzero number.
     if (cell.text().find_first_of("123456789") != cell.text().find_first_not_of("+-0.,")) continue;
+    // The cell supplies a quantity if changing it changes the value of a mapped quantity.
     const auto other = try_other_value(mapping, document, cell);
     if (!other || other->quantities.size() != real->quantities.size() ||
         other->quantities == real->quantities)
       continue;
+    // The first condition means that the message is a single row.
     if (rows.data() == &document && repeats_records(document, merged, mapping, *real)) return {};
     return fail(
         Errc::invalid_argument,

@@ -1,6 +1,7 @@
-// Carries information about merged cells and number cells from a workbook to the mapping step. A
-// message's body is CSV, which cannot express it. The body is also part of the message's identity,
-// so the information goes into a parameter of the content type.
+// Carries information about merged cells and number cells from a workbook to the mapping, which
+// converts a message to records. A message's body is CSV, which cannot express this information.
+// Adding it to the body would also change the message's identity. It therefore goes into a
+// parameter of the content type.
 #pragma once
 
 #include <string>
@@ -11,7 +12,9 @@
 
 namespace mainstay::adapters {
 
+// Returns the merged cells and the decimal fractions of one row.
 CellOrigins origins_of(const text::TableRow& row);
+// Adds the information about the rows `below` to that about the preceding rows in `cells`.
 void append_origins(CellOrigins& cells, const CellOrigins& below);
 // Returns the parameter to append to the part's content type, or "" if none is needed.
 std::string cells_parameter(const FilePart& part);

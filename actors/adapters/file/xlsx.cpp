@@ -13,8 +13,9 @@ SheetForm take_sheet_form(Settings& settings, const CsvForm& csv) {
       settings.wrong("sheet", "expected the name of a sheet, or its position starting from 1");
   }
   form.unpacked_bytes_max = settings.size("unpacked_bytes_max", "1GiB");
-  // Spreadsheets use semicolons as delimiters in locales with a decimal comma. A mapping that was
-  // written for such files would read the point in 1.234 as a thousands separator.
+  // The default decimal mark follows the delimiter. Spreadsheets use semicolons in locales with a
+  // decimal comma, so a mapping that was written for such CSV files expects a comma. It would read
+  // the point in 1.234 as a thousands separator.
   const char* usual = csv.delimiter == ';' ? "comma" : "point";
   form.decimal_mark = settings.choice("decimal", usual, {"point", "comma"}) == "comma" ? ',' : '.';
   form.date_format = settings.text("date_format", "");

@@ -14,11 +14,12 @@ SheetForm take_sheet_form(Settings& settings, const CsvForm& csv);
 struct SheetParts {
   FileParts parts;
   std::vector<std::string> missing_columns;
-  // Describes how the sheet was interpreted. It changes if other settings would turn the same file
-  // into different messages.
+  // Describes how the sheet was interpreted, by its name, decimal mark and date format. It changes
+  // if other settings would turn the same file into different messages.
   std::string reading;
 };
-// Errors: invalid_argument or too_large for a bad workbook, and io_error if a temporary file fails.
+// Splits the selected sheet of the workbook `content` into parts, one per message. Errors:
+// invalid_argument or too_large for a bad workbook, and io_error if a temporary file fails.
 Result<SheetParts> sheet_parts(std::string content, const FileForm& form);
 
 }  // namespace mainstay::adapters

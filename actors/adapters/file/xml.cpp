@@ -40,6 +40,7 @@ bool is_text(const pugi::xml_node& node) {
 // array.
 class Members {
  public:
+  // With `listed`, the field is an array even if the name occurs only once.
   void add(std::string name, Value value, bool listed) {
     const auto [at, first] = indexes_.try_emplace(name, members_.size());
     if (first) {
@@ -96,6 +97,8 @@ std::string text_of(const Value& value) {
   return value.is(Type::boolean) ? json::to_text(value) : value.text();
 }
 
+// Appends the JSON field `name` to `parent`. An array becomes repeated elements, and a name that
+// starts with '@' becomes an attribute.
 Result<void> add(pugi::xml_node parent, const std::string& name, const Value& value) {
   if (value.is(Type::array)) {
     for (const Value& item : value.items()) {
@@ -164,7 +167,8 @@ Result<std::optional<XmlItems::Item>> XmlItems::find() {
   for (;;) {
     TRY_ASSIGN(const auto tag, tags_.next());
     if (!tag) return std::optional<Item>{};
-    // `above` is true if all ancestors of this element match the start of the path.
+    // `above` is true if all ancestors of this element match the start of the path, and `fits` is
+    // true if the element matches too. An item either leaves the path or completes it.
     const bool above = tag->depth <= steps_.size() && matched_ + 1 >= tag->depth;
     const bool fits = above && tag->name == steps_[tag->depth - 1];
     const bool is_item = above && (!fits || tag->depth == steps_.size());
@@ -191,8 +195,9 @@ Result<XmlItems> XmlItems::of(std::string_view text, std::string_view path) {
     TRY_ASSIGN(const auto item, items.find());
     if (!item) break;
     found = found || item->is_row;
-    // Ignores an element that holds only text, such as a date. It may appear next to the rows even
-    // in a file with no rows.
+    // Remembers the first element that leaves the path, for the error message. An element that
+    // holds only text, such as a date, is ignored, because a valid file with no rows may contain
+    // it.
     if (!item->is_row && (item->values > 1 || item->is_outermost) && other.empty())
       other = item->name;
   }

@@ -45,8 +45,9 @@ class XmlItems {
   std::optional<std::string> next();
 
  private:
-  // Either an element at the path (a row), or an element at which the document branches off the
-  // path.
+  // An element that find() has scanned. With the path "orders/order", each <order> in <orders> is a
+  // row. An element such as <date> in <orders> is also an item, but not a row. Such items are used
+  // only to explain a wrong path.
   struct Item {
     std::string_view name, text;
     bool is_row = false;
@@ -55,9 +56,11 @@ class XmlItems {
     std::size_t values = 0;
   };
   XmlItems(std::string_view text, std::string_view path);
+  // Scans to the end of the next item. Returns nullopt at the end of the text.
   Result<std::optional<Item>> find();
 
   std::string_view text_;
+  // The element names in the path.
   std::vector<std::string_view> steps_;
   XmlTags tags_;
   std::size_t matched_ = 0;  // The number of open elements that match the start of the path.

@@ -26,6 +26,8 @@ std::string_view entity_at(std::string_view text, std::size_t at) {
   return end < last && text[end] == ';' ? text.substr(at + 1, end - at - 1) : std::string_view{};
 }
 
+// Returns true for a bare ampersand, a character reference, and the five entities that XML
+// predefines.
 bool is_known(std::string_view entity) {
   return entity.empty() || entity.front() == '#' || entity == "amp" || entity == "lt" ||
          entity == "gt" || entity == "quot" || entity == "apos";
@@ -40,6 +42,7 @@ bool is_character(std::string_view entity) {
   const auto [read, error] =
       std::from_chars(entity.data() + (hex ? 2 : 1), end, value, hex ? 16 : 10);
   if (error == std::errc::invalid_argument || read != end) return true;
+  // A valid code point is not 0, is within the Unicode range, and is not a surrogate.
   return error == std::errc{} && value != 0 && value <= 0x10ffff &&
          (value < 0xd800 || value > 0xdfff);
 }
@@ -129,6 +132,8 @@ Result<XmlTag> XmlTags::tag() {
   tag.name = text_.substr(at_, named - at_);
   if (tag.name.empty()) return wrong(tag.begin, "'<' is not followed by an element name");
   at_ = named;
+  // Skips the attributes, and counts them by their quoted values. A '>' inside quotes does not end
+  // the tag.
   for (;;) {
     at_ = text_.find_first_of("\"'>", at_);
     if (at_ == std::string_view::npos)

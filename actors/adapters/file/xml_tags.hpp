@@ -32,6 +32,8 @@ class XmlTags {
   Result<std::optional<XmlTag>> next();
 
  private:
+  // Each pass_...() function checks one construct at `at_` and moves `at_` forward. The constructs
+  // are the text before the next '<', an entity reference such as "&amp;", and a DTD declaration.
   Result<void> pass_text();
   Result<void> pass_reference();
   // Skips a comment, CDATA section or declaration. Returns false at a tag.
@@ -42,6 +44,7 @@ class XmlTags {
 
   std::string_view text_;
   std::size_t at_ = 0;
+  // The names of the open elements, from the root inwards.
   std::vector<std::string_view> open_;
   bool has_root_ = false;
 };

@@ -18,9 +18,10 @@ constexpr std::size_t names_max = 10'000;
 
 constexpr std::size_t equal_deliveries_max = 1'000;
 
-// A file's stamp on a server is accurate only to the minute. Identical deliveries within one minute
-// therefore get a chain of versions, each the hash of the previous one. Returns the first version
-// in the chain that satisfies `is_it`, or "".
+// Used with `stamp_in_version`, where every delivery needs its own version. A stamp on a server is
+// accurate only to the minute, so identical deliveries within one minute have the same stamp. They
+// get the versions v, hash(v), hash(hash(v)) and so on. Returns the first version in this chain
+// that satisfies `is_it`, or "".
 template <class Predicate>
 std::string find_delivery(std::string version, const Predicate& is_it) {
   for (std::size_t i = 0; i < equal_deliveries_max; ++i, version = content_hash(version))
@@ -33,6 +34,8 @@ bool is_unavailable(const Error& error) {
          error.code == Errc::unauthorized;
 }
 
+// Returns the version for content that returns after other content (A, B, A). The first half is
+// made unique with the stamp, and the second half remains that of the content hash.
 std::string later_version(const std::string& hash, const std::string& stamp) {
   return content_hash(hash + stamp).substr(0, half) + hash.substr(half);
 }
@@ -55,6 +58,7 @@ Result<std::vector<Archive::Archived>> Archive::by_name(
   std::map<std::string, std::int64_t> still_there;
   std::vector<Archived> files;
   for (FolderEntry& entry : all) {
+    // Keeps only the cached times of files that still exist.
     still_there.insert(archived_at_.extract(entry.name));
     auto name = name_of_archived(entry.name);
     if (name && wanted(*name)) files.push_back({std::move(entry), std::move(*name)});
@@ -95,6 +99,7 @@ Result<std::vector<Archive::Archived>> Archive::quarantined() const {
     if (!since && is_unavailable(since.error())) return Failure{since.error()};
     by_time[*name].emplace(since.value_or(INT64_MAX), std::move(entry));
   }
+  // Drops each quarantined file that is older than a successfully archived file of the same name.
   TRY_ASSIGN(const auto read,
              by_name([&by_time](std::string_view name) { return by_time.contains(name); }));
   for (const Archived& file : read) {
@@ -113,6 +118,7 @@ Result<std::vector<Archive::Archived>> Archive::quarantined() const {
 Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_view content) const {
   std::string hash = content_hash(content);
   if (options_.stamp_in_version) {
+    // Takes the first version in the chain that no archived file has.
     Result<bool> is_used = false;
     const std::string first = content_hash(hash + entry.stamp);
     const std::string unused = find_delivery(first, [&](const std::string& version) {
@@ -126,6 +132,7 @@ Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_vi
              folder_.exists(options_.archive + "/" + archive_name(entry.name, hash)));
   if (!was_here) return hash;
   TRY_ASSIGN(std::string last, last_version(entry.name));
+  // This content was archived before. If it was also the last delivery, it keeps that version.
   if (last.empty() || last.substr(half) == hash.substr(half)) return last.empty() ? hash : last;
   return later_version(hash, entry.stamp);
 }
@@ -134,7 +141,8 @@ Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_vi
 // such file or it is unreadable.
 Result<std::string> Archive::last_version(const std::string& name) const {
   if (const auto known = last_.find(name); known != last_.end()) return known->second;
-  // Archiving may truncate a long name.
+  // Archiving may truncate a long name. A round trip with a dummy version gives the name as the
+  // archive shows it.
   const auto archived_as = name_of_archived(archive_name(name, content_hash("")));
   TRY_ASSIGN(const auto files,
              in_order([&archived_as](std::string_view each) { return each == archived_as; }));
@@ -147,6 +155,7 @@ Result<std::string> Archive::last_version(const std::string& name) const {
 std::string Archive::version_of_archived(const FolderEntry& entry, std::string_view content) const {
   const std::string hash = content_hash(content);
   const std::string digits = digits_of_archived(entry.name);
+  // The name in the archive holds the first half of the version, and the content gives the second.
   if (!options_.stamp_in_version) return digits + hash.substr(half);
   const std::string first = content_hash(hash + entry.stamp);
   const std::string found =
@@ -173,6 +182,7 @@ std::string Archive::path_of(const std::string& name, const std::string& version
 
 Result<bool> Archive::is_waiting(const std::string& name, const std::string& stamp,
                                  const std::string& version, std::string& content) const {
+  // A file whose content could not be read has the hash of its stamp as its version.
   const bool was_read = version != content_hash(stamp);
   if (options_.stamp_in_version && was_read) {
     TRY_ASSIGN(const bool is_archived, folder_.exists(path_of(name, version, "")));
@@ -199,6 +209,8 @@ Result<void> Archive::return_if_other(const std::string& name, const std::string
   if (!is_other && is_unavailable(is_other.error())) return Failure{is_other.error()};
   if (!is_other.value_or(false)) return {};
   last_.erase(name);
+  // If the original name is taken, the file is moved back as "orders~1.csv", "orders~2.csv" and so
+  // on.
   const std::filesystem::path plain{name};
   for (int i = 0; i < other_names_max; ++i) {
     const std::string back =
@@ -242,7 +254,8 @@ void Archive::watch(const std::string& name, const std::string& stamp, const std
 }
 
 void Archive::add(Watched file) {
-  // A file with the same content has replaced any earlier file at this path.
+  // An equal path means an equal name and version. The file has overwritten any earlier file at
+  // that path, so the earlier entry is dropped.
   std::erase_if(watched_, [&file](const Watched& each) { return each.path == file.path; });
   file.since = clock_.monotonic();
   file.next = file.since + options_.settle / 4;
@@ -258,6 +271,8 @@ void Archive::return_what_grew() {
     bool is_over = now - file.since > watched_for;
     if (file.next <= now) {
       auto stamp = folder_.stamp_at(file.path);
+      // The file is read only if its stamp has changed. If the content is the same, the stamp is
+      // updated.
       const auto grown = stamp && *stamp != file.stamp ? has_grown(file) : Result<bool>{false};
       if (!stamp)
         is_over = is_over || stamp.error().code == Errc::not_found;
@@ -265,6 +280,7 @@ void Archive::return_what_grew() {
         is_over = go_back(file, *stamp);
       else if (grown)
         file.stamp = std::move(*stamp);
+      // The interval grows with the file's age, and grows faster on a server.
       file.next = now + std::max<MonotonicTime::duration>((now - file.since) / (is_local ? 4 : 1),
                                                           options_.settle / 4);
     }
@@ -279,7 +295,8 @@ Result<bool> Archive::has_grown(const Watched& file) const {
   const auto content = folder_.read(file.path, options_.file_bytes_max);
   if (content) return !is_version(file.version, file.taken, *content);
   if (content.error().code != Errc::too_large) return Failure{content.error()};
-  // The version is the hash of the stamp only if the file was never read.
+  // The file is too large to read. That is a change only if it could be read before. A file that
+  // was never read has the hash of its stamp as its version.
   return file.version != content_hash(file.taken);
 }
 

@@ -3,12 +3,14 @@
 // These files are the only record of the last content delivered under each name. The class is not
 // thread-safe.
 //
-// A file's version has 32 hexadecimal digits and is normally the hash of its content. If a name is
-// delivered with content A, then B, then A again, the last delivery is not a duplicate. Its version
-// therefore has a different first half, while the second half still identifies the content.
+// The hub treats a file with a known name and version as a duplicate. A version has 32 hexadecimal
+// digits and is normally the hash of the content. If a name is delivered with content A, then B,
+// then A again, the last delivery is not a duplicate. Its version therefore has a different first
+// half, while the second half still identifies the content. If the content could not be read at
+// all, the version is the hash of the stamp.
 //
-// A stamp is FolderEntry::stamp. A `reason` explains why a file was unreadable, and is ""
-// otherwise.
+// A stamp is a fingerprint of a file's size, modification time and identity. A `reason` explains
+// why a file was unreadable, and is "" otherwise. A "server" is an SFTP server.
 #pragma once
 
 #include <deque>
@@ -32,7 +34,8 @@ struct FolderSourceOptions {
   bool by_rename = false;
   Millis settle{2'000};
   std::size_t file_bytes_max = 64U << 20;
-  // Includes the stamp in the version, so a redelivery of the same content is not a duplicate.
+  // Includes the file's stamp (a fingerprint of its size, time and identity) in the version. A
+  // redelivery of the same content is then not a duplicate.
   bool stamp_in_version = false;
   bool by_name = false;  // Reads waiting files in name order instead of oldest first.
 };
@@ -56,9 +59,9 @@ class Archive {
   // if it is readable. Errors: those of the folder.
   Result<bool> is_waiting(const std::string& name, const std::string& stamp,
                           const std::string& version, std::string& content) const;
-  // Moves an archived file back to the input directory if it is not the file that was read. This
-  // can happen on a server, which renames any file that has the name at that moment. Errors: those
-  // of the folder.
+  // Checks that the archived file is the file that was read, and moves it back to the input
+  // directory if not. An SFTP server renames by name only, so it may have archived a newer upload
+  // with the same name. Errors: those of the folder.
   Result<void> return_if_other(const std::string& name, const std::string& stamp,
                                const std::string& version, const std::string& reason);
 
@@ -84,8 +87,9 @@ class Archive {
   // same name are in the order in which they were archived.
   Result<std::vector<Archived>> in_order(
       const std::function<bool(std::string_view name)>& wanted) const;
-  // These are the two steps of in_order(). sort_deliveries() queries the times of at most
-  // `asked_max` files. If that is not enough, it returns false, and the next call continues.
+  // These are the two steps of in_order(). by_name() lists the files and sorts them by name.
+  // sort_deliveries() orders files of the same name by their time in the archive. It queries at
+  // most `asked_max` times. If that is not enough, it returns false, and the next call continues.
   Result<std::vector<Archived>> by_name(
       const std::function<bool(std::string_view name)>& wanted) const;
   Result<bool> sort_deliveries(std::vector<Archived>& files, std::size_t asked_max) const;
@@ -99,6 +103,7 @@ class Archive {
     std::string name, path, version;
     std::string taken;  // The file's stamp when it was read.
     std::string stamp;  // The file's last known stamp in the archive, or "" if unknown.
+    // The time at which watching began, and the time of the next check.
     MonotonicTime since;
     MonotonicTime next;
   };

@@ -44,6 +44,8 @@ bool is_naturally_before(std::string_view a, std::string_view b) {
   return a.empty() && !b.empty();
 }
 
+// Updates `times_` to hold the write times of exactly these files, except those that have vanished.
+// Returns false if that needs more than `asked_max` queries.
 Result<bool> ArrivalOrder::learn_times(const std::string& directory,
                                        const std::vector<FolderEntry>& files,
                                        std::size_t asked_max) {
@@ -91,6 +93,7 @@ Result<bool> ArrivalOrder::sort_archived(const std::string& directory,
     const auto known = times_.find(file.entry.name);
     if (known == times_.end()) continue;
     std::int64_t at = known->second.at;
+    // A later delivery of the same name must not sort first, even if its write time is older.
     if (!timed.empty() && timed.back().second.name == file.name)
       at = std::max(at, timed.back().first);
     timed.emplace_back(at, std::move(file));

@@ -25,11 +25,12 @@ class ArrivalOrder {
   // most `asked_max` files. If that is not enough, it returns false, and the next call continues.
   Result<bool> sort(const std::string& directory, std::vector<FolderEntry>& files,
                     std::size_t asked_max = SIZE_MAX);
-  // Works like sort() for the result of Archive::in_order(). Files with the same name keep their
-  // order.
+  // Works like sort() for archived files. They must be sorted by their original names, and files
+  // with the same name by their time in the archive. Files with the same name keep that order.
   Result<bool> sort_archived(const std::string& directory, std::vector<Archive::Archived>& files,
                              std::size_t asked_max);
-  // Drops the cached time, because the next file of this name may have the same stamp.
+  // Drops the cached write time of a file. The cache recognizes a file by its name and stamp (a
+  // fingerprint of its size and time), but the next upload with this name may have the same stamp.
   void forget(const std::string& name) { times_.erase(name); }
 
  private:

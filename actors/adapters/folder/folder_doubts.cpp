@@ -16,8 +16,12 @@ constexpr const char* quarantined_notice = "quarantined";
 constexpr const char* link_notice = "not_a_file";
 constexpr const char* cut_notice = "maybe_incomplete";
 constexpr Millis quarantine_review_pause{5'000};
+// A file that ends within a line may be a stalled upload. It is delayed for this many times the
+// setting `settle`, but at most for `cut_upload_wait_max`. Then it is read and reported.
 constexpr int cut_upload_settle_periods = 15;
 constexpr Millis cut_upload_wait_max{600'000};
+// The number of archived files that are examined to see whether a sender omits the final line
+// break.
 constexpr std::size_t habit_files_max = 3;
 
 // Returns true if the content does not end with a line break. Trailing zero bytes (from UTF-16),
@@ -69,6 +73,7 @@ Result<void> FolderDoubts::review_quarantine() {
     TRY_ASSIGN(const auto entries, folder_.list(source_.options().quarantine));
     for (const FolderEntry& entry : entries) present.insert(directory + entry.name);
   }
+  // Reporting a notice without a text withdraws it.
   std::vector<Notice> withdrawn;
   for (const std::string& path : reported)
     if (!present.contains(path)) withdrawn.push_back({quarantined_notice, path});
@@ -89,7 +94,8 @@ Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
     if (!content || !ends_within_line(*content)) return false;
     ++seen;
   }
-  // A single file may itself have been a broken upload.
+  // At least two such files are required, because a single file may itself have been a broken
+  // upload.
   if (seen > 1) open_ended_.insert(type);
   return seen > 1;
 }
@@ -102,6 +108,7 @@ Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,
   const MonotonicTime end =
       unchanged_since + std::min(options.settle * cut_upload_settle_periods, cut_upload_wait_max);
   const bool is_over = end <= clock_.monotonic();
+  // The file is already being delayed and has not changed, so it need not be read again.
   if (!is_over && held_.name == entry.name && held_.stamp == entry.stamp) return end;
   const auto content = folder_.read(path, options.file_bytes_max);
   if (!content && (content.error().code == Errc::unavailable ||

@@ -1,6 +1,6 @@
-// Raises notices about inbound files whose documents may be missing or incomplete. These are
-// quarantined files, symbolic links and uploads that may have been interrupted. The class is not
-// thread-safe.
+// Raises notices (reports that an operator should check) about inbound files whose documents may be
+// missing or incomplete. These are quarantined files, symbolic links and uploads that may have been
+// interrupted. The class is not thread-safe.
 #pragma once
 
 #include <functional>
@@ -29,7 +29,8 @@ class FolderDoubts {
         type_of_{std::move(type_of)},
         has_lines_{std::move(has_lines)} {}
 
-  // Call this after each listing of the input directory.
+  // Reports the symbolic links and special files in the input directory, and withdraws the notices
+  // of files that have left the quarantine. Call this after each listing of the input directory.
   Result<void> review();
   // Reports a quarantined file until it leaves the quarantine directory. `name` is its name there.
   Result<void> quarantine(const std::string& name);
@@ -54,6 +55,7 @@ class FolderDoubts {
   MonotonicTime next_review_{};       // The time of the next check of the quarantine directory.
   std::set<std::string> open_ended_;  // The message types whose sender writes no final line break.
   FolderEntry held_;  // The last file that was delayed because it ended in the middle of a line.
+  // The hash of the content of `held_`.
   std::string held_hash_;
 };
 

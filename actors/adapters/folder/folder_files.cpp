@@ -15,11 +15,14 @@ namespace {
 // A file that matches no pattern is overdue only after this time, because a sender may upload under
 // any name and rename the file afterwards.
 constexpr std::chrono::seconds misnamed_wait_max{5};
+// A file with a temporary upload name is reported only after it has been unchanged for this time.
 constexpr std::chrono::hours upload_pause_max{1};
+// An outbound file is overdue after this time, if the external system normally moves files away.
 constexpr std::chrono::hours collection_wait_max{1};
 // The most file times that one call fetches from a server. Each needs a request.
 constexpr std::size_t server_dates_max = 20;
-// A large directory is listed less often.
+// The pause between two listings of the outbound directories is this time multiplied by the number
+// of files, so a large directory is listed less often.
 constexpr Millis listing_pause_per_file{10};
 
 }  // namespace
@@ -30,16 +33,18 @@ FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSo
   for (const FolderSink& sink : sinks) outbound_[sink.directory] |= !sink.done.empty();
 }
 
-// Returns true if the operation may have been delivered twice. That is possible if the file was
-// newly written and there is no directory of collected files to check. Only the receipt of a newly
-// written file has a hash.
+// Returns true if the outbound operation with this receipt may have been delivered twice. The
+// external system may have collected and deleted the file of an earlier attempt. The adapter cannot
+// detect that without a directory of collected files, and writes the file again. Only the receipt
+// of a newly written file has the field "hash".
 bool FolderFiles::may_repeat(const json::Value& receipt) const {
   const std::string file = text_of(receipt, "file");
   const auto directory = outbound_.find(file.substr(0, file.rfind('/')));
   return receipt.find("hash") != nullptr && directory != outbound_.end() && !directory->second;
 }
 
-// A local folder counts nanoseconds, and a server counts seconds.
+// Converts a file time from the folder to WallTime. A local folder counts nanoseconds, and an SFTP
+// server counts seconds.
 WallTime FolderFiles::wall_time(const std::string& directory, std::int64_t time) const {
   if (folder_.local_path(directory)) return WallTime{std::chrono::nanoseconds{time}};
   return WallTime{std::chrono::seconds{std::clamp<std::int64_t>(time, 0, UINT32_MAX)}};
@@ -70,6 +75,7 @@ Result<std::vector<FolderFiles::WaitingFile>> FolderFiles::dated(
 }
 
 LeftFiles FolderFiles::summary_of(std::vector<WaitingFile> files) {
+  // Sorts overdue files first, and then oldest first.
   std::sort(files.begin(), files.end(), [](const WaitingFile& a, const WaitingFile& b) {
     return std::tie(b.is_overdue, a.written, a.path) < std::tie(a.is_overdue, b.written, b.path);
   });
@@ -120,7 +126,8 @@ Result<std::vector<std::string>> FolderFiles::archived(std::optional<Millis> age
   TRY_ASSIGN(const auto files, source_.archived());
   WallTime before;
   if (age) {
-    // Writes a probe file to read the file system's clock, which also dated the archived files.
+    // The file server's clock may differ from this node's clock. The time of a freshly written
+    // probe file gives the current time on the clock that dated the archived files.
     const std::string probe = archive + "/.mainstay-clock";
     TRY(folder_.write(probe, "\n"));
     TRY_ASSIGN(const std::int64_t now, folder_.there_since(probe));

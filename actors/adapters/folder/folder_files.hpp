@@ -20,8 +20,13 @@ class FolderFiles final : public integration::ExchangeFiles {
   FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
               const std::vector<FolderSink>& sinks, BeforeReplay before_replay = nullptr);
 
+  // Returns the files in the input directory that the adapter does not read, because their names
+  // match no pattern or mark an unfinished upload.
   Result<integration::LeftFiles> unread() override;
+  // Returns the outbound files that the external system has not collected yet.
   Result<integration::LeftFiles> uncollected() override;
+  // Returns the names of the archived files. With `age`, it returns only files that were archived
+  // at least that long ago.
   Result<std::vector<std::string>> archived(std::optional<Millis> age) override;
   Result<std::vector<integration::RawMessage>> quarantined() override {
     return source_.quarantined();
@@ -40,7 +45,7 @@ class FolderFiles final : public integration::ExchangeFiles {
     WallTime written;
     bool is_overdue = false;
   };
-  // Write times, by file name and stamp.
+  // Write times, by file name and stamp (the fingerprint in FolderEntry).
   using Times = std::map<std::pair<std::string, std::string>, WallTime>;
 
   WallTime wall_time(const std::string& directory, std::int64_t time) const;

@@ -27,6 +27,8 @@ EffectResult FolderSink::put(Folder& folder, const std::string& name,
   if (!before) return EffectResult::failed(Verdict::transient, before.error().message);
   if (*before) {
     const auto there = folder.read(text_of(**before, "file"), content.size());
+    // A file that exceeds the size of `content` differs. After any other read error, the file is
+    // assumed to be the same.
     const bool same = there ? *there == content : there.error().code != Errc::too_large;
     EffectResult done = EffectResult::done(**before);
     return same ? done : known_otherwise(std::move(done));

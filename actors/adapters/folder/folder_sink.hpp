@@ -16,15 +16,19 @@ struct FolderSink {
   // The directory to which the external system moves collected files, or "" if there is none.
   std::string done;
 
-  // Writes the file unless it exists. The verdict is `done` if the file was written or already
-  // exists. The receipt has the field "file", and "hash" if the file was written. An existing file
-  // with different content is marked with known_otherwise().
+  // Writes the file unless it exists. The result has one of these verdicts:
   //
-  // The verdict is `transient` if nothing was written, and `unknown` if the file may have been
-  // written.
+  //   done       The file was written or already exists.
+  //   transient  Nothing was written, so a retry is safe.
+  //   unknown    The file may have been written.
+  //
+  // For `done`, the result's receipt (the stored proof of delivery) has the field "file", and
+  // "hash" if this call wrote the file. If an existing file has different content,
+  // known_otherwise() marks the result, which tells the hub that the name was used for another
+  // document.
   integration::EffectResult put(Folder& folder, const std::string& name,
                                 std::string_view content) const;
-  // Returns the receipt if the file is in `directory` or `done`.
+  // Returns the receipt {"file": <path>} if the file is in `directory` or `done`.
   Result<std::optional<json::Value>> find(Folder& folder, const std::string& name) const;
 };
 

@@ -1,3 +1,8 @@
+// fetch() works in rounds. A round lists the input directory once, keeps the files that are
+// complete and unread, and sorts them. Successive fetches then read these files one after another.
+// A file is "settled" (complete) when it has been unchanged for the time `settle`.
+//
+// A "server" in this file is an SFTP server, as opposed to a local directory.
 #include "actors/adapters/folder/folder_source.hpp"
 
 #include <algorithm>
@@ -19,16 +24,17 @@ using integration::RawMessage;
 
 // A page ends when its message bodies reach this total size.
 constexpr std::size_t page_bytes_max = 1U << 20;
-// When the position has this many unacknowledged files, the directory is listed again to prune
-// them.
+// When the position has this many unacknowledged files, the directory is listed again, so that
+// files that no longer exist can be removed from the position.
 constexpr std::size_t relist_done = 1'000;
-// This many files in the position mean that archiving fails, so reading pauses.
+// If the position lists more files than this, archiving must be failing, so reading pauses.
 constexpr std::size_t done_max = 20'000;
 // The most bytes of an unreadable file that its message quotes.
 constexpr std::size_t quoted_bytes_max = 4U << 10;
 // The version of the rules for counting a file's messages. It is stored in the position.
 constexpr std::string_view count_now = "3";
-// Precedes the file name in the position of a backfill that reads the oldest files first.
+// A backfill reads files by name or by time. In the second case, its position has this mark before
+// the file name.
 constexpr std::string_view by_time_mark = "/";
 // The most file times that are fetched from a server for one page. Each needs a request.
 constexpr std::size_t times_asked_max = 200;
@@ -44,11 +50,14 @@ json::Value texts(std::initializer_list<std::string> all) {
   return json::Value::array(std::move(items));
 }
 
+// Returns true if the error concerns the whole folder instead of one file.
 bool fails_the_folder(const Error& error) {
   return error.code == Errc::unavailable || error.code == Errc::deadline_exceeded ||
          error.code == Errc::unauthorized;
 }
 
+// Returns the start of an unreadable file for its error message. A ZIP file, such as a workbook, is
+// binary and is not quoted.
 std::string quote_of(std::string_view content) {
   const bool is_zip = content.starts_with("PK\x03\x04");
   return is_zip ? "" : well_formed(beginning_of(content, quoted_bytes_max));
@@ -57,7 +66,8 @@ std::string quote_of(std::string_view content) {
 }  // namespace
 
 struct FolderSource::Position {
-  // `last` holds the most recent files that were removed from `done`.
+  // `done` and the `part_` fields are described in the header. `last` holds the most recent files
+  // that were removed from `done`, so that they are still checked for growth after a restart.
   std::vector<Done> done, last;
   std::string part_name, part_stamp, part_hash;
   std::size_t part_messages = 0;
@@ -115,8 +125,9 @@ Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
     position.part_name = words[0].text();
     position.part_stamp = words[1].text();
     position.part_hash = words[2].text();
-    // Release 0.6 also counted subtotal rows, so its count (without "records_only") is ignored.
-    // That release can safely use our count, which is never higher than its own.
+    // Release 0.6 also counted subtotal rows as messages, and did not write "records_only". Its
+    // count could skip unread messages here, so it is ignored and the file is read from its start.
+    // After a rollback, that release can safely use our count, which is never higher than its own.
     if (json::text_of(value, "count") == count_now && value.find("records_only") != nullptr)
       position.part_messages = static_cast<std::size_t>(messages);
   }
@@ -197,8 +208,8 @@ bool FolderSource::give_utf8_name(FolderEntry& entry) {
   return moved.has_value();
 }
 
-// Removes files from `at.done`. The latest ones stay in `at.last`, so that another process can
-// still detect that one of them grew after it was archived.
+// Removes the files for which `has_gone` is true from `at.done`. The latest ones stay in `at.last`,
+// so that the adapter can still detect after a restart that such a file grew in the archive.
 void FolderSource::forget_done(Position& at,
                                const std::function<bool(const Done& file)>& has_gone) const {
   const auto gone = std::stable_partition(at.done.begin(), at.done.end(),
@@ -226,6 +237,8 @@ void FolderSource::warn_of_unmatched_files(const std::vector<FolderEntry>& all) 
   unmatched_files_ = count;
 }
 
+// Lists the input directory. Before that, it moves back archived files that have grown, and starts
+// watching the directory for changes.
 Result<std::vector<FolderEntry>> FolderSource::list_and_watch(const Position& at) {
   for (const auto* files : {&at.last, &at.done})
     for (const Done& file : *files)
@@ -255,9 +268,9 @@ Result<bool> FolderSource::list_anew(Position& at) {
   opened_.reset();
   std::set<std::pair<std::string, std::string>> present;
   for (const FolderEntry& entry : all) present.emplace(entry.name, entry.stamp);
-  // If a file has the name and stamp of an acknowledged file, it waits until a position without the
-  // old entry is committed. Otherwise the position might not change, and the file would never be
-  // acknowledged.
+  // A lookalike is a newly delivered file with the name and stamp of an acknowledged file. It waits
+  // until a position without the old entry is committed. Otherwise the position after reading it
+  // might equal the saved position, and the file would never be acknowledged.
   const bool has_lookalike = std::any_of(at.done.begin(), at.done.end(), [&](const Done& file) {
     return acknowledged_.contains(file.key()) && present.contains({file.name, file.stamp});
   });
@@ -325,6 +338,7 @@ Result<std::vector<RawMessage>> FolderSource::quarantined() const {
     const auto content = folder_.read(path, options_.file_bytes_max);
     if (!content && content.error().code == Errc::not_found) continue;
     if (!content && fails_the_folder(content.error())) return Failure{content.error()};
+    // A file whose content could not be read has the hash of its stamp as its version.
     const std::string of_stamp = content_hash(entry.stamp);
     const bool was_read = content && !of_stamp.starts_with(digits_of_archived(entry.name));
     messages.push_back(unreadable_message(
@@ -355,7 +369,8 @@ Result<std::optional<FolderSource::Opened>> FolderSource::open(const std::string
   TRY_ASSIGN(opened.version, version_of(*content));
   const std::string quoted = quote_of(*content);
   auto messages = split_(name, std::move(*content), opened.version);
-  // These errors come from a temporary file or a notice, so the inbound file is not at fault.
+  // These errors come from writing a temporary file or from storing a notice. The inbound file is
+  // not at fault, so it is read again later instead of being quarantined.
   if (!messages &&
       (messages.error().code == Errc::io_error || messages.error().code == Errc::unavailable))
     return fail(Errc::unavailable, name + ": " + messages.error().message);
@@ -374,9 +389,9 @@ Result<void> FolderSource::prepare() {
   return {};
 }
 
-// Opens the file at `cursor_`, or skips it if it no longer exists. If the file may still grow, the
-// later files wait too. Otherwise it would be read after them, and could overwrite their
-// corrections.
+// Opens the file at `cursor_`, or skips it if it no longer exists. If the file looks like a stalled
+// upload, the round ends here, so the later files wait too. Otherwise this older file would be read
+// after them, and could overwrite their newer data.
 Result<void> FolderSource::open_next(const Position& at) {
   const FolderEntry& entry = round_[cursor_];
   const auto seen = seen_.find(entry.name);
@@ -399,6 +414,7 @@ Result<void> FolderSource::open_next(const Position& at) {
 Result<Page> FolderSource::fetch(const std::string& position, std::size_t messages_max) {
   TRY(prepare());
   TRY_ASSIGN(Position at, parse(position));
+  // Forgets the acknowledgements of files that the position no longer lists.
   decltype(acknowledged_) still_listed;
   for (const Done& file : at.done)
     if (acknowledged_.contains(file.key())) still_listed.insert(file.key());
@@ -427,6 +443,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
     FileMessages& messages = opened_->messages;
     const bool begun = at.part_name == entry.name && at.part_stamp == entry.stamp &&
                        at.part_hash == opened_->version;
+    // Skips the messages that an earlier page has returned.
     while (begun && messages.taken() < at.part_messages && messages.has_more()) messages.take();
     while (messages.has_more() && page.messages.size() < messages_max && bytes < page_bytes_max) {
       page.messages.push_back(messages.take());

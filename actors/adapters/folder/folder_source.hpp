@@ -1,15 +1,20 @@
-// Turns the files in a directory into inbound messages. Each complete file is read once, oldest
-// first, and is moved to the archive after its messages are committed. The only durable state is
-// the read position:
+// Turns the files in a directory into inbound messages. The hub calls fetch() for a page of
+// messages, commits them together with the page's read position, and then calls acknowledge(). Each
+// complete file is read once, oldest first, and acknowledge() moves it to the archive.
+//
+// The only durable state is the read position:
 //
 //   {"done": [[name, stamp, hash, reason?], ...],
 //    "part": [name, stamp, hash, messages],
 //    "count": "3"}
 //
+// `stamp` is a fingerprint of a file's size and modification time. `hash` is the file's version,
+// which is based on its content. `reason` explains why a file was unreadable.
+//
 // "done" lists the files that were read completely and may still be in the input directory. "part"
 // names the file in which the last page ended, and how many of its messages were read. "count" is
-// the version of the counting rules. If it differs, that file is read from its start, and the hub
-// drops the duplicates. `hash` is the file's version (see archive.hpp).
+// the version of the rules for counting those messages. If it differs from the version in this
+// release, that file is read from its start, and the hub drops the duplicates.
 //
 // A file whose name and stamp are in "done" is not read again until that entry is acknowledged. The
 // acknowledgement moves the file only if its content has that hash, because another file can have
@@ -69,6 +74,7 @@ class FolderSource {
   // Waits at most `longest` until a matching file arrives, or until a known file has been unchanged
   // long enough to be read. Errors: unsupported if the folder cannot be watched.
   Result<bool> wait_for_news(Millis longest);
+  // Moves the files that the committed `position` lists as done to the archive or the quarantine.
   Result<void> acknowledge(const std::string& position);
   // Reads the archived files whose names lie between `range.from` and `range.to`, where "" means no
   // bound. If `range.type` is set, only messages of that type are returned.
@@ -85,7 +91,8 @@ class FolderSource {
   Result<std::vector<Archive::Archived>> archived() const {
     return archive_.by_name([this](std::string_view name) { return type_of_(name).has_value(); });
   }
-  // Returns the messages that the quarantined files produced when they were read.
+  // Returns a placeholder message for each quarantined file. It is the same message that fetch()
+  // returned when it found the file unreadable.
   Result<std::vector<integration::RawMessage>> quarantined() const;
 
  private:
@@ -96,6 +103,8 @@ class FolderSource {
 
     auto key() const { return std::tuple{name, stamp, hash}; }
   };
+  // A file that is being read. If it is unreadable, `reason` is set and `messages` holds one
+  // placeholder.
   struct Opened {
     std::string version, reason;
     FileMessages messages;
@@ -141,18 +150,20 @@ class FolderSource {
   bool prepared_ = false;  // The directories have been created.
 
   // The next five members let a fetch continue without listing the directory again, if its position
-  // equals `expected_`. `round_` holds the readable files from the last listing, and `cursor_` is
-  // the index of the current one.
+  // equals `expected_`. A round is the list of readable files from one listing. `round_` holds it,
+  // `cursor_` is the index of the current file, and `opened_` is that file.
   std::string expected_;
   std::vector<FolderEntry> round_;
   std::size_t cursor_ = 0;
   bool round_valid_ = false;
   std::optional<Opened> opened_;
-  // The files that an earlier instance archived have been passed to Archive::watch().
+  // True once the files in the saved position have been passed to Archive::watch(), which checks
+  // whether they grow after they were archived.
   bool watches_ = false;
   // The entries of the position's `done` that are acknowledged.
   std::set<std::tuple<std::string, std::string, std::string>> acknowledged_;
-  // The position at which a page of a backfill ended within a file, and that file.
+  // The position at which the last page of a backfill ended, and the file that was open then. The
+  // next page continues with it instead of parsing the file again.
   std::optional<std::pair<std::string, Opened>> left_;
 
   std::size_t unmatched_files_ =

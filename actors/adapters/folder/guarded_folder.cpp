@@ -33,13 +33,16 @@ GuardedFolder::GuardedFolder(std::unique_ptr<Folder> folder, std::vector<std::st
   std::erase(directories_, "");
 }
 
-// Reading the mount table is slow, so it is read only for a new directory or a new device.
+// Fails if a local directory is under a mount point that has nothing mounted on it. Reading the
+// mount table is slow, so it is read only for a new directory or a new device.
 Result<void> GuardedFolder::check_mounted(const std::string& directory) {
   const auto path = folder_->local_path(directory);
   if (!path) return {};
   const std::uint64_t device = device_of(*path);
   const auto known = devices_.find(directory);
   if (known != devices_.end() && known->second == device) return {};
+  // A new directory on a device that was already checked needs no check, unless the system has
+  // network shares configured.
   const bool is_beside_known =
       known == devices_.end() &&
       std::any_of(devices_.begin(), devices_.end(),
@@ -61,8 +64,9 @@ Result<void> GuardedFolder::remember() {
   return {};
 }
 
-// The cluster is queried before the folder. Another worker creates a directory before it records
-// that the folder is in use, so the opposite order could report a false loss.
+// The cluster is asked before the folder. In the opposite order, another worker could create the
+// first directory and record the use between the two checks. This call would then see a used folder
+// without directories, and report a false loss.
 Result<bool> GuardedFolder::check_present(const std::string& directory) {
   if (!was_used_ && numbers_ != nullptr) {
     TRY_ASSIGN(was_used_, numbers_->has_begun("folder " + location()));
@@ -84,6 +88,7 @@ Result<std::vector<FolderEntry>> GuardedFolder::list(const std::string& director
   TRY(check_mounted(directory));
   auto entries = folder_->list(directory);
   if (entries || !local_path(directory)) return entries;
+  // The listing has failed. If the whole share is missing, that is the more useful error.
   const auto present = check_present(directory);
   return present || present.error().code != Errc::unavailable ? entries : Failure{present.error()};
 }

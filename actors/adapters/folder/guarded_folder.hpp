@@ -28,8 +28,9 @@ class GuardedFolder final : public Folder {
   GuardedFolder(std::unique_ptr<Folder> folder, std::vector<std::string> directories,
                 std::shared_ptr<MountWatch> mounts = nullptr);
 
-  // Uses a counter in the cluster to record that the folder has been in use. By default, only this
-  // object remembers that. `numbers` must outlive this object.
+  // Records in the cluster that the folder has been in use, so that other nodes and later runs know
+  // it too. The marker is a counter in `numbers` that is named after the folder. Without this call,
+  // only this object remembers the use. `numbers` must outlive this object.
   void remember_in(integration::Numbers& numbers) { numbers_ = &numbers; }
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
@@ -65,6 +66,7 @@ class GuardedFolder final : public Folder {
   // Returns true if any subdirectory exists, checking `directory` first. If none exists, it returns
   // false for a folder that was never used, and fails otherwise.
   Result<bool> check_present(const std::string& directory);
+  // Records that the folder has been in use.
   Result<void> remember();
 
   const std::unique_ptr<Folder> folder_;

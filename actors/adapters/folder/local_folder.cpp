@@ -50,6 +50,7 @@ Result<std::vector<FolderEntry>> LocalFolder::list(const std::string& directory)
   const Path path = root_ / directory;
   std::error_code error;
   std::vector<FolderEntry> entries;
+  // The symbolic links and special files, which are ignored.
   std::vector<std::string> others;
   std::filesystem::directory_iterator at{path, error};
   for (; !error && at != std::filesystem::directory_iterator{}; at.increment(error)) {

@@ -24,6 +24,7 @@ class MountWatch {
 
  private:
   std::string configured_, mounted_;
+  // The mount points that were mounted above a directory in an earlier call.
   std::set<std::filesystem::path> seen_;
   bool has_configured_shares_ = false;
 };

@@ -68,6 +68,8 @@ bool matches(std::string_view pattern, std::string_view name, bool with_case) {
   const auto same = [with_case](char a, char b) {
     return a == b || (!with_case && lower(a) == lower(b));
   };
+  // `p` and `n` are positions in the pattern and the name. After a mismatch, the last '*' (at
+  // `star`) takes one more character, and matching resumes at `retry`.
   std::size_t p = 0;
   std::size_t n = 0;
   std::size_t star = std::string_view::npos;
@@ -141,7 +143,8 @@ std::string file_name_part(std::string_view text) {
     }
   }
   if (part.size() <= part_bytes_max) return part;
-  // An untruncated result never contains '=', so the two forms cannot collide.
+  // The 33 bytes hold '=' and the hash. An untruncated result never contains '=', so the two forms
+  // cannot collide.
   return part.substr(0, part_bytes_max - 33) + "=" + content_hash(text);
 }
 

@@ -36,8 +36,9 @@ std::string digits_of_archived(std::string_view archived);
 // is truncated and ends with a hash of the text.
 std::string file_name_part(std::string_view text);
 
-// A template is a file name such as "{key}.json". Its placeholders are {key}, {type}, {subject}
-// (the ordering key) and {/pointer/into/the/document}.
+// A template is a file name such as "{key}.json", which is filled from an outbound operation (an
+// Effect). Its placeholders are {key} (the operation's unique key), {type}, {subject} (the ordering
+// key) and {/pointer/into/the/document}.
 Result<void> check_template(std::string_view text);
 Result<std::string> fill_template(std::string_view text, const integration::Effect& effect);
 

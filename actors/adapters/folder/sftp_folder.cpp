@@ -45,6 +45,7 @@ Result<std::string> SftpFolder::move(const std::string& from, const std::string&
   read_ = {};
   const auto done = sftp_.rename(from, to);
   if (done) return std::to_string(now);
+  // SFTP reports an existing target only as a general failure, so the target is checked.
   if (done.error().code != Errc::io_error) return Failure{done.error()};
   TRY_ASSIGN(const bool is_taken, exists(to));
   if (!is_taken) return Failure{done.error()};
@@ -52,8 +53,9 @@ Result<std::string> SftpFolder::move(const std::string& from, const std::string&
   return std::to_string(now);
 }
 
-// SFTP does not rename onto an existing file. The source is never removed, because its sender can
-// replace it at any moment. The target is removed only if the source has the same content.
+// Renames `from` to an existing `to`, which SFTP cannot do in one step. If both files have the same
+// content, the target is removed first. Otherwise, it is renamed to "<to>.<modification time>". The
+// source is never removed instead, because its sender could just have replaced it with a new file.
 Result<void> SftpFolder::replace(const std::string& from, const std::string& to) {
   constexpr std::uint64_t compared_bytes_max = 256U << 20;
   TRY_ASSIGN(const std::uint64_t size, sftp_.size(from));

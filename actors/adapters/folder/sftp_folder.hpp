@@ -36,8 +36,9 @@ class SftpFolder final : public Folder {
   const std::string url_;
   remote::Sftp sftp_;
   std::set<std::string> made_;  // A cache of the directories that are known to exist.
-  // The path and modification time of the file that was read last. move() uses them to detect a
-  // change, because the stamp from a listing is accurate only to the minute.
+  // The path and modification time of the file that was read last. move() compares this time with
+  // the current one to detect a change. It cannot use its `stamp` argument, which comes from a
+  // directory listing and is accurate only to the minute.
   std::pair<std::string, std::int64_t> read_;
   IgnoredEntries ignored_;
 };

@@ -1,14 +1,16 @@
-// A gateway that has lost its route responds to every lookup with 404, in any format. This file
-// distinguishes that from the external system's own 404. It uses the following evidence, strongest
-// first:
+// A gateway that has lost its route to the external system responds to every lookup with 404, in
+// any format. This file distinguishes that from the external system's own 404. It uses the
+// following evidence, strongest first:
 //
-// - The same lookup still finds an operation that is known to be applied.
+// - The same lookup still finds another operation that is known to be applied.
 // - Another request reaches the API.
-// - The response matches the one from before the operation was sent.
+// - The response matches the "not found" response that was recorded before the operation was sent.
 // - The text of the response, if there is no other evidence.
 //
 // Even the external system's own 404 proves nothing if that system removes finished objects. In
-// that case, a call may be retried only if the system has explicitly rejected it.
+// that case, a call may be retried only if the system has explicitly rejected ("declined") it.
+//
+// ask_lookup() is the entry point, and is_routed() weighs the evidence.
 #include "actors/adapters/http/absence.hpp"
 
 #include <algorithm>
@@ -31,8 +33,8 @@ bool is_not_found(const http::Reply& reply) {
   return reply.status == 404 || reply.status == 410;
 }
 
-// "404 page not found" may come from the Traefik proxy, although any Go application sends the same
-// text.
+// Returns true if the response has a known gateway's text, is an HTML page, or starts with "404
+// page not found". The Traefik proxy sends that text, although any Go application does too.
 bool looks_like_gateway(const http::Reply& reply) {
   return names_gateway(reply) || is_page(reply.body) ||
          reply.body.starts_with("404 page not found");
@@ -53,8 +55,9 @@ std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
   return form;
 }
 
-// Looks up a made-up key. Returns true if the external system reports that absence in a different
-// way than `reply`, which makes `reply` suspect.
+// Looks up a made-up operation, by appending digits to the real values. Returns true if the
+// external system reports that absence in a different way than `reply`, for example as an empty
+// list. `reply` then probably came from a gateway.
 Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                        const http::Reply& reply) {
   const Substitutions real = as_text(fillings_of(effect));
@@ -68,6 +71,7 @@ Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, con
   if (!call) return false;
   TRY_ASSIGN(const http::Reply other, calls.call(*call));
   if (is_not_found(other)) return looks_like_gateway(reply) && !looks_like_gateway(other);
+  // Returns true for a 200 response that definitely reports "not applied".
   return other.status == 200 && !was_applied(out, effect, other.body).value_or(true);
 }
 
@@ -93,7 +97,7 @@ bool is_own_refusal(const http::Reply& reply) {
 }
 
 // Returns true if the response shows that the operation is absent. An empty result with status 200
-// counts only if the lookup searches for the operation's key.
+// counts only if the lookup searches for the operation's key and has no `lookup_done` rules.
 bool shows_absence(const HttpOut& out, const Effect& effect, const http::Reply& reply) {
   if (reply.status != 200) return is_not_found(reply);
   return out.lookup_done.empty() &&
@@ -106,9 +110,12 @@ bool was_declined(const Effect& effect, const LookupEvidence& evidence) {
   return call != evidence.failed.end() && call->second.was_declined;
 }
 
-// Fails if the external system removes finished objects, unless it rejected this operation's last
-// call. REQUIRES: the lookup reaches the external system. Errors: outcome_unknown, and those of the
-// HTTP calls.
+// Checks that "not found" is not just the result of a cleanup in the external system. It looks up
+// an earlier operation that is known to be applied. If that is missing too, the system removes
+// finished objects, and the check fails unless the system rejected this operation's last call.
+//
+// REQUIRES: the lookup reaches the external system. Errors: outcome_unknown, and those of the HTTP
+// calls.
 Result<void> check_not_removed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                const LookupEvidence& evidence) {
   if (!evidence.find_applied) return {};
@@ -158,11 +165,15 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
   if (found == true) return true;
   const bool is_as_before = evidence.absent_form == form_of_reply(reply, effect);
-  // The applied operations may have been removed, so a response that matches the earlier one is
-  // accepted too. An empty response is too common to be recognized.
+  // No applied operation was found, but the external system may have removed them. The response is
+  // therefore also accepted if it equals the recorded "not found" response. That match counts only
+  // if the system rejected this operation, or if the body is neither empty nor typical of a
+  // gateway.
   if (is_as_before &&
       (was_declined(effect, evidence) || (!reply.body.empty() && !looks_like_gateway(reply))))
     return true;
+  // `has_changed` means that an applied operation was not found, or that the response differs from
+  // the recorded one. `is_familiar` means that nothing has changed and no gateway is named.
   const bool has_changed = found.has_value() || (!evidence.absent_form.empty() && !is_as_before);
   const bool is_familiar = is_as_before && !has_changed && !names_gateway(reply);
   // Most searches report absence with an empty list, so an unfamiliar 404 from a search is suspect.
@@ -171,8 +182,11 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   const std::string& probe = calls.endpoint().probe;
   const std::string& path = probe.empty() ? evidence.list_path : probe;
   if (path.empty()) return !has_changed && !is_suspect;
-  // The applied operation may have been archived, or the gateway may have lost only this route.
+  // A change has two explanations. The applied operation may have been archived, or the gateway may
+  // have lost only the lookup's route. A test of another path cannot rule out the second case, so a
+  // response that looks like a gateway's is not trusted.
   if (has_changed && (probe.empty() ? is_suspect : names_gateway(reply))) return false;
+  // Tests whether another path of the API is reachable. A suspect response needs a real success.
   TRY_ASSIGN(const http::Reply other, calls.call({.target = path}));
   if (is_suspect) return other.status < 300 && !is_page(other.body);
   return !is_not_found(other) && other.status < 500;
@@ -202,9 +216,11 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   bool is_declined = result.verdict == integration::Verdict::conflict;
   if (!evidence.find_applied || (!is_declined && result.verdict != integration::Verdict::unknown))
     return;
+  // "Already exists" is not a rejection, because an earlier attempt may have created the object.
   if (reply != nullptr && classify_body(reply->body, out.answers) == BodyMeaning::exists)
     is_declined = false;
   if (reply != nullptr && is_own_refusal(*reply)) {
+    // A 503 with a requested pause counts as a rejection.
     is_declined = wait_asked_by(result).has_value();
     // An immediate lookup is reliable, because the external system has had no time to finish and
     // remove the object.
@@ -224,8 +240,8 @@ Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& o
   const Answers& answers = calls.endpoint().answers;
   const bool is_search = !out.lookup_items.empty();
   TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
-  // The lookup is repeated after the checks, because the gateway's route may have been restored
-  // just before them.
+  // The loop runs at most twice. If the evidence shows that the route works, the lookup is
+  // repeated, because the route may have been restored only after the first 404.
   for (bool is_checked = false;; is_checked = true) {
     TRY_ASSIGN(http::Reply reply, calls.call(call));
     const BodyMeaning meaning = classify_body(reply.body, answers);

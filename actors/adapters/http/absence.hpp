@@ -1,6 +1,8 @@
 // Decides whether a lookup's "not found" response proves that an outbound operation (an Effect) was
-// not applied. A lookup is the HTTP request that checks for an operation's result. Use the
-// functions from one thread.
+// not applied. A lookup is the HTTP request that checks for an operation's result. A wrong "not
+// found" would make the hub send the operation twice. It can come from a gateway in front of the
+// external system, or from a system that removes finished objects. Use the functions from one
+// thread.
 #pragma once
 
 #include <deque>
@@ -23,9 +25,11 @@ struct LookupEvidence {
   std::optional<integration::Effect> applied;  // The latest operation known to be applied.
   // The path of a list that the adapter polls, or "". It is used to test that the API is reachable.
   std::string list_path;
-  // The normalized response to a lookup that was made before its operation was sent, or "".
+  // The external system's normal "not found" response, or "" if it is not known yet. It is recorded
+  // by a lookup before an operation is sent, and is stored without IDs and times.
   std::string absent_form;
-  // A lookup to obtain `absent_form` was already tried while an applied operation was known.
+  // True if the lookup for `absent_form` was tried while `applied` was set. It is then not tried
+  // again, because looking up `applied` can serve as evidence instead.
   bool has_asked = false;
 
   struct FailedCall {
@@ -34,13 +38,15 @@ struct LookupEvidence {
     bool was_declined = false;  // The external system itself rejected the call.
   };
   std::map<std::string, FailedCall> failed = {};  // The last failed call of each operation, by key.
-  // The external system removes finished objects, since an applied operation has vanished from it.
+  // True if the external system removes finished objects. It is set when a lookup no longer finds
+  // an operation that was applied.
   mutable bool removes = false;
 
   // An operation that got a 2xx status, and that the lookup has not found yet.
   struct Unconfirmed {
     integration::Effect effect;
-    std::string wording;  // The normalized text of the response.
+    std::string wording;  // The text of the response, without IDs and times.
+    // The time of the call, and the time of the next lookup.
     MonotonicTime sent, due;
   };
   std::deque<Unconfirmed> unconfirmed = {};  // The oldest operation comes first.

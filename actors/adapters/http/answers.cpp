@@ -33,6 +33,7 @@ bool is_nothing(std::string_view part) {
          (holds && part.find_first_not_of(" \t\r\n", 1) == part.size() - 1);
 }
 
+// Returns true if the JSON text `part` matches one value of a rule, as described at BodyPattern.
 bool is_value(std::string_view part, const Value& expected) {
   if (is_nothing(part)) return false;
   const bool anything = expected.is(Type::string) && expected.text() == "*";
@@ -70,6 +71,13 @@ bool asks_for_retry(const http::Reply& reply) {
          (status == 403 && retry_after(reply.headers, {}));
 }
 
+// Returns the verdict for a status other than 2xx:
+//
+//   transient   The operation did not happen, and a retry may succeed.
+//   unknown     It may have happened.
+//   conflict    The external system's state must be read before a retry.
+//   refused     It was rejected, and an operator must decide.
+//   unparsable  The response was not understood.
 Verdict verdict_of_status(const http::Reply& reply) {
   const int status = reply.status;
   // The request was not processed. After 401, a retry succeeds once an operator has renewed the
@@ -77,12 +85,13 @@ Verdict verdict_of_status(const http::Reply& reply) {
   if (status == 401 || asks_for_retry(reply)) return Verdict::transient;
   // A proxy can send 502 to 504 even if the server behind it has processed the request.
   if (status >= 500) return Verdict::unknown;
-  // A gateway's missing route may be temporary. For a conflict, the hub looks the operation up and
-  // retries a limited number of times.
+  // A 404 from a gateway without a route may be temporary. It counts as a conflict, because the hub
+  // then looks the operation up and retries it a limited number of times.
   if (status == 409 || status == 412 || may_be_no_route(reply)) return Verdict::conflict;
   return status >= 400 ? Verdict::refused : Verdict::unparsable;
 }
 
+// Returns the verdict that the body implies, or nullopt if the status decides.
 std::optional<Verdict> verdict_of_body(BodyMeaning meaning, int status) {
   switch (meaning) {
     case BodyMeaning::busy:
@@ -222,7 +231,7 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
   if (meaning == BodyMeaning::missing && status != 401) return wrong(Errc::not_found);
   if (status == 401 || status == 403 || meaning == BodyMeaning::session_lost)
     return wrong(Errc::unauthorized);
-  // 206 returns a part of a list.
+  // Status 203 is a response that a proxy has modified, and 206 is a part of a list.
   const bool is_answer = status == 200 || status == 203 || status == 206;
   if (!is_answer || meaning == BodyMeaning::refused || meaning == BodyMeaning::unclear)
     return wrong(Errc::invalid_argument);
@@ -236,6 +245,8 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
   unsigned day = 0, hour = 0, minute = 0, second = 0;
   int year = 0;
   char name[4] = "";
+  // The three formats are "Sun, 06 Nov 1994 08:49:37", "Sunday, 06-Nov-94 08:49:37" and "Sun Nov 6
+  // 08:49:37 1994".
   const bool found = std::sscanf(copy.c_str(), "%*[A-Za-z], %2u %3[A-Za-z] %4d %2u:%2u:%2u", &day,
                                  name, &year, &hour, &minute, &second) == 6 ||
                      std::sscanf(copy.c_str(), "%*[A-Za-z], %2u-%3[A-Za-z]-%2d %2u:%2u:%2u", &day,
@@ -251,7 +262,8 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
   const std::chrono::seconds since_1970 = std::chrono::sys_days{date}.time_since_epoch() +
                                           std::chrono::hours{hour} + std::chrono::minutes{minute} +
                                           std::chrono::seconds{second};
-  // WallTime ends in 2262, and must also hold the difference between two such dates.
+  // The date is limited to the years 1970 to 2255. WallTime overflows in 2262, and the difference
+  // between two dates must not overflow either.
   return WallTime{std::clamp<std::chrono::seconds>(since_1970, {}, std::chrono::years{285})};
 }
 

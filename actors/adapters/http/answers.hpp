@@ -20,6 +20,7 @@ namespace mainstay::adapters {
 // [0, 200]}. The string "true" matches true, and "0" matches 0. In a string, `*` matches any
 // characters. A lone `*` matches any value that is present.
 using BodyPattern = std::vector<std::pair<std::string, std::vector<json::Value>>>;
+// Returns true if the body matches the rule.
 bool fits(std::string_view body,
           const BodyPattern& pattern);  // REQUIRES: json::check(body) succeeds.
 
@@ -31,12 +32,14 @@ struct Answers {
   std::vector<BodyPattern> exists;   // The object to be created already exists.
   std::vector<BodyPattern> missing;  // The requested object does not exist.
   std::vector<BodyPattern> busy;     // The request had no effect, but a retry may succeed.
+  // The login session has expired.
   std::vector<BodyPattern> session_lost;
   std::vector<std::string> message;  // JSON pointers to the human-readable message in a body.
 };
 
-// The category of a response body. `page` is an HTML page, such as a login or maintenance page. It
-// gives no information about the outcome of a request that expected JSON.
+// The category of a response body. Most values match the rules in Answers. `unclear` is a body that
+// is not JSON although there are rules for success. `page` is an HTML page, such as a login or
+// maintenance page, which gives no information about the outcome of a request that expected JSON.
 enum class BodyMeaning : std::uint8_t {
   success,
   refused,
@@ -50,14 +53,16 @@ enum class BodyMeaning : std::uint8_t {
 BodyMeaning classify_body(std::string_view body, const Answers& answers);
 bool is_page(std::string_view body);
 // Returns true if the body has a value in `error`, `errors` or `errcode`, and there are no rules
-// for success. Next to the requested data, this may be only a warning. On its own, it is a failure.
+// for `success` or `refused`. If the body also holds the requested data, such a field may be only a
+// warning. Otherwise, it means failure.
 bool has_error_field(std::string_view body, const Answers& answers);
 // Returns a text for error messages. It is the body's message field, or else the start of the body.
 std::string quoted(std::string_view body, const Answers& answers);
 
-// Converts the result of an HTTP call into the result of an outbound operation. For `done`, the
-// caller must fill in the receipt. A retryable result includes any pause that the external system
-// requested.
+// Converts the result of an HTTP call into the result of an outbound operation. `sent` is true if
+// the request may have reached the server. If the verdict is `done`, the caller must fill in the
+// receipt (the stored proof of success). A retryable result includes any pause that the external
+// system requested.
 integration::EffectResult judge(const Result<http::Reply>& reply, bool sent, const Answers& answers,
                                 WallTime now);
 

@@ -30,9 +30,10 @@ void set_at(Value& root, std::string_view pointer, Value value) {
   *at = std::move(value);
 }
 
-// Returns true if `link` refers to the same list as `target`. Only then is a link in a later page
-// of a nested list relative to that page. Otherwise it is relative to the service, like the link in
-// the item.
+// Returns true if `link` has only a query, or repeats the last path segment of `target`. For
+// example, "Lines?$skip=20" names the same list as "/Orders(1)/Lines". Such a link is resolved
+// against the current page of the nested list. Any other link is resolved against the request that
+// returned the item.
 bool names_same_list(std::string_view link, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view linked = link.substr(0, link.find('?'));
@@ -57,6 +58,7 @@ class Completion {
   }
 
  private:
+  // Counts one request of this size against the limits.
   Result<void> count(std::size_t bytes) {
     bytes_ += bytes;
     if (++requests_ <= item_requests_max && bytes_ <= item_bytes_max) return {};
@@ -119,6 +121,7 @@ class Completion {
         return fail(Errc::invalid_argument,
                     "the links of the list '" + list.items + "' form a loop");
       http::Call call{.target = target};
+      // Sends only the headers that have no placeholders.
       for (const auto& [name, value] : poll_.headers)
         if (value.find('{') == std::string::npos) add_header(call, name, value);
       TRY_ASSIGN(const Value body, get(call, poll_.answers));
@@ -133,6 +136,7 @@ class Completion {
     return {};
   }
 
+  // Completes the lists in this object's own fields, and removes their markers for more pages.
   Result<void> follow_lists_of(Value& object, bool is_item) {
     for (const NestedList& list : unfinished_lists(object, is_item)) {
       if (list.link.empty())
@@ -167,7 +171,8 @@ class Completion {
   std::size_t bytes_ = 0;
 };
 
-// Replaces each false with null, except in the fields named in `kept`.
+// Replaces each false with null, except in the fields named in `kept`. This serves APIs that send
+// false for an empty field of any type.
 void replace_false(Value& value, const std::vector<std::string>& kept) {
   if (value.is(Type::boolean) && !value.as_boolean()) value = Value{};
   if (value.is(Type::array))

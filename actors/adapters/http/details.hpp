@@ -1,5 +1,6 @@
-// Completes an item of a polled list. It adds the responses of the item's detail requests, and the
-// remaining pages of lists nested in the item. Use the functions from one thread.
+// Completes an item of a polled list, such as an order without its lines. A detail request is a
+// configured extra request per item, and its response is added to the item. Lists nested in the
+// item are also read to their last page. Use the functions from one thread.
 #pragma once
 
 #include <string>

@@ -15,10 +15,12 @@ using json::Type;
 using json::Value;
 using HasMore = Further::HasMore;
 
-// The rest of a body, outside the array of items, is examined only up to this size.
+// The part of a body outside the array of items is examined only up to this size.
 constexpr std::size_t around_bytes_max = 64U << 10;
+// The depth to which nested objects are searched.
 constexpr int levels_max = 3;
 
+// The normalized names of fields that hold the next page, a "more" flag, and the total count.
 constexpr std::array next_words{"next",          "nextlink",   "nextpage",          "nextpageurl",
                                 "nexturl",       "nexthref",   "nextcursor",        "nextpagetoken",
                                 "nexttoken",     "nextoffset", "continuationtoken", "odatanextlink",
@@ -55,6 +57,7 @@ HasMore of_total(std::string_view text, std::size_t items) {
   return *total > items ? HasMore::yes : HasMore::no;
 }
 
+// Returns true if a "next" field actually points to a page. Null, false, "" and 0 do not.
 bool names_something(const Value& value) {
   if (value.is(Type::object))  // For example, {"href": "…"}.
     return std::any_of(value.members().begin(), value.members().end(),
@@ -64,6 +67,8 @@ bool names_something(const Value& value) {
          value.text() != "0";
 }
 
+// Interprets one field of `object`. `word` is its normalized name, and `items` is the number of
+// items read so far.
 HasMore of_member(const Value& object, const std::string& word, const Value& value,
                   std::size_t items) {
   const bool is_text = value.is(Type::string) || value.is(Type::number);
@@ -98,6 +103,7 @@ bool is_link(const Value& value) {
          text.starts_with('?');
 }
 
+// Returns true for a field such as "has_more": true, or GraphQL's pageInfo.hasNextPage.
 bool indicates_more(std::string_view name, const Value& value) {
   if (const Value* more = name == "pageInfo" ? value.find("hasNextPage") : nullptr)
     return indicates_more("hasNextPage", *more);
@@ -122,6 +128,8 @@ std::string next_relation(const Value& object) {
   return {};
 }
 
+// Returns the list in a wrapper such as {"data": [...], "next": "…"} if it has more pages. A field
+// with a link is preferred to a field that only indicates more pages.
 std::optional<NestedList> unfinished_wrapper(const Value& object) {
   const std::string items = wrapped_list(object);
   if (items.empty()) return std::nullopt;
@@ -143,6 +151,7 @@ std::optional<NestedList> unfinished_wrapper(const Value& object) {
 
 std::vector<NestedList> unfinished_lists(const Value& object, bool is_item) {
   std::vector<NestedList> lists;
+  // OData annotates the list "Lines" with a sibling field "Lines@odata.nextLink".
   for (const auto& [name, value] : object.members()) {
     const std::size_t at = name.find('@');
     if (at == 0 || at == std::string::npos || text_of(object, name).empty()) continue;
@@ -181,6 +190,7 @@ Further further_items(const http::Reply& reply, std::size_t from, std::size_t si
       if (has_more != HasMore::nothing) return {has_more, name};
     }
   if (reply.body.size() - size > around_bytes_max) return {};
+  // Replaces the array of items with null, so that only the rest of the body is parsed.
   std::string text = reply.body.substr(0, from);
   if (size > 0) text += "null";
   const auto around = json::parse(text + reply.body.substr(from + size));

@@ -32,6 +32,7 @@ bool names_gateway(const http::Reply& reply) {
 bool may_be_no_route(const http::Reply& reply) {
   if (reply.status != 404 && reply.status != 410) return false;
   const std::string_view text = trimmed(reply.body, " \t\r\n");
+  // Any other plain text or HTML is suspect too, unless it is the bare phrase "Not Found".
   return names_gateway(reply) ||
          (!text.empty() && !json::check(text) && lower(text) != "not found");
 }

@@ -1,3 +1,19 @@
+// A poll repeatedly asks one list of the API for the items that have changed since a saved time. A
+// pass is one such query, read to its last page. The polls take turns, one pass each, and every
+// fetch() returns one batch of items (a piece).
+//
+// The read position holds this state for each poll:
+//
+//   since   The modification time up to which all items have been read.
+//   seen    The latest modification time read so far. It becomes `since` after the pass.
+//   next    The place at which the current pass continues.
+//   began   The time at which the current pass started.
+//   span    The duration of the previous pass, in milliseconds.
+//   etag    The ETag of the last response, if that held the whole list.
+//   passed  A time that shows that a repeated hour is over (see repeats_hour()).
+//
+// A query starts at `since` minus `span` and minus the configured `overlap`. The hub drops the
+// duplicates that result.
 #include "actors/adapters/http/http_adapter.hpp"
 
 #include <algorithm>
@@ -33,6 +49,7 @@ std::uint64_t number_of(const Value& state, std::string_view member) {
   return config::parse_integer(text_at(state, "/" + std::string{member})).value_or(0);
 }
 
+// Builds the query for a poll's current pass from its saved state.
 HttpPages::Query question_of(const HttpPoll& poll, const Value& state) {
   const std::string since = text_of(state, "since");
   const Millis span{number_of(state, "span")};
@@ -42,21 +59,29 @@ HttpPages::Query question_of(const HttpPoll& poll, const Value& state) {
           .checks_shifts = !poll.since_field.empty()};
 }
 
-// Returns true if the next request can use a later `since` instead of the next page. This is
-// preferred for a list that is sorted by modification time, because concurrent changes shift rows
-// between numbered pages. Paging is needed only if an entire page lies within the overlap.
+// Returns true if the poll can start a new query with a later `since` instead of requesting the
+// next page. That is safer for a list sorted by modification time, because concurrent changes shift
+// rows between numbered pages. It is possible only if the new query starts later than the current
+// one, even after subtracting the overlap.
 bool can_skip(const HttpPoll& poll, const HttpPages::Query& question, const HttpPages::Piece& piece,
               const std::string& seen) {
+  // A `next` that starts with '@' points into the middle of the current page.
   const bool is_page = !piece.next.empty() && !piece.next.starts_with('@');
   return poll.ascending && is_page && is_later(earlier(seen, poll.overlap), question.since);
 }
 
-// Handles the hour that repeats at the end of daylight saving time, in which a change can have an
-// earlier local time than the position. The position returns to the start of that hour whenever the
-// poll has caught up. It returns once more when a later time (`passed`) shows that the hour is
-// over. A longer overlap would be simpler, but would stall a list without paging.
+// Handles servers that report local times without a zone. At the end of daylight saving time, an
+// hour repeats, so a change at the second 02:10 sorts before a position at the first 02:50.
+//
+// During that hour, the position returns to the start of the hour whenever the poll has caught up.
+// It returns one last time when an item with a later time shows that the hour is over, and that
+// time is saved as `passed`. Returns true if the position was moved back.
+//
+// A longer overlap would be simpler. However, a list without paging could then return the same old
+// items forever.
 bool repeats_hour(const HttpPoll& poll, Value& state, bool is_last_page) {
   const std::string since = text_of(state, "since"), seen = text_of(state, "seen");
+  // `period` holds the start and the end of the repeated time.
   const auto period = poll.since_is_counter ? std::nullopt : period_to_repeat(since, poll.overlap);
   if (!period || !is_later(since, period->first) ||
       !is_later(period->second, text_of(state, "passed")))
@@ -179,8 +204,8 @@ bool HttpAdapter::rewinds(const HttpPoll& poll, Value& state, const HttpPages::P
 //   {"url", "turn": "<type>", "hook": {"boot", "number"},
 //    "polls": {"<type>": {"since", "seen", "etag", "next", "began", "span", "passed"}}}
 //
-// After a poll's last page, `since` advances to the latest time that was read (`seen`). `turn`
-// moves to the next poll at that point, and also when a poll fails.
+// "hook" identifies the last webhook message that was returned. `turn` moves to the next poll after
+// a poll's last page, and also when a poll fails.
 Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, Page& page) {
   const std::string turn = text_of(position, "turn");
   auto at = std::find_if(options_.polls.begin(), options_.polls.end(),
@@ -306,6 +331,7 @@ EffectResult HttpAdapter::apply(const Effect& effect) {
 }
 
 void HttpAdapter::take_applied(const integration::FindApplied& find) {
+  // An idempotent system can safely receive an operation twice, so it needs no extra evidence.
   if (options_.idempotent) return;
   for (const HttpOut& out : options_.out) evidence_[out.type].find_applied = find;
 }
@@ -314,6 +340,7 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
   const HttpOut* out = table_of(options_.out, effect.type);
   if (out == nullptr) return std::optional<Value>{};
   LookupEvidence& evidence = evidence_[effect.type];
+  // Picks a list that needs no body or placeholders, to test whether the API is reachable.
   for (const auto* lists : {&options_.polls, &options_.observes})
     for (const HttpPoll& list : *lists)
       if (evidence.list_path.empty() && list.body.is(Type::null) &&
@@ -322,7 +349,8 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
   return look_up_operation(*calls_, *out, effect, evidence);
 }
 
-// A rejection counts as success here, because it proves that the external system is reachable.
+// Checks that the external system is reachable. A rejected request counts as success, because the
+// system has responded. The function first repeats the lookups of unconfirmed operations.
 Result<void> HttpAdapter::probe() {
   for (const HttpOut& out : options_.out)
     for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))

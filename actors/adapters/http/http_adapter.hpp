@@ -44,8 +44,11 @@ struct HttpOut {
   // Identifies the operation among the lookup's results. Each pair has a JSON pointer into a
   // result, and the template of the expected value.
   std::vector<std::pair<std::string, std::string>> lookup_match;
-  // If this is not empty, the identified result must also match one of these rules.
+  // If this is not empty, the identified result must also match one of these rules. For example, a
+  // rule can require the status "confirmed".
   std::vector<BodyPattern> lookup_done;
+  // The form of the request's body. `structured` is a CloudEvent in JSON, and `binary` puts the
+  // CloudEvent attributes into headers. `plain` sends only the data, and `empty` sends no body.
   enum class Form : std::uint8_t { structured, binary, plain, empty } form = Form::structured;
   std::string event_type;
   std::string event_source;
@@ -95,26 +98,34 @@ class HttpAdapter final : public integration::Adapter,
   const HttpAdapterOptions options_;
   const sys::Clock& clock_;
   std::unique_ptr<HttpCalls> calls_;
-  // The page readers for polls. Polls, backfills and reconciliation have separate readers, because
-  // each may be in the middle of a page. Polls share the reader with the key "". A poll with detail
-  // requests has its own, keyed by type, so that it can continue after a failure.
+  // The objects that read paged lists. Polls, backfills and reconciliations have separate readers,
+  // because each may be in the middle of a page.
+  //
+  // In `poll_readers_`, most polls share the reader with the key "". A poll that makes extra
+  // requests per item has its own reader, keyed by its type, so that it can continue after a
+  // failure.
   std::map<std::string, HttpPages> poll_readers_;
   std::optional<HttpPages> backfill_reader_;
   std::optional<HttpPages> observed_;
-  std::map<std::string, LookupEvidence> evidence_;  // The evidence for each operation type.
-  // Notices of unconfirmed operations that must still be withdrawn.
+  // For each operation type, the facts that help to decide whether a lookup's "not found" is
+  // reliable.
+  std::map<std::string, LookupEvidence> evidence_;
+  // An operation gets a notice if its call succeeded but the lookup did not find it. These are the
+  // pending withdrawals of such notices, for operations that a later lookup has found.
   std::vector<integration::Notice> confirmed_;
   std::unique_ptr<Webhook> webhook_;
-  // A random ID of this object. Webhook sequence numbers in a position are valid only with the same
-  // ID.
+  // A random ID of this object. Received webhook messages are numbered in memory, and the read
+  // position stores the last number together with this ID. A number from another object is ignored.
   const std::string boot_;
 
   // For each type, the last future timestamp that was logged.
   std::map<std::string, std::string> future_;
-  // The type of the poll that failed last, until it completes a pass. It is "" otherwise.
+  // The type of the poll that failed last, until that poll has read its whole list again. It is ""
+  // otherwise.
   std::string failing_;
-  // The hub stores no position after a failed fetch. If the next fetch gets the same position
-  // `failed_at_`, it continues from `resume_at_` instead, so that the next poll gets its turn.
+  // The hub stores no position after a failed fetch, so the next fetch would repeat the failing
+  // poll and starve the others. If a fetch gets the position `failed_at_` again, it therefore
+  // continues from `resume_at_`, in which it is the next poll's turn.
   std::string failed_at_;
   std::string resume_at_;
 };

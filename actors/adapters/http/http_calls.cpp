@@ -1,3 +1,11 @@
+// A request passes through four layers:
+//
+//   call()             obeys pauses, logs in, and repeats the request if the session expired
+//   attempt()          adds the CSRF token
+//   send_authorized()  adds the credentials and the configured headers
+//   send()             applies the timeout, and records cookies and Retry-After
+//
+// Each layer keeps `*sent` up to date, which is true if the server may have processed the request.
 #include "actors/adapters/http/http_calls.hpp"
 
 #include <algorithm>
@@ -25,9 +33,9 @@ bool demands_csrf_token(const http::Reply& reply) {
   return reply.status == 403 && same_name(reply.headers.find(csrf_header).value_or(""), "Required");
 }
 
-// Returns true if a login failed for a reason other than the credentials, so a retry cannot lock
-// the account. An HTML page with status 200 may be a login form's rejection, but OAuth never
-// rejects in that way.
+// Returns true if a login failed because of an outage instead of wrong credentials, so a retry
+// cannot lock the account. An HTML page with status 200 counts as an outage only for OAuth. With
+// other logins, it may be the login form that reports a wrong password.
 bool is_login_outage(const HttpLogin& login, const http::Reply& reply, const Error& error) {
   const bool is_oauth = login.body.find("grant_type") != nullptr;
   if (reply.status == 423) return false;  // The account is locked.
@@ -100,6 +108,7 @@ Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool
                 "within 'call_timeout'");
   call.target = server.path + call.target;
   auto reply = transport_.send(server.tls, server.endpoint, call, timeout);
+  // The transport returns `unavailable` only if the request was not sent.
   if (sent != nullptr) *sent = reply || reply.error().code != Errc::unavailable;
   if (!reply) return reply;
   // In a 2xx response, Retry-After only suggests when to poll for a result, so it causes no pause.
@@ -261,6 +270,7 @@ Result<void> HttpCalls::accept_login(const http::Reply& reply) {
   constexpr std::uint64_t lifetime_seconds_max = 365 * 86'400;
   const std::uint64_t seconds = config::parse_integer(text_at(answer, login.expires)).value_or(0);
   const Millis lifetime{1'000 * std::min(seconds, lifetime_seconds_max)};
+  // The token is renewed a tenth of its lifetime before it expires, but at most a minute before.
   renew_at_ = seconds == 0
                   ? MonotonicTime::max()
                   : clock_.monotonic() + lifetime - std::min(lifetime / 10, Millis{60'000});

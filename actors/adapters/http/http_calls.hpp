@@ -83,8 +83,8 @@ struct HttpEndpoint {
   // fetched only when the server demands one.
   std::string csrf_path;
   Answers answers;
-  // The path of a harmless GET request for heartbeats. If it is "", heartbeats end at the delivery
-  // worker.
+  // The path of a harmless GET request that tests whether the external system is reachable. The hub
+  // sends it periodically. If it is "", the periodic test does not contact the external system.
   std::string probe;
   Millis call_timeout{10'000};
 };
@@ -103,8 +103,9 @@ class HttpCalls {
   // these last three cases.
   Result<http::Reply> call(http::Call call, bool* sent = nullptr);
 
-  // Runs `calls` so that all its requests share one call timeout. This matters because a node that
-  // takes over an operation waits only that long before it trusts a lookup.
+  // Runs `calls` so that all its requests together take at most one call timeout. A node that takes
+  // over an unfinished operation waits only that long before it looks up the outcome. A request
+  // that was sent later could apply the operation after that lookup, and cause a duplicate.
   template <class Calls>
   auto together(const Calls& calls) {
     until_ = clock_.monotonic() + endpoint_.call_timeout;
@@ -145,7 +146,8 @@ class HttpCalls {
   bool met_gateway_ = false;
 
   bool logged_in_ = false;
-  // Until this time, ambiguous responses do not trigger a login, because the last one did not help.
+  // An ambiguous response, such as 403 or a redirect, may mean that the session has expired. If a
+  // login did not change that response, such responses trigger no further login until this time.
   MonotonicTime trusted_until_{};
   std::string token_;
   // The time to log in again, shortly before the token expires.
@@ -157,6 +159,7 @@ class HttpCalls {
   // failures lock accounts.
   std::string refused_;  // The secret that was rejected.
   MonotonicTime refused_until_{};
+  // The error message of the rejected login.
   std::string refusal_;
 };
 
@@ -172,8 +175,10 @@ Result<http::Call> query_call(std::string_view path, const json::Value& body,
                               const Substitutions& fillings, const HttpHeaders& headers = {});
 std::string name_of(const http::Call& call);  // Returns a text such as "GET /orders".
 
-// Returns the values for the placeholders {key}, {type}, {subject} and {/pointer} from an outbound
-// operation, and for {read/pointer} from `read`. Both arguments must outlive the result.
+// Returns the values for the placeholders in a template. The outbound operation `effect` supplies
+// {key}, {type}, {subject} (its ordering key) and {/pointer} (a field of its document). `read` is
+// the object that was fetched before the operation, and supplies {read/pointer}. Both arguments
+// must outlive the result.
 Substitutions fillings_of(const integration::Effect& effect, const json::Value* read = nullptr);
 
 // A path template such as "/shipments/{key}" may use {key}, {type}, {subject} and {/pointer}.

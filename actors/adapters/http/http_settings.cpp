@@ -14,6 +14,8 @@ namespace mainstay::adapters {
 
 namespace {
 
+// Each take_...() function reads one group of settings. Errors are recorded in the Settings object,
+// and read() returns the first one.
 class Reader {
  public:
   Reader(const integration::AdapterContext& context) : context_{context} {}
@@ -139,7 +141,8 @@ class Reader {
     return any;
   }
 
-  // Returns `answers`, with each category replaced that the table defines.
+  // Returns `answers`, the inherited response rules, after replacing each category that this table
+  // defines.
   static Answers take_answers(Settings settings, Answers answers) {
     for (const auto& [name, patterns] : {std::pair{"success", &answers.success},
                                          {"refused", &answers.refused},
@@ -188,6 +191,8 @@ class Reader {
     poll.more = pointer_or_header(settings, "more", "");
     poll.total = pointer_or_header(settings, "total", "");
     poll.only_first = paging == "none" && settings.has("paging");
+    // Paging by page, offset or cursor needs a query parameter. It is named after the paging method
+    // by default, and is not needed if the path or body has a placeholder instead.
     const bool counts = poll.paging != Paging::link;
     if (counts) poll.parameter = settings.text("parameter", names(poll, paging) ? "" : paging);
     if (poll.paging == Paging::page)
@@ -223,8 +228,9 @@ class Reader {
     return detail;
   }
 
-  // An ETag, or the version of a document's header, does not cover data that is joined to the
-  // document. Such a version is marked as partial.
+  // Reads the pointer to an item's version. The version is "partial" if the item can change while
+  // its version stays the same. That is assumed for an ETag, and for items with data from detail
+  // requests or $expand, which the version of the main object does not cover.
   static void take_version(Settings& settings, HttpPoll& poll) {
     const std::string paging = settings.text("paging", "");
     poll.version = pointer(settings, "version",
@@ -245,6 +251,8 @@ class Reader {
       settings.wrong("since_offset", offset.error().message);
   }
 
+  // Reads a [[settings.poll]] table if `source` is true, and a [[settings.observe]] table
+  // otherwise.
   HttpPoll take_poll(Settings settings, bool source) const {
     std::string type = settings.required_text(source ? "type" : "kind");
     HttpPoll poll = take_list(settings);
@@ -282,6 +290,8 @@ class Reader {
     }
   }
 
+  // Reads the settings that decide whether a lookup's response proves that an operation was
+  // applied.
   static void take_proof(Settings& settings, HttpOut& out) {
     out.lookup_match = take_texts(settings, "lookup_match");
     for (const auto& [field, value] : out.lookup_match)

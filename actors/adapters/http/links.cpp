@@ -63,6 +63,7 @@ std::string next_link(const http::Headers& headers) {
 
 std::string resolved(std::string_view reference, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
+  // A "://" before the query marks an absolute URL.
   const bool whole = reference.starts_with('/') || reference.find("://") < reference.find('?');
   if (whole) return std::string{reference};
   std::string_view base = reference.starts_with('?') ? path : path.substr(0, path.rfind('/') + 1);
@@ -97,6 +98,7 @@ std::string path_from_url(std::string_view link, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view linked = link.substr(0, link.find('?'));
   if (linked.starts_with('/')) return linked == path ? std::string{link} : "";
+  // `whole` is true for a link that is only a query, or that has a scheme such as "https:".
   const bool whole = linked.empty() || linked.find(':') < linked.find('/');
   // "orders?page=2" in the response to /shops/5/orders is an ordinary relative reference to the
   // same list.

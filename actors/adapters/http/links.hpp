@@ -27,7 +27,8 @@ bool counts_rows(std::string_view target);
 
 // Some APIs put links in the body that are relative to the configured base URL instead of the
 // request. Returns the path under the base URL for such a link, or "" for an ordinary reference.
-// `target` is the requested path, also relative to the base URL.
+// `target` is the requested path, also relative to the base URL. For example, the link
+// "shops/5/orders?page=2" with the target "/shops/5/orders" gives "/shops/5/orders?page=2".
 std::string path_from_url(std::string_view link, std::string_view target);
 
 }  // namespace mainstay::adapters

@@ -72,6 +72,8 @@ std::string hmac_base64(std::string_view key, std::string_view text) {
   return base64(bytes);
 }
 
+// Fills the placeholders {password}, {timestamp} and {signature} in the login's body, and adds the
+// JWT if there is one. The signature is the HMAC of `signed_text` with the secret.
 Result<Value> login_body(const HttpLogin& login, const std::string& secret, WallTime now) {
   std::string signature;
   const Substitutions fillings = [&](std::string_view name) -> Result<std::optional<Substitution>> {

@@ -11,7 +11,8 @@ namespace {
 
 using json::Value;
 
-// Splits a URL into the login's server and path. Unlike in a base URL, a trailing slash is kept.
+// Splits a URL into the login's server and path. A `login.path` that is already set is appended to
+// the URL's path. Otherwise, a trailing slash in the URL is kept, although parse_url() drops it.
 void take_login_url(Settings& settings, std::string_view name, HttpLogin& login) {
   const std::string text = settings.required_text(name);
   auto url = parse_url(text);
@@ -121,7 +122,8 @@ HttpLogin take_oauth(Settings& settings, const std::string& directory) {
   if (std::string scope = settings.text("scope", ""); !scope.empty())
     body.set("scope", Value::string(std::move(scope)));
   json::merge(body, take_table(settings, "parameters"));
-  // With this grant, the assertion is the authorization itself (RFC 7523, section 2.1).
+  // With the grant type "jwt-bearer", the JWT is the authorization grant instead of the client's
+  // credential. It then goes into the parameter "assertion" (RFC 7523, section 2.1).
   if (login.assertion && text_of(body, "grant_type").ends_with(":jwt-bearer")) {
     login.assertion->parameter = "assertion";
     body.erase("client_assertion_type");

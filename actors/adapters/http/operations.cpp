@@ -1,3 +1,10 @@
+// A 2xx status does not always mean that an operation was applied, so a success is confirmed with a
+// lookup. To save requests, the adapter remembers the "wording" of confirmed responses, which is
+// their text without IDs and times. A later response with the same wording needs no lookup. If the
+// lookup does not find the operation, it is "unconfirmed". The hub then shows a notice, and
+// confirm_late() repeats the lookup.
+//
+// A receipt is the JSON summary of a response, which the hub stores with the operation.
 #include "actors/adapters/http/operations.hpp"
 
 #include <algorithm>
@@ -27,10 +34,13 @@ using json::Value;
 constexpr std::size_t unconfirmed_max = 1'000;
 constexpr std::size_t successes_max = 100;
 constexpr std::size_t wording_bytes_max = 1'024;
-// The time that one heartbeat may spend on confirming operations.
+// The time that one call of confirm_late() may spend on lookups.
 constexpr Millis confirming_time{500};
+// The longest delay after which a successful lookup is still attributed to the original call.
 constexpr Millis lookup_lag_max{60'000};
 
+// Builds a receipt with the status, the ETag, the Location and the body. The body is stored as
+// "body" (JSON) or "text". If it is too large or not UTF-8, only its size is stored.
 Value receipt_of(const http::Reply& reply) {
   Value receipt = Value::object();
   receipt.set("status", Value::number(reply.status));
@@ -63,7 +73,8 @@ std::string etag_in(const Value& object) {
   return {};
 }
 
-// The errors invalid_argument and not_found need an operator. After any other error, a retry may
+// Fetches the object that the operation will change, as configured in [settings.out.read]. The
+// errors invalid_argument and not_found need an operator. After any other error, a retry may
 // succeed.
 Result<Current> read_current(HttpCalls& calls, const HttpRead& read, const Effect& effect) {
   TRY_ASSIGN(const http::Call call, query_call(read.path, read.body, fillings_of(effect)));
@@ -115,7 +126,8 @@ void add_event_headers(http::Call& call, const HttpOut& out, const Effect& effec
   if (!effect.subject.empty()) header("ce-subject", effect.subject);
 }
 
-// Errors: the same as for read_current().
+// Builds the operation's request, after fetching the current object if that is configured. The
+// errors invalid_argument and not_found are permanent, and all others may be temporary.
 Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   Current current;
   if (out.read) {
@@ -162,6 +174,7 @@ bool hints_at_failure(const Value& body, const Value& sent) {
              return (name == "result" || name == "results") && hints_at_failure(value, sent);
            const std::string text = lower(value.text());
            if (name == "error") return !text.empty() && text != "0";
+           // An error code is negative, or resembles an HTTP status of 4xx or 5xx.
            const bool is_error_code =
                json::is_number(text) &&
                (text[0] == '-' || (text.size() >= 3 && (text[0] == '4' || text[0] == '5')));
@@ -170,6 +183,8 @@ bool hints_at_failure(const Value& body, const Value& sent) {
          });
 }
 
+// Builds and sends the operation's request. Call it within HttpCalls::together(), which sets the
+// deadline. If the operation fails with a response, `*failure` receives that response.
 EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                           std::optional<http::Reply>* failure = nullptr) {
   auto call = operation_call(calls, out, effect);
@@ -224,6 +239,8 @@ std::string wording_of(const Value& receipt) {
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find_first_of(" \r\n\",<>=", at), text.size());
     const std::string_view word = std::string_view{text}.substr(at, end - at);
+    // A word with more than three digits counts as an ID. After a name such as "code", up to six
+    // digits are kept.
     const bool is_id = std::ranges::count_if(word, is_digit) > (follows_result ? 6 : 3);
     wording += is_id ? std::string_view{"#"} : word;
     if (!word.empty() && word != ":") follows_result = names_result(word);
@@ -232,9 +249,9 @@ std::string wording_of(const Value& receipt) {
   return wording;
 }
 
-// Records that a response with this wording means success. It does not if the lookup lacks the
-// operation's key, because it may then have found another operation. Nor does it after a retry,
-// because the lookup may have found the result of an earlier attempt.
+// Records that a response with this wording means success. Nothing is recorded if the lookup does
+// not use the operation's key, because it may have found another operation. Nothing is recorded
+// after a retry either, because the lookup may have found the result of an earlier attempt.
 void learn_success(const HttpOut& out, const Effect& effect, const std::string& wording,
                    LookupEvidence& evidence) {
   if (wording.empty() || !looks_up_key(out) || effect.attempt > 1) return;
@@ -273,6 +290,7 @@ std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
   for (auto at = evidence.unconfirmed.begin();
        at != evidence.unconfirmed.end() && calls.clock().monotonic() < now + confirming_time;) {
     const bool is_due = at->due <= now;
+    // The interval between lookups doubles each time.
     if (is_due) at->due = now + (now - at->sent);
     if (!is_due || !is_visible(calls, out, at->effect)) {
       ++at;
@@ -308,7 +326,7 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     learn_outcome(calls, out, effect, sent, failure ? &*failure : nullptr, evidence);
     return sent;
   });
-  // 303 See Other may lead to the new object, or to a login page.
+  // 303 See Other may lead to the new object or to a login page, so the lookup decides.
   if (result.verdict == Verdict::unparsable && failure && failure->status == 303 &&
       looks_up_key(out) && is_visible(calls, out, effect)) {
     evidence.applied = effect;
@@ -332,8 +350,8 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     else
       evidence.applied = effect;
   }
-  // The recorded "not found" response is discarded, because a gateway may have rejected both the
-  // lookup and the operation.
+  // The "not found" response that this call has just recorded is discarded if the operation was
+  // rejected. A gateway may have sent both responses.
   if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused)) {
     evidence.absent_form.clear();
     evidence.has_asked = false;

@@ -10,24 +10,28 @@
 
 namespace mainstay::adapters {
 
-// Implements Adapter::apply. All requests together take at most one call timeout.
+// Sends an operation whose type has no lookup, and returns its outcome. All requests together take
+// at most one call timeout.
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect);
-// Implements Adapter::apply for a type that has a lookup. The lookup may be called before and after
-// the operation.
+// Sends an operation whose type has a lookup. The lookup may be called before the operation, to
+// learn the normal "not found" response, and after it, to confirm a success. `evidence` keeps the
+// results for later operations.
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect,
                                          LookupEvidence& evidence);
 
-// Repeats the lookup for some unconfirmed operations, and returns the keys of the operations that
-// it finds.
+// An operation is unconfirmed if its call succeeded but the lookup did not find it. Repeats the
+// lookup for some of these operations, and returns the keys of those that it finds.
 std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
                                       LookupEvidence& evidence);
 
 // Builds the lookup request. Errors: unsupported if the type has no lookup, and invalid_argument.
 Result<http::Call> lookup_call(const HttpOut& out, const integration::Effect& effect);
 
-// Implements Adapter::lookup.
+// Asks the external system whether the operation was applied. Returns its receipt (a summary of the
+// response) if so, and nullopt if it certainly was not. An error means that the outcome is still
+// unknown.
 Result<std::optional<json::Value>> look_up_operation(HttpCalls& calls, const HttpOut& out,
                                                      const integration::Effect& effect,
                                                      const LookupEvidence& evidence);

@@ -1,3 +1,5 @@
+// read() returns the items of the open page in pieces. When that page is finished, open() fetches
+// the next one. The header describes the private functions and the fields of a Mark.
 #include "actors/adapters/http/pages.hpp"
 
 #include <algorithm>
@@ -71,7 +73,8 @@ std::string reply_text(const http::Reply& reply, const std::string& pointer_or_h
   return value.is(Type::string) || value.is(Type::number) ? value.text() : "";
 }
 
-// OData 4.01 may omit the prefix "odata.", and OData 3 has no "@".
+// Returns the link to the next page. OData 4.01 may omit the prefix "odata.", and OData 3 has no
+// "@", so those spellings of the field are tried too.
 std::string reply_link(const http::Reply& reply, const std::string& pointer_or_header) {
   std::string link = reply_text(reply, pointer_or_header);
   if (pointer_or_header != "/@odata.nextLink") return link;
@@ -128,9 +131,7 @@ constexpr std::uint64_t empty_pages_max = 1'000;
 
 }  // namespace
 
-// A Mark identifies a page. Its text form is either the path of a link or a JSON object. The object
-// has the field "page", "offset" or "cursor", and facts about the previous page that are used for
-// consistency checks.
+// The parsed form of a page's mark. `link` is its path, if any, and `state` holds its JSON fields.
 struct HttpPages::Mark {
   explicit Mark(const std::string& text) : link{text.starts_with('{') ? "" : text} {
     if (link.empty() && !text.empty()) state = json::parse(text).value_or(Value{});
@@ -141,7 +142,7 @@ struct HttpPages::Mark {
   std::uint64_t page_size(const HttpPoll& poll) const {
     return is_first() ? poll.page_size : number("size", 0);
   }
-  // Returns the mark's text without the fields that with_anchor() added.
+  // Returns the mark's text without the fields that only step_back() needs.
   std::string plain() const {
     if (!link.empty() || is_first()) return link;
     Value rest = state;
@@ -238,12 +239,11 @@ WallTime HttpPages::time_of(const http::Reply& reply) const {
   return parse_http_date(reply.headers.find("Date").value_or("")).value_or(calls_.clock().wall());
 }
 
-// Some servers accept only offsets that are multiples of the page size. If the second page is
-// rejected, it is requested again without the overlap, and `mark` and `asked` change accordingly.
 Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Query& question,
                                               Mark& mark, Request& asked) {
   auto answer = ask(poll, asked);
   const std::uint64_t size = mark.number("most", 0);
+  // Only the second page has the offset `size` - 1, which is the last row of the first page.
   if (answer || answer.error().code != Errc::invalid_argument || !poll.group_by.empty() ||
       size != mark.number("offset", 0) + 1)
     return answer;
@@ -263,8 +263,6 @@ Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Query&
   return other;
 }
 
-// Returns the mark of the next page, extended with the ID of the current page's last item.
-// step_back() uses that ID to detect shifted items.
 std::string HttpPages::with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
                                    std::uint64_t shifts) {
   Mark next{open.next};
@@ -279,10 +277,6 @@ std::string HttpPages::with_anchor(const HttpPoll& poll, const Mark& mark, const
   return json::to_text(next.state);
 }
 
-// Detects items that have shifted between pages. If an item is deleted from a page that was already
-// read, the first item of this page moves to the previous page. The previous page is therefore
-// requested again. If it has gained items at its end, they must be read first. The function then
-// returns true, and changes its arguments to describe the previous page.
 Result<bool> HttpPages::step_back(const HttpPoll& poll, const Query& question, Mark& mark,
                                   Request& asked, Open& open) {
   const std::string last = mark.text("last");
@@ -346,6 +340,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   if (shifted) return {};
   // Brent's algorithm (1980) detects a cycle of any length while storing only one address.
   if (!again) steps_ = mark.is_first() ? 1 : steps_ + 1;
+  // The milestone moves whenever the page count is a power of two.
   if (!again && (steps_ & (steps_ - 1)) == 0) milestone_ = address;
   return {};
 }
@@ -370,6 +365,8 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Query& ques
   } else if (link = next_link(reply.headers); !link.empty()) {
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
   }
+  // No next page is known. On the first page, or if `more` is set, that may mean that paging is not
+  // configured correctly, so the response is searched for signs of further items.
   if (!next.empty() || !(mark.is_first() || is_yes(more))) return next;
   const Further further = further_items(reply, answer.from, answer.size, count_of(answer.array()));
   const bool rest = further.has_more == Further::HasMore::yes || is_yes(more);
@@ -460,8 +457,6 @@ Result<bool> HttpPages::has_more_rows(const HttpPoll& poll, const Query& questio
   return answer.has_items();
 }
 
-// Checks the last page again. If it was full, a deletion may have moved the list's final row onto
-// it, and that row would be missed.
 Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Query& question,
                                         const Mark& mark, const Answer& page) {
   const std::string last = question.checks_shifts ? last_id_in(poll, page.array()) : "";
@@ -478,8 +473,6 @@ Result<void> HttpPages::check_last_page(const HttpPoll& poll, const Query& quest
   return order_changed(asked.name);
 }
 
-// Selects the rows to read from this page and computes the next offset. Consecutive pages overlap
-// by one row, which reveals rows that have moved in the meantime.
 Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark,
                                  Open& open) {
   if (open.answer.size == 0) return {};
@@ -525,8 +518,6 @@ bool HttpPages::is_page_finished(const json::Items& items) const {
   return items.at() >= open_->end || !json::Items{open_->answer.array(), items.at()}.next();
 }
 
-// Completes an item with its detail requests. If a gateway responds instead of the API, the item
-// becomes a dead letter only if that happens again while the list itself is reachable.
 Result<void> HttpPages::complete(const HttpPoll& poll, Value& item) {
   Request& list = open_->request;
   TRY(complete_item(calls_, poll, list.call.target, item));
@@ -559,6 +550,7 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
       open_->since->add(read->since);
     else if (is_later(read->since, open_->counter))
       open_->counter = read->since;
+    // Reports an ID that occurs twice on this page with different content hashes as versions.
     if (const integration::RawMessage& message = read->message;
         integration::is_state_version(message.version) &&
         open_->states.try_emplace(message.id, message.version).first->second != message.version)
@@ -570,7 +562,8 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
   return {};
 }
 
-// `at` is a page's mark. In the middle of a page, it is "@<boot>/<number>/<position> <mark>".
+// `at` is a page's mark. In the middle of a page, it is "@<boot_>/<number_>/<byte offset> <mark>".
+// The offset is used only if this object still has that page open.
 Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Query& question,
                                          const std::string& at, std::size_t messages_max) {
   const bool within = at.starts_with('@');

@@ -1,5 +1,11 @@
 // Reads a paged list from an HTTP API. Each page is returned in one or more batches, called pieces.
 // The response is kept as text, and only the items of the current piece are parsed.
+//
+// The list can change between two requests. If an earlier row is deleted, all later rows shift up,
+// and one row would be skipped. Two methods detect this:
+//
+// - With offset paging, consecutive pages overlap by one row, the anchor (cut_rows()).
+// - With other numbered paging, the previous page is requested again (step_back()).
 #pragma once
 
 #include <cstdint>
@@ -47,6 +53,7 @@ struct HttpPoll {
   std::optional<std::chrono::seconds> since_offset;  // The UTC offset of times that have no zone.
   // `since_field` is a counter, so it is not checked for times in the future.
   bool since_is_counter = false;
+  // Replaces false with null in the items, for APIs that send false for an empty field.
   bool false_is_null = false;
   std::vector<std::string> booleans;  // The fields that are exempt from `false_is_null`.
 
@@ -54,7 +61,9 @@ struct HttpPoll {
   // header.
   enum class Paging : std::uint8_t { link, page, offset, cursor } paging = Paging::link;
   // Each of `next`, `more` and `total` is a pointer into the body or a header name.
-  // The next link or cursor. If it is "" for cursor paging, the last item's ID is the cursor.
+  //
+  // `next` locates the next link or cursor. If it is "" for cursor paging, the last item's ID is
+  // the cursor.
   std::string next;
   std::string more;   // A flag that is false on the last page.
   std::string total;  // The total number of items.
@@ -85,8 +94,8 @@ class HttpPages {
     std::string since = {};
     std::string until = {};
     std::string etag = {};  // The ETag of the last response, if that response held the entire list.
-    // Detects items that move to an earlier page during the pass. Set this if a later pass would
-    // not read them.
+    // Detects items that move to an already read page during the pass, as happens when an earlier
+    // item is deleted. Set this if a later pass would not return the missed items.
     bool checks_shifts = false;
     // The item that supplies {/pointer} values in a detail request.
     const json::Value* item = nullptr;
@@ -111,6 +120,21 @@ class HttpPages {
                      std::size_t messages_max);
 
  private:
+  // A Mark identifies a page. Its text form is "" for the first page, the path of a link, or a JSON
+  // object. The object has "page", "offset", "cursor" or "link", and some of these fields:
+  //
+  //   read       The number of items on the earlier pages.
+  //   empty      The number of consecutive empty pages before this one.
+  //   hash       The hash of the previous page's items.
+  //   announced  1 if the previous page indicated that more items follow.
+  //   size       The page size, for offset paging without overlap.
+  //   short      1 if the previous page had fewer than `size` items.
+  //   most       The most rows that any page had, for offset paging with overlap.
+  //   anchor     The ID or group of the overlapping row. `by_id` is 1 if it is that row's ID.
+  //   before     The mark of the previous page.
+  //   last       The ID of the previous page's last item.
+  //   shifts     How often in a row step_back() has returned to the previous page.
+  //   unread     An error message, if more pages exist but cannot be requested.
   struct Mark;
   struct Request {
     http::Call call;
@@ -131,6 +155,7 @@ class HttpPages {
   };
   // The page that is being read.
   struct Open {
+    // The text form of the page's Mark.
     std::string page;
     Answer answer = {};
     // The offset in the array of the first item to read. With 0, no item is skipped.
@@ -142,51 +167,76 @@ class HttpPages {
     std::optional<HighWater> since = {};
     std::string counter = {};  // Replaces `since` if HttpPoll::since_is_counter is set.
     std::string etag = {};
-    // The content hash for each ID on this page whose item has no version field.
+    // The content hash for each ID on this page whose item has no version field. It reveals two
+    // different items with the same ID.
     std::map<std::string, std::string> states = {};
   };
 
   static Result<Request> request(const HttpPoll& poll, const Query& question, const Mark& mark);
+  // Sends the request, and locates the array of items in the response.
   Result<Answer> ask(const HttpPoll& poll, const Request& request);
+  // Works like ask(), but supports servers that accept only offsets that are multiples of the page
+  // size. If the second page is rejected, it is requested again without the overlap, and `mark` and
+  // `asked` change accordingly.
   Result<Answer> ask_page(const HttpPoll& poll, const Query& question, Mark& mark, Request& asked);
+  // Detects items that have shifted between pages. If an item is deleted from a page that was
+  // already read, the first item of this page moves to the previous page. The previous page is
+  // therefore requested again. If it has gained items at its end, they must be read first. The
+  // function then returns true, and changes its arguments to describe the previous page.
   Result<bool> step_back(const HttpPoll& poll, const Query& question, Mark& mark, Request& asked,
                          Open& open);
+  // Returns the mark of the next page, extended with the ID of the current page's last item.
+  // step_back() uses that ID to detect shifted items.
   static std::string with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
                                  std::uint64_t shifts);
   Result<void> take_items(const HttpPoll& poll, json::Items& items, std::size_t messages_max,
                           Piece& piece);
+  // Completes an item with its detail requests. If a gateway responds instead of the API, the list
+  // is requested again to test for an outage. During an outage, the read fails and is retried
+  // later. Otherwise, the detail requests are tried once more before the item becomes a dead
+  // letter.
   Result<void> complete(const HttpPoll& poll, json::Value& item);
   bool is_page_finished(const json::Items& items) const;
   WallTime time_of(const http::Reply& reply) const;
+  // Fetches the page with the mark `page` into `open_`, and determines its successor.
   Result<void> open(const HttpPoll& poll, const Query& question, const std::string& page);
+  // Returns the mark of the page after `answer`, or "" if the list ends. next_cursor() does this
+  // for cursor paging, and next_number() for page numbers and for offsets with a fixed page size.
   Result<std::string> next_page(const HttpPoll& poll, const Query& question, const Mark& mark,
                                 const Request& asked, const Answer& answer);
   Result<std::string> next_cursor(const HttpPoll& poll, const Mark& mark, const Request& asked,
                                   const Answer& answer);
   Result<std::string> next_number(const HttpPoll& poll, const Mark& mark, const Request& asked,
                                   const Answer& answer);
+  // Selects the rows to read from this page and computes the next offset. Consecutive pages overlap
+  // by one row, which reveals rows that have moved in the meantime.
   Result<void> cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark, Open& open);
   Result<bool> has_more_rows(const HttpPoll& poll, const Query& question, std::uint64_t offset);
+  // Detects a missed row at the end of the list, by requesting the last page again. If a row is
+  // deleted after that page was read, the following row moves onto it, and has_more_rows() finds
+  // nothing. The pass then fails and starts again.
   Result<void> check_last_page(const HttpPoll& poll, const Query& question, const Mark& mark,
                                const Answer& page);
+  // Returns an error for a pass that cannot continue, and remembers the last opened page as its
+  // cause.
   Failure looped(std::string message);
 
   HttpCalls& calls_;
   // A random ID of this object. A position within a page is valid only for the object that fetched
   // the page.
   const std::string boot_;
+  // The number of pages opened so far. It identifies the current page in a position.
   std::uint64_t number_ = 0;
   std::optional<Open> open_;
 
-  // An earlier page's address and the number of pages read. They detect a loop of links of any
-  // length.
+  // `milestone_` is the request for an earlier page, and `steps_` counts the pages of this pass. If
+  // the same request recurs, the links form a loop.
   std::string milestone_;
   std::uint64_t steps_ = 0;
-  // The content hash of the last page, followed by its link to the next page.
+  // The fingerprint of the last opened page, which is its content hash followed by its next link.
   std::string open_before_;
-  // `looped_` is the value of `open_before_` for a page that led into a loop, and `trouble_` is the
-  // error message. While that page is unchanged, it has no new items, so the error is returned
-  // again.
+  // The fingerprint of a page whose next link could not be followed, and the error message. If a
+  // later pass gets that page unchanged, it has no new items, so the error is returned at once.
   std::string looped_;
   std::string trouble_;
 };

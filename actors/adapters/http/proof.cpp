@@ -1,3 +1,13 @@
+// identified_in() selects the objects in a response that belong to the operation. It uses the first
+// of these methods that applies:
+//
+// 1. The setting `lookup_match` names the fields to compare.
+// 2. The lookup's path addresses one object, as in /orders/{key}.
+// 3. An object must contain the values that the lookup searched for.
+//
+// The "filter" is the template of the lookup's query and body. Some servers echo the filter next to
+// the results, as in {"query": "HUB-17", "data": []}. An echo contains the operation's values but
+// proves nothing, so much of this file separates results from echoes.
 #include "actors/adapters/http/proof.hpp"
 
 #include <algorithm>
@@ -28,6 +38,8 @@ struct Sought {
   }
 };
 
+// Returns the last word of the text. OData's "eq" and "guid" are skipped, so "reference eq '" gives
+// "reference".
 std::string word_before(std::string_view text) {
   const auto in_word = [](char c) { return is_alphanumeric(c) || c == '_'; };
   const auto last = std::find_if(text.rbegin(), text.rend(), in_word);
@@ -87,9 +99,10 @@ bool is_empty_list(const Value& value) {
   return value.is(Type::null) || (value.is(Type::array) && value.items().empty());
 }
 
-// Returns true if a response with a list may be a single object with its line items, instead of a
-// list of search results. In the second case, an operation's value next to the list is only an echo
-// of the query. `identifies` returns true for fields that hold such a value.
+// Distinguishes one object with its lines, such as {"ref": "HUB-17", "items": [...]}, from search
+// results with an echo of the query. Returns false if the list's name is not usual for lines, or if
+// its elements have the identifying field too, as search results would. `identifies` returns true
+// for a field that holds one of the operation's values.
 bool may_be_one_object(const Value& found,
                        const std::function<bool(const json::Member&)>& identifies) {
   const std::string list = list_field_of(found);
@@ -160,7 +173,8 @@ json::Array query_results_in(const Value& found,
   return results_in(found, may_be_one_object(found, identifies));
 }
 
-// Returns true if a response could match 'lookup_match' just by echoing the request.
+// Returns true if an echo of the request could satisfy every entry of `lookup_match`. That is the
+// case if each expected value occurs in the filter, and no pointer leads into a list.
 bool may_match_an_echo(const HttpOut& out, std::string_view filter) {
   return std::ranges::all_of(out.lookup_match, [filter](const auto& match) {
     const bool is_in_list = match.first.find("/0/") != std::string::npos;
@@ -180,10 +194,13 @@ bool addresses_one(std::string_view path, std::string_view filter, bool got_list
   if (has(path, "{key}")) return true;
   if (has(filter, "{key}") || !has_value(path)) return false;
   if (!got_list) return true;
+  // The response is a list. It describes one object only if the filter has no values and the path
+  // ends with the placeholder. For example, /orders/{subject}/shipments lists several objects.
   const std::string_view rest = path.substr(path.rfind('}'));
   return !has_value(filter) && rest.find('/') >= rest.size() - 1;
 }
 
+// Returns the objects in the response that satisfy every entry of `lookup_match`.
 Result<json::Array> matching_results(const HttpOut& out, const Effect& effect, const Value& found,
                                      std::string_view filter) {
   const auto is_matched = [&out](const json::Member& field) {
@@ -207,6 +224,7 @@ Result<json::Array> matching_results(const HttpOut& out, const Effect& effect, c
                   ", so its outcome stays unknown. Match a field that always has a value");
 }
 
+// Returns the objects in the response that belong to the operation.
 Result<json::Array> identified_in(const HttpOut& out, const Effect& effect, const Value& found) {
   const std::size_t mark = std::min(out.lookup.find('?'), out.lookup.size());
   const std::string query = out.lookup.substr(mark);
@@ -230,7 +248,9 @@ Result<json::Array> identified_in(const HttpOut& out, const Effect& effect, cons
   return results;
 }
 
-// For an operation that changes the state of an object, finding the object is not enough.
+// Returns true if a result matches a `lookup_done` rule, or if there are no such rules. For an
+// operation that changes an object's state, such as confirming an order, finding the object is not
+// enough.
 Result<bool> is_done(const HttpOut& out, const json::Array& results) {
   if (out.lookup_done.empty()) return true;
   for (const Value& result : results)

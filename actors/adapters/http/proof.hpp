@@ -1,4 +1,6 @@
-// Decides whether the response to a lookup request proves that an outbound operation was applied.
+// Decides whether the response to a lookup request proves that an outbound operation (an Effect)
+// was applied. A lookup asks the external system for the object that the operation should have
+// created or changed.
 //
 // A server may ignore an unknown filter and return other objects. A response therefore counts as
 // proof only if it identifies the operation, or if the request addressed a single object by its

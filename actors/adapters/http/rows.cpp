@@ -16,14 +16,16 @@ using integration::RawMessage;
 using json::Type;
 using json::Value;
 
-// Returns a state version (see integration::state_version). An item may return to an earlier state,
-// so it is a duplicate only if it equals its previous state.
+// Turns a content hash into a version for an item that has none. The prefix "=" tells the hub to
+// compare it only with the item's previous version. An item that returns to an earlier state (A, B,
+// A) is then not dropped as a duplicate.
 std::string version_of(const std::string& hash) {
   return "=" + hash;
 }
 
-// Returns the canonical text of an incomplete item, without the server's error text. That text
-// often contains a time or a request ID, which must not change the item's version.
+// Returns the canonical text of an incomplete item, which is an item whose detail requests have
+// failed. The reason is cut off after the three-digit HTTP status. The server's error text often
+// contains a time or a request ID, which must not change the item's version.
 std::string text_without_error(Value document) {
   constexpr std::string_view status = ": status ";
   const std::string reason = text_of(document, incomplete_field);
@@ -33,6 +35,7 @@ std::string text_without_error(Value document) {
   return json::canonical_text(document);
 }
 
+// Builds the message for an item. The content hash replaces a missing ID or version.
 Read read_of(const HttpPoll& poll, const Value& document) {
   Read read;
   RawMessage& message = read.message;
@@ -43,6 +46,7 @@ Read read_of(const HttpPoll& poll, const Value& document) {
   message.subject = text_at(document, poll.subject);
   const bool is_incomplete = document.find(incomplete_field) != nullptr;
   if (is_incomplete) integration::set_version_covers_content(message);
+  // If the item's own version does not cover all of its content, it is combined with the hash.
   const bool is_tag = poll.version_is_partial || is_incomplete;
   if (message.id.empty() || message.version.empty() || is_tag) {
     const std::string hash =
@@ -167,19 +171,21 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
     TRY_ASSIGN(const Value row, document_of(poll, *item));
     const std::string group = group_of(poll, row);
     const std::size_t index = cut.rows++;
+    // Skips the anchor. With `group_by`, all rows of the anchor's group are skipped.
     if (!past_anchor && group == anchor && (grouped || !found)) {
       found = true;
       cut.begin = cut.end = items.at();
       continue;
     }
-    // Rows before the anchor are skipped. If they were just inserted, they have a later time, so
-    // the next poll finds them.
+    // Skips the rows before the anchor, and the further rows of the current group. A row that was
+    // just inserted before the anchor has a later modification time, so the next poll finds it.
     if (!found || (grouped && past_anchor && group == last)) continue;
     if (grouped && !groups.insert(group).second)
       return fail(Errc::invalid_argument,
                   "rows with the same " + poll.group_by.front() +
                       " are not adjacent. Make the external system sort the rows by this field");
-    // The last group may continue on the next page, so it is excluded. An ungrouped row is always
+    // This row starts a group, which may continue on the next page. Only the groups before it are
+    // known to be complete, so the previous row becomes the anchor. An ungrouped row is always
     // complete.
     cut.end = grouped ? at : items.at();
     cut.overlap = grouped ? std::max<std::size_t>(index, 1) - 1 : index;

@@ -38,8 +38,10 @@ std::optional<std::size_t> end_of_item(const HttpPoll& poll, std::string_view ar
 // `group_by`, it is the row's ID, or a hash of the row if it has no ID.
 std::string group_of(const HttpPoll& poll, const json::Value& row);
 
-// The rows of a page that can be read when paging by offset. Consecutive pages overlap. The anchor
-// identifies the group of the overlapping row, which has already been read.
+// The rows of a page that can be read when paging by offset. Each page starts with the last row
+// that was read from the previous page. That row is the anchor, and it reveals whether rows have
+// moved. For example, if a page has the groups A A B B C, then C may be incomplete. A and B are
+// read, and the next page starts at the second B.
 struct Cut {
   std::size_t rows = 0;
   std::size_t begin = 0;    // The offset in the array of the first row after the anchor.

@@ -93,7 +93,9 @@ std::vector<std::string> keys_in(std::string text) {
     return all.substr(0, all.find_last_not_of("\r\n") + 1);
   };
   std::vector<std::string> keys;
-  if (has_utf16_mark(text)) keys.push_back(line(text));  // A binary key may start like UTF-16.
+  // A binary key may happen to start with a UTF-16 byte-order mark, so the unconverted bytes are a
+  // possible key too.
+  if (has_utf16_mark(text)) keys.push_back(line(text));
   text = line(editor_text(std::move(text)));
   if (text.empty()) return {};
   std::string decoded = text.starts_with(standard)

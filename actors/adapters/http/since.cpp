@@ -38,6 +38,7 @@ struct FormattedTime {
 };
 
 std::optional<FormattedTime> parse_time(const std::string& text) {
+  // A compact time such as 20261231T235900Z is first rewritten with separators.
   static const std::regex in_one_run{
       R"(((?:19|20)\d\d)(\d\d)(\d\d)(T?)(?:(\d\d)(\d\d)(\d\d))?(Z?))"};
   static const std::regex separators{"[-/]{2}([T ]::?)?"};
@@ -55,6 +56,7 @@ std::optional<FormattedTime> parse_time(const std::string& text) {
       std::chrono::sys_seconds{std::chrono::floor<seconds>(parts->unix_time())} + time.offset;
   if (!is_run) time.dash = text[4] == '-' ? "-" : "/";
   time.between = is_run ? run.str(4) : parts->separators.substr(2, 1);
+  // `separators` holds the characters between the numbers, such as "--T::" for a time with seconds.
   time.has_time = parts->separators.size() >= 4;
   time.has_seconds = parts->separators.size() == 5;
   time.fraction = parts->fraction.substr(0, parts->fraction.find_last_not_of('0') + 1);
@@ -135,9 +137,11 @@ std::optional<std::pair<std::string, std::string>> period_to_repeat(const std::s
 std::string sortable_since(const std::string& since, const std::string& example) {
   if (!since.starts_with("/Date(") && !since.starts_with("\\/Date(")) return since;
   auto time = integration::date_text(since, {});
-  // An offset such as +0300 has two interpretations. The one with the earlier time is used, so that
-  // no change is skipped. East of UTC, that is OData's interpretation, which a three-digit offset
-  // selects. West of UTC, it is that of .NET, which ignores the offset.
+  // In a value such as /Date(1740988800000+0300)/, the offset has two interpretations. OData
+  // subtracts it from the time, and .NET ignores it. The interpretation with the earlier result is
+  // used, so that no change is skipped. For a positive offset, that is OData's, which date_text()
+  // applies if the offset has three digits. For a negative offset, it is .NET's, so the offset is
+  // removed.
   if (const std::size_t end = since.find(')'); !time && end != since.npos && end > 11) {
     std::string earlier = since;
     if (since.compare(end - 5, 2, "+0") == 0) earlier.erase(end - 4, 1);
@@ -155,8 +159,11 @@ std::string sortable_since(const std::string& since, const std::string& example)
 
 HighWater::HighWater(WallTime now, std::optional<seconds> offset, const std::string& known)
     : now_millis_{std::chrono::floor<Millis>(now.time_since_epoch()).count()},
-      // UTC+14 is the largest offset in use, so it treats the fewest times as future ones.
+      // The larger the assumed offset, the earlier the instant that a local time denotes. With
+      // UTC+14, the largest offset in use, only times that are in the future in every zone are
+      // ignored.
       offset_{offset.value_or(std::chrono::hours{14})} {
+  // `known` only serves to set `has_unix_times_`, so its value is discarded again.
   add(known);
   past_.clear();
   left_out_.clear();
@@ -187,7 +194,8 @@ void HighWater::add(const std::string& since) {
   if (is_later(since, greatest)) greatest = since;
 }
 
-// A large number is a time only if other numbers of the same list are plausible times.
+// Returns true if the greatest "future" value is really a large counter, which must not be ignored.
+// A number counts as a time only if another number of the same list was a plausible Unix time.
 bool HighWater::left_out_is_counter() const {
   return !left_out_.empty() && !has_unix_times_ && !parse_time(left_out_);
 }

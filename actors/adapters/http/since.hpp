@@ -56,7 +56,9 @@ class HighWater {
 
   std::int64_t now_millis_;
   std::chrono::seconds offset_;
+  // True if some number was plausible as a past Unix time.
   bool has_unix_times_ = false;
+  // The greatest value that is not in the future, and the greatest value that is.
   std::string past_;
   std::string left_out_;
 };

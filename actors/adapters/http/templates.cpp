@@ -26,6 +26,7 @@ struct Quotes {
   bool in_single = false;
   bool in_double = false;
 
+  // Updates the state for the first character of `rest`. %27 and %22 are percent-encoded quotes.
   void pass(std::string_view rest) {
     if (rest.starts_with('\'') || rest.starts_with("%27")) in_single = !in_single;
     if (rest.starts_with('"') || rest.starts_with("%22")) in_double = !in_double;
@@ -36,6 +37,7 @@ struct Quotes {
   }
 };
 
+// Replaces each placeholder with the result of `write(value, quotes)`, which escapes the value.
 template <class Write>
 Result<std::string> fill(std::string_view text, const Substitutions& fillings, const Write& write) {
   std::string out;
@@ -60,6 +62,7 @@ Result<std::string> fill(std::string_view text, const Substitutions& fillings, c
   return out;
 }
 
+// Fills one string of a JSON body. A string that is only a placeholder may change its JSON type.
 Result<Value> fill_string(const std::string& text, const Substitutions& fillings) {
   const std::string_view name = text.empty() ? "" : placeholder_at(text, 0);
   if (!name.empty() && name.size() + 2 == text.size()) {

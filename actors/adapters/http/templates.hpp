@@ -18,11 +18,10 @@ namespace mainstay::adapters {
 // The value that replaces one placeholder.
 struct Substitution {
   std::string text;
-  // If a string in a JSON body consists only of this placeholder, it becomes a number, or null if
-  // `text` is empty.
+  // `is_number` and `value` apply only if a string in a JSON body consists of this placeholder
+  // alone. With `is_number`, the string becomes a number, or null if `text` is empty.
   bool is_number = false;
-  // If this is set, a string in a JSON body that consists only of this placeholder becomes this
-  // value.
+  // If this is set, the string is replaced by this JSON value.
   std::optional<json::Value> value = std::nullopt;
 };
 // Returns the value for a placeholder's name, or nullopt to leave the placeholder unchanged. Its

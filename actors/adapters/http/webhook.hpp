@@ -39,6 +39,7 @@ struct WebhookOptions {
   int success = 202;  // The status of a successful response.
   // Accepts the validation request with which a CloudEvents sender asks for permission to deliver.
   bool permits_origins = false;
+  // The most requests that may wait for their commit. Further requests get 503.
   std::size_t waiting_max = 1'000;
   std::size_t body_bytes_max = 1U << 20;
   std::string tls_certificate;
@@ -82,6 +83,8 @@ class Webhook {
   // Returns an immediate response for an invalid request, a ping or a validation request. Returns
   // nullopt for a request that carries a message.
   std::optional<http::Response> check(const http::Request& request) const;
+  // Runs in `expirer_`, and responds with 503 to requests that have waited longer than
+  // `answer_within`.
   void expire();
 
   const WebhookOptions options_;

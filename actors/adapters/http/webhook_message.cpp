@@ -128,9 +128,10 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
     if (message.type.empty()) message.type = text_at(*body, "/type");
     message.subject = text_at(*body, "/subject");
   }
-  // A retry has the same delivery ID. The same content with another delivery ID is not a duplicate,
-  // because the object may have returned to that state. The content hash is included because some
-  // senders derive delivery IDs from the time in seconds.
+  // The hub drops a message whose ID and version it has already seen. The delivery ID is part of
+  // the version, so a retry is dropped, but an object that returns to an earlier state is not. The
+  // content hash is included too, because some senders derive delivery IDs from the time in
+  // seconds, and may repeat them.
   const std::string delivery = field(request, options.delivery_header);
   if (!delivery.empty())
     message.version = delivery + "/" + content_hash(message.body).substr(0, 16);

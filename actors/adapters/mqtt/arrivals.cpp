@@ -38,6 +38,7 @@ bool read_session(const json::Value& value, Session& session) {
   return true;
 }
 
+// Drops the series that changed least recently, until the rest fits into `series_bytes_max`.
 void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved) {
   std::size_t bytes = 0;
   std::multimap<std::uint64_t, std::pair<std::string, std::size_t>> by_time;
@@ -59,10 +60,13 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
   }
 }
 
-// Preserves counter series across a rollback to release 0.5. That release drops the position's
-// extension, but keeps all entries in "nodes" and never changes a dead node. The series are
-// therefore also encoded in the name of a fake dead node, if their totals would stall without their
-// offsets. A real node's name never contains '#'.
+// Preserves the series across a rollback to release 0.5 and a later upgrade. That release drops the
+// position's extension, which holds the series. However, it keeps all entries in "nodes", and never
+// changes an entry whose session has ended. The series are therefore also stored as JSON in the
+// name of a fake node with an ended session. A real node's name never contains '#'.
+//
+// Only series whose totals exceed the raw counter values are stored. Without their offsets, these
+// totals would stall until the counters had caught up.
 constexpr std::string_view rollback_node_prefix = "#counters:";
 constexpr std::size_t rollback_node_bytes_max = 64 * 1024;
 
@@ -72,8 +76,8 @@ std::string rollback_node_of(const SeriesStates& states) {
   std::size_t bytes = 0;
   for (const auto& [name, state] : states) {
     const auto series = CounterSeries::parse(state);
-    // Release 0.5 counts under the connection's session, so only a series with that same session is
-    // affected.
+    // Release 0.5 files its counts under the session of the current connection. A series that uses
+    // another session has separate totals, which that release does not touch.
     if (!series || !series->exceeds_readings() || series->session() != series->connection) continue;
     bytes += name.size() + json::to_text(state).size();
     if (bytes > rollback_node_bytes_max) break;
@@ -82,8 +86,8 @@ std::string rollback_node_of(const SeriesStates& states) {
   return kept.members().empty() ? "" : std::string{rollback_node_prefix} + json::to_text(kept);
 }
 
-// Restores the series from the fake node's name. A series whose edge node has reconnected since is
-// skipped, because release 0.5 has then started another session.
+// Restores the series from `kept`, the JSON text in the fake node's name. A series is skipped if
+// its edge node has reconnected in the meantime, because release 0.5 has then started a new total.
 SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessions) {
   SeriesStates states;
   const auto value = json::parse(kept);
@@ -93,6 +97,7 @@ SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessio
     for (const auto& [node, session] : sessions)
       if (series && session.birth == series->connection.birth &&
           session.bd_seq == series->connection.bd_seq &&
+          // A series is named "<message type> <group>/<node>[/<device>]".
           (name + "/").find(" " + node + "/") != std::string::npos)
         states.emplace(name, state);
   }
@@ -168,9 +173,11 @@ integration::Page Arrivals::page_after(const ArrivalPosition& position, const Se
   ArrivalPosition reached{life_, taken(position), sessions, position.series};
   auto entry = std::find_if(waiting_.begin(), waiting_.end(),
                             [&reached](const Entry& one) { return one.number > reached.number; });
-  // The position is saved with the last transaction of a page. If a counting session began in an
-  // earlier transaction, a crash could make the adapter forget the session and count its output
-  // again. The page therefore ends early after such a message.
+  // The hub may commit a page in several transactions, and saves the position only with the last
+  // one. If an earlier transaction held the first message of a series, a crash could lose the
+  // series but keep its counts, which would then be counted again. After such a message, the page
+  // therefore ends before it would need another transaction. That happens at the size limit, or at
+  // a second message with the same type and ordering key (`subject`).
   bool has_beginning = false;
   std::set<std::pair<std::string_view, std::string_view>> subjects;
   for (; entry != waiting_.end() && page.messages.size() < messages_max; ++entry) {

@@ -1,5 +1,9 @@
 // The queue of received MQTT messages that the hub has not acknowledged yet, and the adapter's read
 // position in it. The code does no network I/O and is not thread-safe.
+//
+// In Sparkplug, an edge node is a gateway that reports for machines, and a session is one of its
+// connections to the broker. A series is the saved state from which the adapter computes the totals
+// of one machine's production counters.
 #pragma once
 
 #include <cstdint>
@@ -24,21 +28,23 @@ inline constexpr std::size_t series_bytes_max = 400 * 1024;
 
 // The state of a counter series after one message. It is committed together with the message.
 struct SeriesChange {
-  std::string name;     // This is "" if the message belongs to no series.
-  json::Value state;    // A JSON object that includes the field "time".
-  bool begins = false;  // The message is the first of a counting session.
+  std::string name;   // This is "" if the message belongs to no series.
+  json::Value state;  // A JSON object that includes the field "time".
+  // The message is the first one since the series was created or the machine restarted.
+  bool begins = false;
 };
 
 // The MQTT adapter's read position, for example:
 //
 //   {"life":"5f…","n":12,"nodes":{"plant1/edge1":[3,1764321000000,false]}}
 //
-// A broker stores no position for us. `number` therefore only counts the messages of one adapter
-// instance, which `life` identifies, and is meaningless to the next instance.
+// A broker stores no position for us. `life` is the random ID of one adapter instance, and `number`
+// ("n") counts the messages of that instance. The number is meaningless to the next instance.
 //
-// `sessions` and `series` remain valid across instances. The sessions distinguish a Sparkplug
-// rebirth from a new session. The series are stored in the position's extension, which release 0.5
-// ignores.
+// `sessions` and `series` remain valid across instances. "nodes" holds each edge node's session as
+// [bdSeq, birth time, ended]. This distinguishes a rebirth (a node that resends its state) from a
+// new connection. The series are stored in an extension that is appended to this JSON text, and
+// that release 0.5 ignores.
 struct ArrivalPosition {
   std::string life;
   std::uint64_t number = 0;
@@ -71,7 +77,8 @@ class Arrivals {
                                std::vector<std::string>* unsaved = nullptr) const;
   bool any_after(const ArrivalPosition& position) const;
   // Removes all messages up to the position, and returns the acknowledgements to publish for them.
-  // A report in `truncated` is not acknowledged, so that its sender keeps it.
+  // `truncated` lists the messages that became dead letters with a shortened body. Such a message
+  // is not acknowledged, so that its sender keeps the complete text.
   std::vector<Acknowledgement> acknowledge(const ArrivalPosition& position,
                                            const integration::TruncatedMessages& truncated = {});
 
@@ -83,6 +90,7 @@ class Arrivals {
     SeriesChange change;
   };
 
+  // Returns the number of the last message that the position covers.
   std::uint64_t taken(const ArrivalPosition& position) const {
     return position.life == life_ ? position.number : 0;
   }

@@ -1,3 +1,5 @@
+// A Notice is {kind, subject, text}, and a Notice without a text withdraws the earlier one.
+// Decimal{9, 1} means 9 with one decimal place, which is 0.9.
 #include "actors/adapters/mqtt/counter_doubts.hpp"
 
 #include <algorithm>
@@ -11,10 +13,10 @@ namespace {
 
 using integration::Notice;
 
-// Counts below this value cause no dead letter, because a small counter often returns to its
-// earlier value in one step.
+// Counts below this value cause no dead letter. A small counter can be reset and reach its earlier
+// value again between two readings, so such a pattern is not suspicious.
 constexpr Decimal letter_count_min{20, 0};
-// A counter that falls below this share of its value may also have been reset.
+// A decrease to less than 90% that was taken for a correction may also have been a reset.
 constexpr Decimal correction_share_min{9, 1};
 
 Decimal sum_of_readings(const CounterReadings& readings) {
@@ -23,8 +25,8 @@ Decimal sum_of_readings(const CounterReadings& readings) {
   return sum;
 }
 
-// Returns true if the supposed reset of an 8-bit or 16-bit counter started in the last eighth of
-// its range.
+// Returns true if a supposed reset may be an overflow instead. That is the case if an 8-bit or
+// 16-bit counter fell from the top eighth of its range.
 bool may_be_overflow(const CounterJump& jump, DataType type) {
   return jump.kind == CounterJump::Kind::reset &&
          ((type == DataType::uint8 && jump.from >= Decimal{0xE0, 0}) ||
@@ -41,9 +43,9 @@ bool may_be_correction(const CounterJump& jump, const CounterStep& step) {
          });
 }
 
-// With kind = "running", a 0 is treated as a missing value if the highest counter then returns to
-// at least its earlier value. This returns a notice for that case, because the machine may instead
-// have been reset and have produced as much again.
+// Handles a sequence such as 100, 0, 105 on the highest counter. With kind = "running", the 0 is
+// treated as a missing value. This returns a notice for that case, because the machine may instead
+// have been reset and have produced 105 more pieces.
 std::optional<Notice> notice_of_bridged_zero(const CounterStep& last, const CounterStep& step,
                                              const CounterSeries& series) {
   if (step.is_final || step.order != last.order || step.order == no_order) return std::nullopt;
@@ -61,7 +63,8 @@ std::optional<Notice> notice_of_bridged_zero(const CounterStep& last, const Coun
                   now->first, before->second.value.to_string(), now->second.value.to_string())};
 }
 
-// The ID and version are fixed, so the hub drops further messages for this machine as duplicates.
+// Returns the message that becomes the machine's dead letter. Its ID and version are fixed, so the
+// hub drops further messages for this machine as duplicates.
 integration::RawMessage doubt_message(const CounterStep& step) {
   integration::RawMessage message{
       step.machine + "/kind",
@@ -126,8 +129,10 @@ void CounterDoubts::judge_unassigned(const CounterStep& step, const CounterSerie
   }
 }
 
-// Returns true if the machine may be sending final counts. A count that a new order seems to
-// inherit may be its final count, unless the counter is seen to count piece by piece.
+// Returns true if the machine may be sending final counts. If the counter is not cleared at a
+// change of order, the series subtracts the old value ("inherits" it). That is wrong if the value
+// is the new order's final count. The suspicion ends once the counter is seen to rise within an
+// order.
 bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& series,
                                  std::vector<Notice>& notices) {
   if (!last_ || is_running_) return false;
@@ -149,6 +154,8 @@ bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& s
     notices.push_back({"counter_inherited", step.label,
                        "the adapter has subtracted the previous order's count. If the machine "
                        "sends final counts, the total is too low"});
+  // The sign of final counts is a large count that changes together with the order, but not within
+  // it.
   return has_moved && !had_stepped && (was_withheld || is_withheld_) &&
          sum_of_readings(step.readings) >= letter_count_min;
 }
@@ -157,8 +164,8 @@ std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& s
                                                             const CounterSeries& series,
                                                             std::vector<Notice>& notices) {
   bool needs_kind = !step.is_declared && may_be_final(step, series, notices);
-  // After a failover, the peak is unknown. Its upper bound is the current sum plus all decreases,
-  // which add up to half of corrected().
+  // After a failover, `peak_` is lost, so an upper bound replaces it. That is the current sum plus
+  // all downward corrections. corrected() holds twice their total, so it is multiplied by 0.5.
   if (!last_ && step.loses_corrections && !series.corrected().is_zero()) {
     const Decimal falls = series.corrected().times(Decimal{5, 1}).value_or(series.corrected());
     if (const auto peak = sum_of_readings(step.readings).plus(falls)) peak_ = *peak;

@@ -1,7 +1,11 @@
-// Reports the production totals of one machine that depend on a guess about its counters. Each
-// affected order gets a notice. If the ambiguity could be resolved by configuring the kind of
-// counter, the machine also gets one dead letter. The state is not saved, and the class is not
-// thread-safe.
+// A machine's production counter does not say why it fell or jumped, so CounterSeries must guess
+// between a reset, a correction and other causes. This class reports the totals that depend on such
+// a guess.
+//
+// Each affected order gets a notice, which is a report for an operator. If configuring the kind of
+// counter would resolve the ambiguity, the machine also gets one dead letter. The kinds are
+// "running" (the counter rises piece by piece) and "final" (each value is an order's complete
+// count). The state is not saved, and the class is not thread-safe.
 #pragma once
 
 #include <optional>
@@ -40,22 +44,26 @@ class CounterDoubts {
                                                std::vector<integration::Notice>& notices);
 
  private:
+  // Reports decreases that may have been misread, and corrections that the mapping ignores.
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
   void judge_unassigned(const CounterStep& step, const CounterSeries& series,
                         std::vector<integration::Notice>& notices);
   bool may_be_final(const CounterStep& step, const CounterSeries& series,
                     std::vector<integration::Notice>& notices);
 
+  // The previous reading.
   std::optional<CounterStep> last_;
-  // The subject of the open notice about pieces made without an order, or "". The next order may
-  // still get these pieces.
+  // The name of the open notice about pieces made without an order, or "". The notice is withdrawn
+  // if the next order gets these pieces.
   std::string unassigned_;
   bool has_stepped_ = false;  // A counter has changed within the current order.
   // The counters are known to count piece by piece instead of holding final counts.
   bool is_running_ = false;
-  // The current order's first count was attributed to the previous order.
+  // The counter was not cleared when the current order began, so its value at that time was
+  // subtracted as belonging to the previous order.
   bool is_withheld_ = false;
-  // The sum of the readings before a correction for which a notice is open.
+  // The sum of the readings before a downward correction that the mapping has ignored. The notice
+  // about it is withdrawn when the sum reaches this value again.
   std::optional<Decimal> peak_;
 };
 

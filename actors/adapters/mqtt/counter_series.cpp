@@ -1,3 +1,7 @@
+// advance() first calls enter() if the context has changed, which sets each counter's offset for
+// the other order. It then calls step() for each counter, which classifies the change as an
+// increase, a wrap, a reset or a correction. Decimal{105, 2} means 105 with two decimal places, or
+// 1.05.
 #include "actors/adapters/mqtt/counter_series.hpp"
 
 #include <algorithm>
@@ -36,9 +40,9 @@ unsigned bits_of(DataType type) {
   return type == DataType::int32 || type == DataType::uint32 ? 32 : 0;
 }
 
-// Returns the size of the data type's range if a small increase past its maximum explains the
-// reading. A reset from a high value looks the same, so the increase must be small unless the sign
-// changes.
+// Detects a wrap-around, such as 65530 to 4 in a 16-bit counter, and returns the size of the data
+// type's range. A reset from a high value looks the same, so the implied increase must be small
+// (256 for 16 bits). If the value turns negative, up to a quarter of the range is accepted.
 std::optional<Decimal> wrapped_range(const Decimal& before, const CounterReading& reading) {
   const unsigned bits = bits_of(reading.type);
   if (bits == 0 || reading.value >= before) return std::nullopt;
@@ -62,6 +66,7 @@ std::uint64_t unsigned_at(const json::Value& object, std::string_view name) {
   return value != nullptr && value->is(json::Type::number) ? unsigned_in(value->text()) : 0;
 }
 
+// Parses a session in the form "<bdSeq>@<birth time>".
 std::optional<Session> session_at(const json::Value& object, std::string_view name) {
   const std::string text = json::text_of(object, name);
   const std::size_t at = text.find('@');
@@ -86,8 +91,8 @@ CounterSeries CounterSeries::next_session(Session session, std::string context,
   return next;
 }
 
-// A starting gateway may not report the order yet either. In that case, the values are stored under
-// their old context until it returns.
+// A gateway that is starting may not report the order yet either, so the context may differ. The
+// last values are then stored under their old context, and are used when that context returns.
 void CounterSeries::expect_return_to(const CounterSeries& before) {
   Counts waiting;
   for (const auto& [counter, count] : counts_) {
@@ -223,8 +228,9 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
   return true;
 }
 
-// Returns true if the first change of an inherited value clears the counter or loads the order's
-// own count.
+// Examines the first change of a counter after it inherited a value. Returns true if the change
+// shows that the old value was only stale. That is the case if the counter is cleared, returns to
+// this order's earlier count, more than doubles, or falls by more than a small correction.
 bool CounterSeries::ends_inheritance(const std::string& counter,
                                      const CounterReading& reading) const {
   const Decimal& before = counts_.at(counter).value;
@@ -242,7 +248,7 @@ void CounterSeries::forget_oldest_context() {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
       });
   if (oldest == earlier_.end()) oldest = earlier_.begin();
-  ++returns_;  // A return to that context can no longer be recognized.
+  ++returns_;  // A later return to the dropped context could repeat a total without being noticed.
   if (oldest->first != context_) orders_.erase(oldest->first);
   earlier_.erase(oldest);
 }
@@ -262,6 +268,7 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
                   [this](const auto& one) { return one.first == context_; }))
     ++returns_;
   for (const auto& [counter, reading] : readings) {
+    // Within the same order, the count simply continues.
     if (knows_orders && order == previous && (order != no_order || is_uncleared(counter))) continue;
     Count& count = counts_[counter];
     const bool continues =
@@ -290,6 +297,8 @@ bool CounterSeries::ends_dropout(const CounterReadings& readings) const {
   });
 }
 
+// Applies one reading to its counter, and returns the irregular change, if any. `is_dropout` is
+// true if the readings show that an earlier 0 was a dropout.
 std::optional<CounterJump> CounterSeries::step(const std::string& counter,
                                                const CounterReading& reading, bool is_dropout) {
   using Kind = CounterJump::Kind;
@@ -308,6 +317,7 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
       return CounterJump{Kind::uncleared, counter, before.value, value};
     if (before.before_zero <= Decimal{} || value < before.before_zero) return std::nullopt;
     if (!is_dropout) return CounterJump{Kind::doubtful, counter, before.before_zero, value};
+    // Undoes the supposed reset.
     count.offset = decimal_sum(count.offset, before.before_zero.negated());
     return CounterJump{Kind::dropout, counter, before.before_zero, value};
   }
@@ -323,6 +333,7 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
   }
   const bool is_cleared =
       reading.follows_zero || (value < before.inherited && !is_just_above(before.value, value));
+  // A fall to half or less is a reset. A smaller fall, or a negative value, is a correction.
   if (value.is_negative() || (!is_half_or_less(value, before.value) && !is_cleared))
     return correct(counter, before.value, value);
   count.offset = decimal_sum(count.offset, before.value);
@@ -340,6 +351,7 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   if (context != context_) enter(context, readings, order);
   const bool is_dropout = ends_dropout(readings);
   std::vector<CounterJump> jumps;
+  // A new order that starts with a large count of its own suggests final counts.
   for (const auto& [counter, count] : before) {
     const auto reading = readings.find(counter);
     if (reading == readings.end() || reading->second.value == count.value) continue;
@@ -355,6 +367,7 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   return jumps;
 }
 
+// Records a downward correction.
 CounterJump CounterSeries::correct(const std::string& counter, const Decimal& from,
                                    const Decimal& to) {
   ++returns_;
@@ -414,6 +427,8 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
                                  CounterReadings& readings) {
   const bool is_same_order = stays_in(context, order);
   const auto highest = highest_count();
+  // The highest counter decides whether the machine was reset. While it still reads 0, the other
+  // bridged counters remain bridged.
   const auto proof = highest == counts_.end() ? readings.end() : readings.find(highest->first);
   const bool awaits_proof =
       is_same_order && proof != readings.end() && proof->second.value.is_zero();

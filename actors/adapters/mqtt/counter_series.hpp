@@ -1,9 +1,17 @@
 // Turns the readings of one machine's production counters into totals that do not decrease when a
-// counter wraps or is reset. A total is the reading plus an offset. A CounterSeries is a plain
-// value that is saved in the adapter's read position.
+// counter wraps or is reset. A total is the reading plus an offset. For example, the readings 90,
+// 100, 0, 5 give the totals 90, 100, 100, 105. A CounterSeries is a plain value that is saved in
+// the adapter's read position. It uses these terms:
 //
-// A context identifies the values of the metrics that describe the current job, such as its order
-// number. Several contexts may belong to the same order.
+//   context      A hash of the metrics that describe the current job, such as its order
+//                number. Several contexts may belong to the same order.
+//   session      One connection of the machine's gateway (edge node) to the broker. Totals
+//                are kept per session, and a series keeps its session until the machine restarts.
+//   dropout      A 0 that the gateway sent because it had no value. It is not a reset.
+//   bridged      A 0 was replaced by the last value, until the next reading explains it.
+//   inherited    The counter was not cleared at a change of order. Its old value is
+//                subtracted through a negative offset.
+//   final count  A reading that is the complete count of an order, not a running count.
 #pragma once
 
 #include <cstdint>
@@ -67,8 +75,8 @@ class CounterSeries {
   // For a machine with final counts, records the order that it is leaving. Returns true if the
   // machine is returning to `order` after working on another order.
   bool resumes(const std::string& order);
-  // If the highest counter shows that the machine was reset, this also treats all counters that are
-  // or were 0 as reset. Call it before bridge_zeros().
+  // If the highest counter shows that the machine was reset, this also treats the other counters as
+  // reset if they read 0 or are bridged. Call it before bridge_zeros().
   void share_reset(const std::string& context, const std::string& order,
                    const CounterReadings& readings);
   // Replaces each 0 with the counter's last value, unless a change of order explains the 0. The
@@ -85,13 +93,16 @@ class CounterSeries {
 
   // Returns true if any counter has decreased without wrapping.
   bool falls(const CounterReadings& readings) const;
+  // Returns true if any counter has increased.
   bool rises(const CounterReadings& readings) const;
   // Returns true if the highest counter has not decreased, and is too high to have reached that
   // value again by chance.
   bool keeps_highest(const CounterReadings& readings) const;
   std::string order() const { return order_in(context_); }
+  // Returns true if the series has seen any pieces.
   bool has_counted() const;
   bool is_in(const std::string& context) const { return context == context_; }
+  // Returns true if the context, or at least its order, is the current one.
   bool stays_in(const std::string& context, const std::string& order) const {
     return is_in(context) || (!order.empty() && order == order_in(context_));
   }
@@ -103,15 +114,19 @@ class CounterSeries {
   Decimal offset(const std::string& counter) const;
   // Returns true if the counter still includes pieces of an earlier order.
   bool is_uncleared(const std::string& counter) const;
+  // Returns true if a counter has kept counting from a large inherited value. The machine then
+  // evidently does not clear its counters between orders.
   bool was_never_cleared() const;
   const Session& session() const { return session_; }
-  // Returns the session that the series had during this connection of the edge node.
+  // Returns the session under which the totals were kept while the edge node had this connection.
+  // It is used for historical values, which arrive late.
   Session session_during(const Session& connection) const;
-  // Increases whenever the totals may repeat an earlier state. The number becomes part of the
-  // message version, so that the repeated state is not dropped as a duplicate.
+  // Returns a number that increases whenever the totals may repeat an earlier state, as in 10, 9,
+  // 10. The number becomes part of the message version, so that the repeated state is not dropped
+  // as a duplicate.
   std::uint64_t returns() const { return returns_; }
-  // Increases by twice the amount of each downward correction, so its sum with the totals always
-  // increases.
+  // Returns twice the sum of all downward corrections. The hub adds it to the total to decide which
+  // update is newer. For example, a correction from 10 to 9 gives 9 + 2 = 11, which sorts after 10.
   const Decimal& corrected() const { return corrected_; }
 
   Session connection;      // The edge node's session at the last reading.

@@ -1,3 +1,13 @@
+// For each rule, count() reduces an event to the rule's metrics, add_up() replaces the readings
+// with totals, and messages_of() builds the message. follow() decides whether the machine has
+// restarted. The terms are:
+//
+//   birth       The message with a machine's full state, sent when it connects or on request
+//               (a rebirth).
+//   session     One connection of the edge node, unless the rule names a session metric.
+//   context     A hash of the metrics that describe the current job.
+//   order       A hash of the key of the record that receives the counts.
+//   event.resumes  The previous session, if the node ended it only to answer a rebirth request.
 #include "actors/adapters/mqtt/counters.hpp"
 
 #include <algorithm>
@@ -43,7 +53,8 @@ const std::string* missing_counter(const SparkplugEvent& event, const CounterRul
   return nullptr;
 }
 
-// Some gateways send every value as a string, such as " 007".
+// Converts a numeric string such as " 007" to a number, because some gateways send every value as a
+// string. Other values are returned unchanged.
 json::Value as_number(const json::Value& value) {
   if (!value.is(json::Type::string)) return value;
   const std::string& text = value.text();
@@ -113,7 +124,8 @@ std::string valueless_context(const SparkplugEvent& event, const CounterRule& ru
   return "";
 }
 
-// Skips implausible values, which are passed on to the mapping unchanged.
+// Returns the counter values of the event. Implausible values are omitted, so they reach the
+// mapping unchanged.
 CounterReadings readings_of(const SparkplugEvent& event, const CounterRule& rule) {
   CounterReadings readings;
   for (const auto& [member, metric] : rule.counters) {
@@ -136,10 +148,13 @@ std::string context_of(const SparkplugEvent& event, const CounterRule& rule) {
   return hex_of(xxh3_128(text)).substr(0, context_hash_digits);
 }
 
-// Determines the order by running the mapping with two different counts. Only the mapping defines
-// whether a context field names an order or, for example, the machine's state. The order is the
-// record whose sequence number follows the count. That record keeps the highest count, so its count
-// cannot be lowered later.
+// Returns an identifier of the order that the event counts for, `no_order` if the mapping produces
+// no record, or "" if the order cannot be determined.
+//
+// Only the mapping knows whether a context field names an order or, for example, the machine's
+// state. It is therefore run twice, with the counts 1 and 2. The order is the record that has the
+// same key in both runs but a different sequence number. The hub keeps the version with the highest
+// sequence number, so a count that was credited to that record cannot be lowered later.
 std::string order_by(const integration::Mapping& mapping, SparkplugEvent event,
                      const CounterRule& rule) {
   event.session = {};
@@ -182,6 +197,7 @@ std::string_view consequence_of(CounterJump::Kind kind) {
   return "";
 }
 
+// Replaces each reading in the event with its total, which is the reading plus the series' offset.
 void add_offsets(const CounterSeries& series, const CounterRule& rule,
                  const CounterReadings& readings, SparkplugEvent& event) {
   for (const auto& [member, metric] : rule.counters) {
@@ -247,6 +263,7 @@ std::string mismatch_of(const SparkplugEvent& event, const std::vector<CounterRu
               "{} is not counted. It has the metric '{}', but not '{}', which the "
               "[[settings.counters]] table of type '{}' needs",
               event.path, name, *missing_counter(event, rule), rule.type);
+  // A path of the form "group/node" is an edge node, and "group/node/device" is a device.
   if (std::count(event.path.begin(), event.path.end(), '/') < 2) return "";
   return fmt::format(
       "{} is not counted, because it has none of the metrics in the [[settings.counters]] tables, "
@@ -306,8 +323,9 @@ std::string Counters::order_of(const std::string& name, const SparkplugEvent& ev
   return order;
 }
 
-// Handles historical values. The resets at that time are unknown, so no positive offset is added,
-// and the total is never too high.
+// Updates the separate series for historical values, and adjusts the event's readings. Resets
+// during that time are unknown, so nothing is added for them. Only the pieces of an earlier order
+// are subtracted, so the total is never too high.
 void Counters::follow_history(const std::string& name, SparkplugEvent& event,
                               const CounterRule& rule) {
   CounterReadings readings = readings_of(event, rule);
@@ -333,8 +351,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   const std::string context = context_of(event, rule);
   const auto known = series_.find(name);
   if (known == series_.end()) {
-    // After an upgrade, the existing counts are stored under the session that the rebirth ended, so
-    // the series continues that session.
+    // Release 0.5 saved no series, but its counts are stored under the session that the rebirth has
+    // just ended. After an upgrade, the series therefore continues that session.
     series_.emplace(name, CounterSeries{event.resumes.value_or(event.session), context, readings});
     return true;
   }
@@ -360,6 +378,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
     step.jumps = series.replace(context, readings);
     return false;
   }
+  // The edge node has reconnected. Falling counters indicate a restart, unless the highest counter
+  // has kept its value.
   if (series.connection != event.session && !event.metrics.contains(rule.session)) {
     const bool continues = series.is_in(context) && series.keeps_highest(readings);
     const bool restarted =
@@ -381,8 +401,9 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
           "resets = \"on_connect\" in [[settings.counters]]",
           event.path, to_string(event.session)));
   }
-  // After a gap in the readings or a change of session, a counter may be near its last value by
-  // chance. It is then not treated as left over from the previous order.
+  // After a gap in the readings or a change of the session metric, a counter may be near its last
+  // value by chance. `is_own` then prevents the value from being subtracted as left over from the
+  // previous order.
   const bool has_gap = is_birth && (series.falls(readings) ||
                                     (series.rises(readings) && !series.was_never_cleared()));
   for (const auto& [member, metric] : rule.counters)
@@ -407,6 +428,8 @@ SeriesChange Counters::add_up(const std::string& name, SparkplugEvent& event,
   const bool begins = follow(name, event, rule, step, counted);
   CounterSeries& series = series_.at(name);
   series.set_order(step.order);
+  // The message gets the series' session, which stays the same across reconnections, so that the
+  // total continues.
   series.connection = std::exchange(event.session, series.session());
   series.time = event.time;
   add_offsets(series, rule, step.readings, event);
@@ -425,8 +448,8 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   std::string suffix = rule_suffix(rule_number);
   const std::string name = rule.type + suffix + " " + event.path;
   const std::string obstacle = obstacle_of(event, rule);
-  // Later values make up for a gap in live readings, but not for skipped history. A notice about
-  // history is therefore never withdrawn.
+  // A skipped live reading is harmless once the next one arrives, so its notice is withdrawn then.
+  // Skipped history is lost, so its notice is never withdrawn.
   if (!event.historical || !obstacle.empty())
     report_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
   if (!obstacle.empty()) return;
@@ -439,6 +462,8 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   if (rule.resets != CounterResets::ignore && !event.historical) {
     change = add_up(name, event, rule, counted);
     const CounterSeries& series = series_.at(name);
+    // A total that repeats an earlier value gets another version, so that it is not dropped as a
+    // duplicate.
     if (series.returns() != 0) suffix += fmt::format("~{}", series.returns());
     corrected = series.corrected();
   } else if (const auto known = series_.find(name); known != series_.end() && event.historical) {

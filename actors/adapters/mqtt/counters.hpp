@@ -1,6 +1,9 @@
-// Applies the [[settings.counters]] rules to the events from Sparkplug edge nodes, and produces
-// messages with running totals. It infers restarts of a machine from the counter values, and
-// reports each machine that it cannot count. The class does no I/O and is not thread-safe.
+// Applies the [[settings.counters]] rules to the events from Sparkplug edge nodes (the gateways of
+// machines), and produces messages with running totals. It infers restarts of a machine from the
+// counter values, and reports each machine that it cannot count.
+//
+// A series (CounterSeries) holds the state of one rule for one machine. The class does no I/O and
+// is not thread-safe.
 #pragma once
 
 #include <map>
@@ -41,11 +44,14 @@ class Counters {
   Counted on_event(const SparkplugEvent& event);
 
  private:
+  // Applies one rule to the event, and appends the resulting messages to `counted`.
   void count(const SparkplugEvent& event, std::size_t rule_number, Counted& counted);
-  // Updates the series with the event. Returns true if a counting session began.
+  // Updates the series `name` with the event, and sets `step.jumps` to the irregular changes.
+  // Returns true if a series was created or the machine has restarted, so that its totals start
+  // anew.
   bool follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
               CounterStep& step, Counted& counted);
-  // Replaces the event's readings with totals.
+  // Replaces the event's readings with totals, and returns the series' state for the read position.
   SeriesChange add_up(const std::string& name, SparkplugEvent& event, const CounterRule& rule,
                       Counted& counted);
   // Reports why a machine is not counted. An empty `why` withdraws the notice.
@@ -57,10 +63,11 @@ class Counters {
 
   std::vector<CounterRule> rules_;
   std::map<std::string, CounterSeries> series_;  // The series by message type and device.
-  // Separate series for historical values. They are not saved.
+  // Separate series for historical values, which an edge node measured while it was disconnected
+  // and sends later. They are not saved.
   std::map<std::string, CounterSeries> history_;
   integration::MappingsByType mappings_;
-  // The message types whose mappings read the field "corrected".
+  // The message types whose mappings read the field "corrected", and can therefore lower a total.
   std::set<std::string> correcting_;
   std::map<std::string, CounterDoubts> doubts_;
   // The last reason that was reported for each machine.

@@ -29,8 +29,9 @@ class HostState {
   // Records a state message that was received on our topic. Returns true if it does not report us
   // as online.
   bool contradicted_by(const std::string& payload);
-  // Returns true if a received state message is newer than ours, so that edge nodes ignore ours. A
-  // later timestamp requires another connection with another will.
+  // Returns true if a received state message is newer than ours, so that edge nodes ignore ours.
+  // The online message must have the timestamp of the will, which is fixed when connecting. The
+  // caller must therefore reconnect.
   bool is_outdated() const { return heard_ms_ > announced_ms_; }
 
  private:

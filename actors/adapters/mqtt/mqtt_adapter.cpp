@@ -1,3 +1,10 @@
+// The adapter has two connections to the broker. `source_` receives Sparkplug messages and JSON
+// production reports, which wait in `arrivals_` until the hub has committed them. `calls_` sends
+// requests and waits for their responses, for outbound operations (Effects) and reconciliation.
+//
+// In Sparkplug, an edge node is the gateway of one or more machines. It sends its full state in a
+// birth message, and then only changes. After a missed message, the adapter asks for a rebirth. A
+// will is the message that the broker publishes when a connection breaks.
 #include "actors/adapters/mqtt/mqtt_adapter.hpp"
 
 #include <algorithm>
@@ -31,11 +38,12 @@ using namespace integration;
 
 // The longest wait for the broker to confirm the offline message.
 constexpr Millis offline_wait_max{500};
-// The longest wait for the response to a status query. A receiver need not support queries, and
-// then gets the job again after this time.
+// The longest wait for the response to a status query, which apply() sends before a retry. If the
+// receiver does not respond to queries, the job is sent again after this time.
 constexpr Millis query_wait_max{1000};
-// Every page rewrites the position, which grows with the number of machines. With a large position,
-// the adapter therefore collects messages briefly instead of committing each one.
+// Every page rewrites the read position, which grows with the number of machines. If the position
+// is larger than `small_position_bytes`, the adapter collects messages before the next page instead
+// of committing each one. It waits 1 ms per `position_bytes_per_ms`, up to `collect_max`.
 constexpr std::size_t small_position_bytes = 4096;
 constexpr std::size_t position_bytes_per_ms = 16;
 constexpr Millis collect_max{1000};
@@ -90,8 +98,9 @@ class MqttAdapter final : public Adapter,
   Result<void> acknowledge(const std::string& position) override;
   void keep_truncated(const TruncatedMessages& messages) override { truncated_ = messages; }
   void take_mappings(const MappingsByType& mappings) override { mappings_ = mappings; }
-  // Keeps the saved position if it holds counter totals. A broker cannot replay messages, so a
-  // different position would only lose these totals.
+  // Returns the position to save when an operator asks to replace `saved` with `asked`. The saved
+  // position is kept if it holds counter totals. A broker cannot replay messages, so a different
+  // position would only lose these totals.
   std::string with_totals_of(const std::string& saved, const std::string& asked) const override {
     return !settings_.counters.empty() && !saved.empty() && parse_arrival_position(saved) ? saved
                                                                                           : asked;
@@ -102,6 +111,8 @@ class MqttAdapter final : public Adapter,
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;
 
  private:
+  // Connects `source_` if it is not connected, or if our online status must be replaced by a newer
+  // one.
   Result<void> listen(const ArrivalPosition& known);
   void make_source();
   void announce_online();
@@ -113,6 +124,7 @@ class MqttAdapter final : public Adapter,
   void warn(const std::string& text);
   Result<void> publish_acknowledgements();
 
+  // Connects `calls_` if necessary, and discards old responses.
   Result<void> open_calls();
   // Publishes `question` and waits for a response on `answer_topic` whose field `name` equals
   // `value`. Sets `published` once the request may have been delivered.
@@ -123,6 +135,7 @@ class MqttAdapter final : public Adapter,
   std::string name_;
   MqttSettings settings_;
   Arrivals arrivals_;
+  // Reports whose dead letters hold only a part of their body. They are not acknowledged.
   TruncatedMessages truncated_;
   MappingsByType mappings_;
   ArrivalPosition fetched_;  // The position that was passed to the last fetch.
@@ -146,8 +159,8 @@ class MqttAdapter final : public Adapter,
 void MqttAdapter::make_source() {
   LinkOptions options = settings_.link;
   options.client_id = settings_.client_id;
-  // A Sparkplug host starts with a clean session, because any messages that the broker has kept are
-  // older than the births that it requests.
+  // A Sparkplug host starts with a clean session. It requests the full state of every node anyway,
+  // so any messages that the broker had kept for it would be outdated.
   options.clean_session = !settings_.groups.empty() || !settings_.host_id.empty();
   for (const std::string& group : settings_.groups)
     options.subscriptions.push_back("spBv1.0/" + group + "/#");
@@ -417,6 +430,7 @@ EffectResult MqttAdapter::apply(const Effect& effect) {
                                     effect.type + "'");
   const auto topic = filled_topic(rule->topic, effect.document);
   if (!topic) return EffectResult::failed(Verdict::refused, topic.error().message);
+  // Before a retry, asks whether an earlier attempt has arrived.
   if (effect.attempt > 1 && !rule->query_topic.empty())
     if (const auto receipt = lookup(effect).value_or(std::nullopt))
       return EffectResult::done(*receipt);
@@ -443,8 +457,9 @@ EffectResult MqttAdapter::apply(const Effect& effect) {
                                   "Expected accepted, refused, conflict or busy");
 }
 
-// The query reaches the external system after the dispatch that it refers to, because a broker
-// delivers messages to a subscriber in order.
+// Asks the external system whether it has accepted the operation. The response "unknown" is
+// reliable, because a broker delivers messages to a subscriber in order, so the query cannot
+// overtake the operation.
 Result<std::optional<json::Value>> MqttAdapter::lookup(const Effect& effect) {
   const DispatchRule* rule = table_of(settings_.dispatches, effect.type);
   if (rule == nullptr || rule->query_topic.empty())

@@ -62,6 +62,7 @@ struct MqttLink::Impl {
   void keep(const std::stop_token& ended);
 };
 
+// Creates and configures a libmosquitto client, without connecting it.
 Result<void> MqttLink::Impl::make() {
   start_library();
   up = false;
@@ -97,6 +98,7 @@ Result<void> MqttLink::Impl::make() {
       client.get(), [](mosquitto*, void* self, int message, int count, const int* granted) {
         Impl& impl = *static_cast<Impl*>(self);
         impl.subscribed.insert(message);
+        // A granted QoS of 0x80 or more means that the subscription was rejected.
         impl.refused = impl.refused ||
                        std::any_of(granted, granted + count, [](int qos) { return qos >= 0x80; });
       });
@@ -125,6 +127,7 @@ bool MqttLink::Impl::run(MonotonicTime deadline, const std::function<bool()>& st
   }
 }
 
+// The background thread's loop. It services the connection whenever no other thread holds the lock.
 void MqttLink::Impl::keep(const std::stop_token& ended) {
   std::mutex alone;
   std::condition_variable_any woken;
@@ -187,6 +190,7 @@ Result<bool> MqttLink::connect() {
   if (!impl_->up) {
     const int refusal = impl_->connack;
     impl_->client.reset();
+    // The CONNACK codes 4 and 5 mean "bad user name or password" and "not authorized".
     if (refusal == 4 || refusal == 5)
       return fail(Errc::unauthorized, where + ": " + mosquitto_connack_string(refusal));
     return fail(Errc::unavailable, where + ": no connection to the broker");

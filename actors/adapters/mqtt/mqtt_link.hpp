@@ -64,8 +64,8 @@ class MqttLink {
   Result<int> publish(const std::string& topic, const std::string& payload, bool retain = false);
   bool delivered(int message) const;
 
-  // Returns the queue of received messages, from whose front the caller removes them. Once it is
-  // empty, the next call refills it.
+  // Returns the queue of received messages. The caller removes them from its front. If the queue is
+  // empty, this call first refills it with the messages that have arrived in the meantime.
   std::deque<MqttMessage>& received();
 
  private:

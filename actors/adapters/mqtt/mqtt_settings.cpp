@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t password_bytes_max = 4096;
 constexpr std::size_t client_id_bytes_max = 200;
 
+// Reads an MQTT topic. With `filter`, it may contain wildcards.
 std::string topic(Settings& from, std::string_view name, bool filter, bool required) {
   std::string text = required ? from.required_text(name) : from.text(name, "");
   if (!filter && text.find_first_of("+#") != std::string::npos)

@@ -80,10 +80,13 @@ struct MqttSettings {
   std::string client_id;
   std::vector<std::string> groups;  // The Sparkplug groups to subscribe to.
   std::string host_id;  // The ID of the Sparkplug primary host. If it is "", no STATE is published.
-  // The message type for births and deaths. If it is "", they produce no such messages.
+  // The type of the messages that report a machine going online or offline. If it is "", there are
+  // no such messages.
   std::string equipment;
+  // The least time between two requests that ask an edge node to resend its full state.
   Millis rebirth_every{};
   Millis answer_timeout{};
+  // The most received messages that may wait for their commit.
   std::size_t unacknowledged_max = 0;
   std::vector<CounterRule> counters;
   std::vector<ReportRule> reports;

@@ -23,13 +23,15 @@ bool any_changed(const SparkplugEvent& event, const Names& names) {
                      [&event](const auto& name) { return event.changed.contains(name.second); });
 }
 
+// Returns the value of the rule's session metric if there is one, and otherwise the edge node's
+// session.
 std::string session_of(const SparkplugEvent& event, const CounterRule& rule) {
   const json::Value* own = rule.session.empty() ? nullptr : metric_of(event, rule.session);
   return own == nullptr ? to_string(event.session) : json::canonical_text(*own);
 }
 
-// Returns false if a historical event lacks a value that the rule needs. Counts are never assigned
-// to an order or a session by guessing.
+// Returns false if the event lacks a value that the rule needs. That happens with historical
+// values, which a node sends late. Counts are never assigned to an order or a session by guessing.
 bool knows_all(const SparkplugEvent& event, const CounterRule& rule) {
   for (const Names* names : {&rule.counters, &rule.context})
     for (const auto& [member, metric] : *names)
@@ -67,7 +69,8 @@ std::optional<RawMessage> counters_of(const SparkplugEvent& event, const Counter
                      .type = rule.type,
                      .subject = event.path,
                      .body = json::to_text(document)};
-  // A rebirth repeats the state with a later time_ms.
+  // A node that resends its state repeats the same values with a later time_ms. This marks such a
+  // message as a duplicate instead of a conflict.
   integration::set_version_covers_content(message);
   return message;
 }

@@ -1,5 +1,6 @@
 // Converts between the MQTT adapter's data and the hub's messages. Inbound, these are counter
-// states, births and deaths of devices, and JSON reports. Outbound, they are Sparkplug commands.
+// values, Sparkplug births and deaths (a device going online or offline), and JSON reports.
+// Outbound, they are Sparkplug commands.
 #pragma once
 
 #include <vector>
@@ -10,10 +11,13 @@
 
 namespace mainstay::adapters::mqtt {
 
-// Returns the hub messages for an event. A counter message is identified by its device, session,
-// counter values and context. A repeated state is therefore a duplicate, and the next state makes
-// up for a lost one. The event's values are used unchanged, so Counters (counters.hpp) must first
-// turn them into totals.
+// Returns the hub messages for an event. There is one for each matching counter rule, and one of
+// `equipment_type` for a birth or death, unless that type is "".
+//
+// A counter message is identified by its device, its session (the connection to the broker), its
+// counter values and its job. A repeated state is therefore a duplicate, and the next state makes
+// up for a lost one. The event's values are used unchanged, so Counters must first turn them into
+// totals.
 std::vector<integration::RawMessage> messages_of(const SparkplugEvent& event,
                                                  const std::vector<CounterRule>& rules,
                                                  const std::string& equipment_type);
