@@ -1,5 +1,16 @@
-// Implements leadership transfer (Ongaro's thesis, section 3.10). A leader transfers on request,
-// while it is draining or quarantined, and when its disk stalls or is nearly full.
+// Implements leadership transfer (Ongaro's thesis, section 3.10). The leader brings the target's
+// log up to date, and then sends it timeout_now, which makes the target start an election at once.
+//
+// A leader transfers on request. It also starts a transfer by itself, called a handover, in these
+// cases:
+//
+//   - It is draining, which means that it is being taken out of service.
+//   - It is quarantined, which means that its data has diverged or is not trusted yet.
+//   - Its disk stalls or is nearly full.
+//
+// Two properties rank the possible successors. Fitness is, from worst to best, `draining`,
+// `short_of_space` or `fit`. Merit is the number of voters that a node can reach, followed by its
+// configured priority.
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -39,13 +50,15 @@ void Core::Impl::tick_transfer() {
   if (handover_rest > 0) --handover_rest;
   if (!transfer_target || ++transfer_elapsed < options.election_ticks_min) return;
   failed_successor = std::exchange(transfer_target, NodeId{});
-  // The pause doubles after each failure, because the cause of the failure may persist.
+  // `handover_rest` is the number of ticks until the next automatic transfer. This pause doubles
+  // after each failure, because the cause of the failure may persist.
   handover_rest = options.election_ticks_max << std::min(handovers_failed++, 7U);
 }
 
 void Core::Impl::on_timeout_now(const Message& message) {
   hear_leader(message);
-  // Otherwise the leader repeats the request after this node's next reply, or gives up.
+  // The argument `true` skips the pre-vote. If this node may not campaign yet, the leader repeats
+  // timeout_now after this node's next reply, or gives up.
   if (may_campaign()) campaign(true);
 }
 
@@ -60,6 +73,7 @@ void Core::Impl::on_timeout_now(const Message& message) {
 // A leader that steps down at once uses Ranking::by_log, because it cannot wait for its successor
 // to catch up.
 NodeId Core::Impl::best_successor(Fitness least, bool must_be_near, Ranking ranking) const {
+  // Merit counts only if some member has a zone or a priority other than the default.
   const bool by_merit = ranking == Ranking::by_merit && has_labelled_member();
   NodeId best;
   std::tuple<bool, Fitness, bool, decltype(rank_of({})), Index> best_rank{};
@@ -78,6 +92,8 @@ NodeId Core::Impl::best_successor(Fitness least, bool must_be_near, Ranking rank
   return best;
 }
 
+// Starts an automatic transfer to best_successor(), unless the pause after a failed transfer is
+// still running. Returns true if a transfer is in progress afterwards.
 bool Core::Impl::hand_over(Fitness least, bool must_be_near) {
   if (transfer_target) return true;
   if (handover_rest > 0) return false;
@@ -85,9 +101,12 @@ bool Core::Impl::hand_over(Fitness least, bool must_be_near) {
   return successor && transfer(successor).has_value();
 }
 
+// Returns true if this node is the leader, and the voters that have free disk space are too few for
+// a quorum.
+//
 // A voter that has not reported yet is assumed to have space, so that a new leader does not reject
-// writes needlessly. A voter that has been silent for long is assumed to have none. Every write
-// then depends on the other voters, whose disks must not fill up.
+// writes needlessly. A voter that has been silent for long is assumed to have none, because every
+// write then depends on the other voters, whose disks must not fill up.
 bool Core::Impl::majority_disk_low() const {
   // About ten seconds, which is longer than a restart.
   constexpr std::uint32_t silent_checks_max = 50;
@@ -98,10 +117,13 @@ bool Core::Impl::majority_disk_low() const {
          });
 }
 
-// Returns true if the leader's disk has stalled for so long that another node should lead. Shared
-// storage stalls on all nodes at once, and a new leader would not help then. The timeout is
-// therefore five times as long, unless another voter has kept storing new entries for a while. A
-// voter that recovered only a moment before the leader does not count.
+// Returns true if the leader's disk has stalled for so long that another node should lead. `age` is
+// the number of ticks for which the oldest pending log write has been waiting.
+//
+// Shared storage stalls on all nodes at once, and a new leader would not help then. The limit is
+// therefore normally five times `disk_stall_ticks`. It is only `disk_stall_ticks` if the leader is
+// "outpaced", which means that another voter has kept storing new entries for `slow_ticks`. A voter
+// that recovered only a moment before the leader thus does not count.
 bool Core::Impl::tick_disk_stall() {
   constexpr std::uint64_t shared_stall_factor = 5;
   const std::uint64_t age = persists.oldest_age(now);
@@ -111,6 +133,9 @@ bool Core::Impl::tick_disk_stall() {
     outpaced_until = outpaced_ticks = 0;
     return false;
   }
+  // A voter proves that its disk works by storing the entry `stall_mark`. Each proof is valid for
+  // `slow_ticks`, and moves the mark to the end of the log. `outpaced_ticks` counts how long there
+  // has been a valid proof without interruption.
   const auto has_stored = [this](NodeId id) {
     const Progress* member = progress_of(id);
     return id != options.id && member != nullptr && member->match() >= stall_mark;
@@ -128,6 +153,7 @@ bool Core::Impl::tick_disk_stall() {
 void Core::Impl::tick_handover() {
   const bool alone = memberships.current().voters() == std::vector<NodeId>{options.id};
   if (alone && !quarantined) return;
+  // A quarantined leader steps down at once, even if no successor has the whole log.
   if (quarantined) {
     const NodeId successor = best_successor();
     if (successor && progress.at(successor).match() == log.last())
@@ -135,12 +161,14 @@ void Core::Impl::tick_handover() {
     become_follower(term, NodeId{});
     return;
   }
+  // The successor must be fitter than this node, so that the leadership cannot move in a cycle.
   if (draining)
     static_cast<void>(hand_over(Fitness::short_of_space));
   else if (disk_low)
     static_cast<void>(hand_over(Fitness::fit, true));
   tick_preference();
   if (!tick_disk_stall()) return;
+  // This is a planted bug for mutation testing. MUTANT() is false in a normal build.
   if (MUTANT(S4_reuse_index_after_failed_append)) {
     if (log.stored() < log.last()) truncate_log(log.stored() + 1);
     return;

@@ -32,6 +32,7 @@ std::vector<Entry> UnstableLog::entries(Index low, Index high, std::size_t bytes
   std::vector<Entry> result;
   std::size_t bytes = 0;
   Index next = low;
+  // Entries before the in-memory tail come from the store, whose upper bound is exclusive.
   if (low < tail_start()) {
     result = reader_.entries(low, std::min(high + 1, tail_start()), bytes_max);
     if (result.empty()) return result;

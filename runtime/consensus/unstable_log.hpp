@@ -57,8 +57,8 @@ class UnstableLog {
   void truncate(Index from);
 
   bool has_unhanded() const { return handed_ != last_ || truncate_from_; }
-  // These two functions return the truncation and the entries for the next Persist. The entries
-  // then count as handed to the log writer.
+  // These two functions return the truncation and the entries for the next write to the log store
+  // (a Persist). The entries then count as handed to the log writer.
   std::optional<Index> take_truncation();
   std::vector<Entry> take_unhanded();
   // Records that the entries up to `index` are durable.
@@ -69,6 +69,7 @@ class UnstableLog {
  private:
   Index tail_start() const { return last_ + 1 - tail_.size(); }
   const Entry& at(Index index) const { return tail_[index - tail_start()]; }
+  // Drops the oldest durable entries from `tail_` until the cached entries fit `recent_bytes_max_`.
   void trim();
 
   const LogReader& reader_;
@@ -79,7 +80,8 @@ class UnstableLog {
   Index handed_ = 0;
   Index last_ = 0;
   Term last_term_ = 0;
-  // The first already handed entry that the next Persist must remove.
+  // If entries were truncated after they had been handed to the log writer, the next write must
+  // remove them from the store. This is the index of the first such entry.
   std::optional<Index> truncate_from_;
 };
 

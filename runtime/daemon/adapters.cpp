@@ -22,6 +22,8 @@ using integration::AdapterKinds;
 
 constexpr std::size_t definition_bytes_max = 1 * limits::mib;
 
+// Checks that the opened library is an adapter library with the right interface version, and lets
+// it register its adapter kinds.
 Result<void> add_kinds_of(void* library, const std::string& path, AdapterKinds& kinds) {
   const auto* version =
       static_cast<const std::uint32_t*>(dlsym(library, "mainstay_adapter_interface"));
@@ -45,6 +47,7 @@ Result<void> add_library(Libraries& loader, const std::string& path, AdapterKind
   return loader.load(path, [&](void* library) { return add_kinds_of(library, path, kinds); });
 }
 
+// Creates the adapter as a test, and discards it.
 Result<void> try_out(const AdapterDefinition& definition, const AdapterKinds& kinds) {
   TRY(make_checked(definition, kinds));
   return {};
@@ -56,6 +59,7 @@ struct DefinitionSource {
   std::map<std::string, std::string> mappings;
 };
 
+// Returns the definition and its mappings without secrets, for display through the API.
 json::Value shown_source(const DefinitionSource& source, const std::string& hash) {
   using json::Value;
   Value mappings = Value::object();
@@ -67,6 +71,8 @@ json::Value shown_source(const DefinitionSource& source, const std::string& hash
                         {"mappings", std::move(mappings)}});
 }
 
+// Parses the definition `file` and its mappings, which it reads through `read`. Also stores the
+// unparsed input in `source`.
 Result<AdapterDefinition> read_definition(const std::string& file, DefinitionSource& source,
                                           const integration::ReadFile& read) {
   TRY_ASSIGN(const std::string text, read(file));
@@ -177,6 +183,9 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
   TRY_ASSIGN(
       AdapterDefinition definition,
       read_definition(file, source, [this](const std::string& name) { return files_.read(name); }));
+  // `definition.hash` covers the definition and its mappings. The content hash also covers the
+  // library and the EDI guides, which are files that the settings of an EDI adapter name. `named`
+  // collects the text of the mappings and guides for that hash.
   std::map<std::string, std::string> named = source.mappings;
   for (const json::Value& guide : json::items_at(definition.settings, "guides"))
     if (definition.kind == "edi" && guide.is(json::Type::string))
@@ -191,6 +200,9 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
     into.usable.push_back(known);
     return {};
   }
+  // Test the adapter. load_contained() turns an exception into an error, and skips an adapter whose
+  // loading has crashed this node before. The code of a library could hang, so `checks_` runs it on
+  // another thread with a timeout.
   const auto good = sys::load_contained(crashes_, definition.name, [&]() -> Result<void> {
     if (definition.library.empty()) return try_out(definition, *into.kinds);
     TRY(load_library(library_of(definition), into));

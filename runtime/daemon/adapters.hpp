@@ -54,14 +54,19 @@ class AdapterFiles {
 
  private:
   AdapterFiles(std::string directory, const sys::Clock& clock, const sys::CrashNotes* crashes);
+  // Loads all these definition files, and makes the result the current definitions.
   void read(const std::vector<std::string>& definitions);
+  // Adds the adapter kinds of a shared library to `into`, unless the library is already loaded.
   Result<void> load_library(const std::string& file, integration::Definitions& into);
+  // Reads and tests one definition file, and adds the definition to `into`.
   Result<void> take(const std::string& file, integration::Definitions& into);
 
   DefinitionFiles files_;
   const sys::CrashNotes* const crashes_;
   mutable std::mutex mutex_;  // Guards writes to `now_` and `shown_`, and reads by other threads.
+  // The current definitions. Their field `mistakes` holds the configuration errors.
   integration::DefinitionsPtr now_;
+  // The result of shown() for each adapter name.
   std::map<std::string, json::Value> shown_;
   std::set<std::string> libraries_;
   Libraries loader_;

@@ -29,8 +29,9 @@ bool replace_without_flush(const sys::Path& path, const std::string& text) {
   return !error;
 }
 
-// Adds a recent repair of this node's data to `faults`. The store keeps the evidence of only its
-// last repair.
+// Adds a recent repair to `faults`. In a repair, the node replaces its corrupted or diverged data
+// with a copy from other nodes. The store moves the old data and a file reason.txt into a
+// subdirectory of evidence/, and keeps them only for the last repair.
 void add_recent_repair(const sys::Path& data, WallTime now, doctor::LocalFaults& faults) {
   constexpr std::size_t reason_bytes_max = 400;
   std::error_code error;
@@ -55,6 +56,7 @@ Result<void> check_certificate_files(const config::Config& config) {
   TRY_ASSIGN(const auto peer,
              tls::Context::load({config.tls_ca, config.tls_certificate, config.tls_key},
                                 {config.cluster_name, NodeId{config.node_id}}));
+  // ca_expires() has a value only if the issuer of the certificate was found in the files.
   if (peer->ca_expires() || tls::is_issued_by(config.tls_certificate, config.tls_ca)) return {};
   return fail(Errc::invalid_argument,
               "no CA in '" + config.tls_ca + "' has issued '" + config.tls_certificate + "'");
@@ -65,6 +67,7 @@ Result<void> check_certificate_files(const config::Config& config) {
 // each time, because a change of owner does not change the modification time.
 class CertificateWatch {
  public:
+  // Returns the error if the files have failed two checks in a row, and otherwise "".
   std::string problem(const config::Config& config) {
     std::string hashes;
     for (const std::string* path : {&config.tls_ca, &config.tls_certificate, &config.tls_key,
@@ -98,6 +101,7 @@ alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend&
   parts.disk_reserve_bytes = config.storage_free_min;
   parts.clock = &clock;
   parts.registry = &registry;
+  // The notifier keeps its state across restarts in this file.
   const sys::Path memory = sys::Path{config.data_directory} / "health.json";
   parts.saved = sys::read_file(memory, 16 * limits::mib).value_or("");
   parts.save = [memory](const std::string& text) { return replace_without_flush(memory, text); };

@@ -10,7 +10,8 @@ namespace mainstay::daemon {
 
 inline constexpr Millis alert_tick{500};
 
-// All arguments except `options` must outlive the notifier.
+// Returns the settings and callbacks through which the notifier reads the node's state and sends
+// alerts. All arguments except `options` must outlive the notifier.
 alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend& backend,
                                      const sys::Clock& clock, const api::ApiOptions& options,
                                      metrics::Registry& registry, oidc::Client& sign_in);

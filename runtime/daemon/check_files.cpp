@@ -40,9 +40,12 @@ bool access_is_denied(const std::string& path, int access) {
   return ::eaccess(path.c_str(), access) != 0 && errno == EACCES;
 }
 
-// Returns true if a node or its starter process has launched this check. They let another release
-// check the files before they switch to it. A broken actor program is equally broken in both
-// releases, so it must not block an upgrade or a rollback.
+// Returns true if mainstayd has launched this check. That is the case if the parent process has
+// that name, or if the data directory's lock file holds the parent's process ID.
+//
+// Before mainstayd switches to another release, it lets that release check the files. The caller
+// then skips the actor programs. A broken program is equally broken in both releases, so it must
+// not block an upgrade or a rollback.
 bool is_asked_by_node(const config::Config& config) {
   const auto parent =
       sys::File::open("/proc/" + std::to_string(::getppid()) + "/comm", sys::File::Mode::read);
@@ -51,8 +54,8 @@ bool is_asked_by_node(const config::Config& config) {
   return holder && std::strtol(holder->c_str(), nullptr, 10) == ::getppid();
 }
 
-// Returns true if the program of this actor kind is marked as unable to run twice at once. A test
-// run would fail next to the node's own worker, so only the node can check it.
+// Returns true if a marker file says that the program of this actor kind cannot run twice at once.
+// A test run would fail while the node runs the program, so only the node can check it.
 bool runs_alone(const config::Config& config, const std::string& kind) {
   return sys::read_file(sys::Path{config.data_directory} / "programs" / kind / "alone", 1)
       .has_value();
@@ -70,6 +73,7 @@ std::vector<std::string> check_files(const config::Config& config) {
                             {config.cluster_name, NodeId{config.node_id}}));
   if (!config.api_tls_certificate.empty())
     note(tls::ServerContextSource::open({config.api_tls_certificate, config.api_tls_key}));
+  // With `false`, the loader stores no copies of the libraries, so the check writes no files.
   const Libraries libraries{config.data_directory, service::interface_release, false};
   const auto adapters =
       AdapterFiles::open(config.adapters_directory, sys::system_clock(), nullptr, libraries);
@@ -96,6 +100,7 @@ std::vector<std::string> check_files(const config::Config& config) {
 
 std::vector<std::string> check_as_node(const config::Config& config, const std::string& file) {
   const auto unit = sys::service_unit_of(file);
+  // While `user` exists, a process that runs as root accesses files as the node's user.
   const sys::NodeUser user{unit, config.data_directory};
   std::vector<std::string> problems = check_files(config);
   const auto require = [&](const std::string& path, int access, const std::string& fix) {

@@ -15,6 +15,8 @@ void end_child_groups() {
   for (std::filesystem::directory_iterator at{"/proc", error}, end; !error && at != end;
        at.increment(error)) {
     const auto pid = static_cast<::pid_t>(std::strtol(at->path().filename().c_str(), nullptr, 10));
+    // waitid() succeeds only for a child of this process. With these flags, it neither blocks nor
+    // reaps the child.
     ::siginfo_t ignored{};
     const bool is_child = pid > 1 && ::waitid(P_PID, static_cast<::id_t>(pid), &ignored,
                                               WEXITED | WNOHANG | WNOWAIT) == 0;

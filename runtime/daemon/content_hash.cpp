@@ -12,18 +12,21 @@ namespace mainstay::daemon {
 
 namespace {
 
+// Returns true if `name` is one of the words or ends with one, as "ftp_port" ends with "port".
 bool has_last_word(const std::string& name, std::initializer_list<const char*> words) {
   return std::ranges::any_of(words, [&name](const std::string& word) {
     return name == word || name.ends_with("_" + word) || name.ends_with("-" + word);
   });
 }
 
-// Guesses from its name and value whether a setting may differ between sites. Tables inside a list
-// describe messages, so a name such as "user" is a column there and does not count.
+// Guesses from its name and value whether a setting may differ between sites, as addresses, paths
+// and credentials do. `is_in_list` is true for a setting of a table inside a list. Such tables
+// describe messages, so a name such as "user" means a column there and is no site setting.
 bool is_site_setting(const json::Member& setting, bool is_in_list) {
   const std::string name = lower(setting.first);
   const std::string text = setting.second.is(json::Type::string) ? setting.second.text() : "";
   if (name.ends_with("_file") || name.ends_with("-key")) return true;
+  // The value is a URL, and is not a template with a {placeholder}.
   if (text.find("://") < text.find_first_of(" {<") && text.find('{') == std::string::npos)
     return true;
   if (text.starts_with('/') && has_last_word(name, {"directory"})) return true;
@@ -75,12 +78,15 @@ std::string content_hash(json::Value definition, const std::map<std::string, std
   if (json::Value* settings = definition.find("settings")) {
     remove_site_settings(*settings, false);
     *settings = integration::without_secrets(std::move(*settings));
+    // Reduce the absolute paths in an actor's command line to their file names, because the
+    // installation directory may differ between nodes.
     if (json::Value* program = settings->find("program"); program && program->is(json::Type::array))
       for (json::Value& word : program->items())
         if (word.is(json::Type::string) && word.text().starts_with('/'))
           word = json::Value::string(word.text().substr(word.text().rfind('/') + 1));
   }
   insert_named_files(definition, files);
+  // The "@RELEASE" suffix stays readable, so that only hashes of the same release are compared.
   return hex_of(xxh3_128(json::canonical_text(definition) + library)).substr(0, 16) +
          library.substr(std::min(library.find('@'), library.size()));
 }

@@ -12,7 +12,9 @@
 namespace mainstay::daemon {
 
 // `files` holds the text of the mappings and EDI guides, keyed by their names in the definition.
-// `library` is the result of Libraries::version_of(), or "".
+// `library` identifies the build of the definition's shared library as "FILE@RELEASE"
+// (Libraries::version_of()), and is "" if there is none. Returns 16 hexadecimal digits, followed by
+// "@RELEASE" if there is a library.
 std::string content_hash(json::Value definition,
                          const std::map<std::string, std::string>& files = {},
                          const std::string& library = {});

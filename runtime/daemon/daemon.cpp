@@ -63,7 +63,8 @@ constexpr Millis actors_stop_max{5000};
 // Extra time before the watchdog exits, after all other timeouts have passed.
 constexpr Millis last_resort{10'000};
 
-// Set if the process should restart as another release.
+// Set if the process should restart as another release. The Installation object knows the installed
+// releases, and which of them is selected for the next start.
 std::atomic<const upgrade::Installation*> successor{nullptr};
 
 // Restarts the process as another release if `successor` is set, and otherwise returns `exit_code`.
@@ -104,15 +105,17 @@ store::StoreOptions store_options(const config::Config& config, const Surroundin
   store::StoreOptions options;
   options.directory = config.data_directory;
   options.node = NodeId{config.node_id};
-  // The replica keeps the size of the log entries within the setting. The LMDB file also has pages
-  // that checkpoints still hold, and gaps that are too small for a large entry. A small log
-  // therefore needs a map that is larger than the setting.
+  // The node keeps the total size of its log entries within storage.log_map_max, but the LMDB file
+  // needs more room than the entries. It also has pages that checkpoints still hold, and gaps that
+  // are too small for a large entry. The memory map is therefore eight times the setting, up to the
+  // default map size. It is never smaller than the setting.
   const std::uint64_t log_bytes = config.storage_log_map_max;
   options.log_map_bytes = std::max(log_bytes, std::min(8 * log_bytes, options.log_map_bytes));
   options.record_map_bytes = config.storage_record_map_max;
   options.apply.window_ms = around.retention_window_ms;
   options.free_bytes_min = config.storage_free_min;
   options.free_bytes_resume = config.storage_free_min + config.storage_free_min / 2;
+  // A node that has peers may discard corrupted data and rejoin as a new member.
   options.starts_over = config.cluster_peers.size() > 1;
   options.fatal = fatal;
   return options;
@@ -124,6 +127,9 @@ store::StoreOptions store_options(const config::Config& config, const Surroundin
 Result<void> recompute_records(const store::StoreOptions& options,
                                upgrade::Installation& installation) {
   const upgrade::Choice choice = installation.choice();
+  // `choice.recompute` is 0 if no rollback requires this step. Otherwise it is a log index, and the
+  // records are rebuilt from a state at or before that index. on_trial() is true while this release
+  // is itself being tested in an upgrade.
   if (choice.recompute == 0 || installation.on_trial()) return {};
   const auto done = store::recompute_records(options, choice.recompute);
   if (!done && done.error().code != Errc::corrupt && done.error().code != Errc::wrong_version)
@@ -157,7 +163,8 @@ std::size_t connections_max(const config::Config& config) {
   return most;
 }
 
-// With more than two processors, dedicated HTTP threads give a higher throughput
+// Returns true if the HTTP server should share the thread of the node's network loop. With more
+// than two processors, dedicated HTTP threads give a higher throughput
 // (docs/decisions/0004-http-server.md).
 bool serves_on_network_thread(const config::Config& config) {
   if (config.http_network_thread == "auto") return sys::usable_processors() <= 2;
@@ -270,6 +277,7 @@ void show_certificate(node::Node& node, const http::Server& server) {
                                     : 0);
 }
 
+// Handles signals until one of them requests a shutdown, and returns that signal.
 int wait_for_end(const config::Config& config, node::Node& node, http::Server& server) {
   for (;;) {
     show_certificate(node, server);
@@ -298,6 +306,8 @@ void log_addresses(const config::Config& config, const node::Node& node,
              port);
 }
 
+// Records that this stop is deliberate, so that an upgrade does not count it as a failure of the
+// new release.
 void record_clean_end(upgrade::Installation& installation) {
   if (const auto outcome = installation.record_clean_end(); !outcome)
     log_warn("mainstayd", "{}", to_string(outcome.error()));

@@ -73,6 +73,7 @@ std::optional<std::vector<std::string>> DefinitionFiles::poll(bool has_mistakes)
     log_error("mainstayd", "{}. The definitions that are already loaded stay in use", trouble);
   trouble_ = trouble;
   if (!found) return std::nullopt;
+  // The files differ from the last load, and have stayed the same since the previous check.
   const bool is_new = *found != read_ && *found == seen_;
   seen_ = *found;
   // A configuration error may be fixed without a change to these files, for example by adding a

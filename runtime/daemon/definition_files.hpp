@@ -43,8 +43,8 @@ class DefinitionFiles {
   Result<std::string> read(const std::string& file);
 
  private:
-  // The metadata by which a change to a file is detected. In Stamps, nullopt means that the file is
-  // missing.
+  // A stamp is the metadata by which a change to a file is detected. In the map Stamps, nullopt
+  // means that the file is missing.
   struct Stamp {
     std::int64_t changed_ns = 0;
     std::uint64_t bytes = 0;
@@ -57,6 +57,8 @@ class DefinitionFiles {
   // Returns the stamps of all definition files, and of the other files that were read for the
   // loaded definitions.
   Result<Stamps> stamps() const;
+  // Starts a reload, and returns the .toml files among `found`. It clears `read_`, which read()
+  // then fills again.
   std::vector<std::string> begin_reading(const Stamps& found);
 
   const std::string option_, directory_;
@@ -65,6 +67,7 @@ class DefinitionFiles {
   Stamps read_;  // The stamps at the last load.
   Stamps seen_;  // The stamps at the last check.
   MonotonicTime next_poll_{}, next_try_{};
+  // The last error from listing the directory. It is kept so that the error is logged only once.
   std::string trouble_;
 };
 

@@ -57,7 +57,8 @@ Value settings_in(const TrialFolder& folder, Value settings) {
   for (const char* name : {"url", "key_file", "known_hosts", "in_directory", "archive_directory",
                            "quarantine_directory"})
     settings.erase(name);
-  // The directory of an `observe` table may be an absolute path, and the test must never access it.
+  // A [[settings.observe]] table describes the files for a reconciliation. Its directory may be an
+  // absolute path, which the test must never access.
   if (Value* tables = settings.find("observe"); tables != nullptr && tables->is(Type::array))
     for (Value& table : tables->items())
       if (table.is(Type::object)) table.set("directory", Value::string("in"));
@@ -66,7 +67,8 @@ Value settings_in(const TrialFolder& folder, Value settings) {
   return settings;
 }
 
-// Returns settings that accept any file name. If `types` is not empty, only the tables whose field
+// Returns the settings with every file pattern replaced by "*". `tables` names the list of tables
+// that hold the patterns, such as "in". If `types` is not empty, only the tables whose field
 // `member` is one of `types` are kept.
 Value with_any_name(Value settings, std::string_view tables, std::string_view member,
                     const std::vector<std::string>& types) {
@@ -94,6 +96,8 @@ Result<std::unique_ptr<Adapter>> adapter_of(const OneAdapter& from, Value settin
   return adapter;
 }
 
+// Fetches and decodes all inbound messages, and passes each to `take`. Returns false if the adapter
+// ignored the file, which shows in a read position that is still empty at the end.
 Result<bool> messages_of(Adapter& adapter, const TakeMessage& take) {
   std::string position;
   while (true) {
@@ -105,6 +109,7 @@ Result<bool> messages_of(Adapter& adapter, const TakeMessage& take) {
   }
 }
 
+// Passes each document that the adapter reads for a reconciliation of this kind to `take`.
 Result<bool> observed_by(Adapter& adapter, const std::string& kind, const TakeMessage& take) {
   std::string after;
   do {
@@ -147,6 +152,7 @@ Result<TriedMessage> read_as_message(const OneAdapter& from, const std::string& 
 Result<std::vector<TriedMessage>> try_file(const OneAdapter& from, const std::string& mapping,
                                            const std::string& name, const std::string& content) {
   const AdapterDefinition& definition = from.definition;
+  // Find the message types that use this mapping.
   std::vector<std::string> types;
   if (definition.source)
     for (const auto& [type, its] : definition.source->types)
@@ -162,6 +168,7 @@ Result<std::vector<TriedMessage>> try_file(const OneAdapter& from, const std::st
     return true;
   };
   const Value& settings = definition.settings;
+  // If a reconciliation uses the mapping and reads files, the file is data for that reconciliation.
   for (const auto& reconcile : definition.reconciles) {
     if (reconcile.mapping->name() != mapping) continue;
     const Value any = with_any_name(settings, "observe", "kind", {reconcile.kind});
@@ -170,6 +177,7 @@ Result<std::vector<TriedMessage>> try_file(const OneAdapter& from, const std::st
     TRY(read_in_folder(from, any, reconcile.kind, name, content, keep));
     return tried;
   }
+  // Otherwise the file is inbound. If several tables could apply, their real patterns choose one.
   const Value any = with_any_name(settings, "in", "type", types);
   const Value* tables = any.find("in");
   const bool by_name = tables != nullptr && tables->is(Type::array) && tables->items().size() > 1;

@@ -43,6 +43,7 @@ Result<void> write_copy(const sys::Path& copy, const std::string& content) {
   return sys::write_file_durably(copy, content);
 }
 
+// Marks `copy` as the last accepted copy, and deletes the other copies of that library.
 Result<void> keep_only(const sys::Path& copy) {
   TRY(sys::write_file_durably(copy.parent_path() / accepted_name, copy.filename().string()));
   for (const sys::Path& file : files_below(copy.parent_path()))
@@ -57,6 +58,8 @@ Libraries::Libraries(const sys::Path& data_directory, std::string release, bool 
       release_{std::move(release)},
       keeps_{keeps} {
   if (!keeps_) return;
+  // Delete the copies of libraries that no longer exist. The path of a copy's directory below
+  // `root_` equals the path of the original.
   for (const sys::Path& file : files_below(root_)) {
     std::error_code error;
     const sys::Path original = "/" / file.parent_path().lexically_relative(root_);
@@ -76,6 +79,7 @@ sys::Path Libraries::copies_of(const sys::Path& file) const {
 
 Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
   std::error_code ignored;
+  // The build for this release, which is preferred if it exists.
   const sys::Path own = path.parent_path() / release_ / path.filename();
   const sys::Path& file = std::filesystem::exists(own, ignored) ? own : path;
   auto loaded = load_and_keep(file, accept);
@@ -107,6 +111,7 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
   const std::string content = keeps_ && !std::filesystem::is_empty(file, ignored)
                                   ? sys::read_file(file, copied_bytes_max).value_or("")
                                   : "";
+  // If copies are disabled, or the file is empty or cannot be read, load the original directly.
   if (content.empty()) {
     TRY(offer_to(accept, open_library(file.string())));
     return std::string{};
@@ -123,6 +128,7 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
   if (!library) library = open_library(file.string());
   if (auto accepted = offer_to(accept, library); !accepted) {
     if (library) rejected_.emplace(copy, accepted.error());
+    // Delete the rejected copy, unless it is the last accepted one, which load_kept() may need.
     if (sys::read_file(copy.parent_path() / accepted_name, limits::kib).value_or("") !=
         copy.filename().string())
       std::filesystem::remove(copy, ignored);

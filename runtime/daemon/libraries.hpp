@@ -35,20 +35,24 @@ class Libraries {
 
   // Errors: io_error, and those of `accept`.
   Result<void> load(const sys::Path& path, const Accept& accept);
-  // Returns "COPY@RELEASE" for the library that was loaded from this path, or "" if it has no copy.
+  // Returns "COPY@RELEASE" for the library that was loaded from this path, where COPY is the file
+  // name of its copy. Returns "" if the library has no copy.
   std::string version_of(const sys::Path& path) const;
 
  private:
   sys::Path copies_of(const sys::Path& file) const;
-  // Both functions return the file name of the copy, or "" if there is none.
+  // load_and_keep() tries step 1 above, and stores a copy if `keeps_` is set. load_kept() tries
+  // step 2. Both return the file name of the copy, or "" if there is none.
   Result<std::string> load_and_keep(const sys::Path& file, const Accept& accept);
   Result<std::string> load_kept(const sys::Path& file, const Accept& accept) const;
 
   sys::Path root_;
   std::string release_;
   bool keeps_ = false;
-  // Keyed by the path of the copy, which includes the hash of its content.
+  // The errors of the libraries that `accept` has rejected. The key is the path of the copy, which
+  // includes the hash of its content.
   std::map<sys::Path, Error> rejected_;
+  // The file name of the copy for each path that was passed to load().
   std::map<sys::Path, std::string> loaded_;
 };
 

@@ -15,6 +15,7 @@ using State = http::AgentReport::State;
 // elections in a row.
 constexpr Millis election_grace{5'000};
 
+// The check "leader" fails without contact with a leader, and "applied" fails while the node lags.
 bool is_transient_check(const api::Check& check) {
   return check.name == "leader" || check.name == "applied";
 }
@@ -34,6 +35,7 @@ http::AgentReport LoadReporter::report() {
   if (view.draining) return {State::drain, 0};
   const std::vector<api::Check> checks = backend_.readiness();
   if (!std::all_of(checks.begin(), checks.end(), [](const api::Check& check) { return check.ok; }))
+    // During a short election, the node stays in the load balancer with a weight of 1 percent.
     return waits_for_a_moment(checks) ? http::AgentReport{State::ready, 1}
                                       : http::AgentReport{State::down, 0};
   was_ready_ = true;

@@ -21,6 +21,9 @@ class LoadReporter {
   http::AgentReport report();
 
  private:
+  // Returns true if the failing readiness checks are probably due to an election. The node must
+  // have been ready before, and must have lacked only a leader or recent entries, for a few seconds
+  // at most.
   bool waits_for_a_moment(const std::vector<api::Check>& checks);
 
   api::Backend& backend_;

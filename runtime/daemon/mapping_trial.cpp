@@ -42,7 +42,9 @@ Value document_of(const MappedRecord& record) {
   return value;
 }
 
-// Returns the key that the hub would give to this revision of the outbound operation.
+// Returns the key of the outbound operation (`effect`). If the operation has `revisions` set, each
+// change of its document is sent as a separate operation, with the keys "<key>/1", "<key>/2" and so
+// on.
 std::string key_of(const MappedEffect& effect, const std::string& revision) {
   return effect.revisions ? effect.key + "/" + revision : effect.key;
 }
@@ -72,7 +74,9 @@ Value document_of(const Mapped& mapped, const Mapping& mapping, const std::strin
 
 Value try_mapping(const Mapping& mapping, const Value& document, integration::MapContext context) {
   auto mapped = mapping.apply(document, context);
-  // A mapping may produce a withdrawal only for a later revision, so try again with revision 2.
+  // Revisions number the successive outbound operations for one object. A mapping may produce a
+  // withdrawal, which cancels an earlier operation, only after the first revision. If there was no
+  // output, try again with revision 2.
   if (mapped && mapped->records.empty() && mapped->effects.empty()) {
     context.revision = "2";
     mapped = mapping.apply(document, context);

@@ -11,8 +11,9 @@ namespace {
 
 constexpr Millis delay_valid_for{5'000};
 
-// Returns the largest heartbeat delay of any running adapter. The delay is the time that a
-// heartbeat took, or the time for which an overdue heartbeat has been missing.
+// Returns the largest heartbeat delay of any running adapter. A heartbeat is a test message that
+// passes through the adapter. The delay is the time that a heartbeat took, or the time for which an
+// overdue heartbeat has been missing.
 std::optional<double> worst_heartbeat_seconds(const record::StateReader& view, WallTime now) {
   std::optional<double> worst;
   for (const auto& [name, health] : integration::adapter_health(view, now, {}))

@@ -18,16 +18,18 @@ class Monitor {
   // The arguments must outlive the monitor.
   Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys::Clock& clock);
 
-  // Samples the node's in-memory state. A different actor calls this than observe_records(), so
-  // that a stalled disk leaves no gap in the charts.
+  // Samples the node's in-memory state. This function and observe_records() run on different
+  // actors, so that a stalled disk leaves no gap in the charts.
   void observe_node();
-  // Reads records, and may wait for the disk.
+  // Derives events and adapter metrics from the stored records. It may wait for the disk.
   void observe_records();
 
   std::shared_ptr<const events::EventLog> events() const { return events_; }
   WallTime started() const { return started_; }
 
  private:
+  // Returns the largest heartbeat delay of the adapters in seconds, as observe_records() last
+  // measured it. Returns nullopt if there is no recent measurement.
   std::optional<double> integration_delay();
 
   api::Backend& backend_;

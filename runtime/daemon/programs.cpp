@@ -1,3 +1,8 @@
+// The "installed" definition of an actor kind is the version that is currently in the services
+// directory. The "checked" definition is the last version whose program started successfully in a
+// test. actor::CheckedProgram runs the tests and keeps a copy of the program that passed. This file
+// replaces installed definitions with checked ones, so that a broken deployment does not stop the
+// actors.
 #include "runtime/daemon/programs.hpp"
 
 #include <condition_variable>
@@ -35,6 +40,7 @@ Result<CheckedProgram::Definition> read_kind(const sys::Path& file) {
 // Checks the program of one actor kind on a background thread whenever its files change.
 class WatchedKind {
  public:
+  // `kept` is the directory for the copy of the program.
   WatchedKind(const service_host::Definition& installed, const sys::Path& kept)
       : program_{std::make_shared<CheckedProgram>(CheckedProgram::Options{
             file_of_kind(installed), kept, std::bind_front(read_kind, file_of_kind(installed))})},
@@ -42,10 +48,12 @@ class WatchedKind {
     adopt(installed);
   }
 
-  // Returns the last checked definition. The pointer changes only if the definition does, because
-  // the service host restarts the shards when it changes.
+  // Returns the last checked definition, or the installed one until the first check has ended. The
+  // pointer changes only if the definition does, because a new pointer makes the service host
+  // restart the kind's actors.
   const KindDefinition& definition() {
     const auto current = program_->current();
+    // Nothing changes if this result was already seen, or if the first check has not ended yet.
     if (std::exchange(known_, current) == current || current->definition.is(json::Type::null))
       return definition_;
     auto checked = service_host::parse_definition(definition_->name, current->definition);
@@ -57,6 +65,7 @@ class WatchedKind {
   }
 
  private:
+  // Makes `next` the current definition, and links it to the checked program.
   void adopt(service_host::Definition next) {
     next.program = program_;
     next.content = [program = program_] { return program->current()->content; };
@@ -73,20 +82,25 @@ class WatchedKind {
                                       log_error(kind, "cannot check the program: {}", what);
                                       return Millis{10'000};
                                     });
+      // This sleeps for `pause`, but wakes up when a stop is requested.
       stopped.wait_for(lock, stop, pause, [] { return false; });
     }
   }
 
   const std::shared_ptr<CheckedProgram> program_;
+  // The result of the check that definition() saw last.
   std::shared_ptr<const CheckedProgram::Current> known_;
   KindDefinition definition_;
   std::jthread thread_;
 };
 
+// Holds one WatchedKind for each actor kind that is defined.
 class WatchedKinds {
  public:
   explicit WatchedKinds(sys::Path root) : root_{std::move(root)} {}
 
+  // Returns `installed`, with each actor kind replaced by its checked definition. The pointer stays
+  // the same as long as nothing changes.
   service_host::DefinitionsPtr checked(const service_host::DefinitionsPtr& installed) {
     const bool is_new = std::exchange(installed_, installed) != installed;
     if (is_new) forget_removed();
@@ -100,6 +114,8 @@ class WatchedKinds {
   }
 
  private:
+  // Stops watching the kinds that are no longer defined, and deletes the copies of their programs.
+  // A kind whose file has a configuration error (`mistakes`) still counts as defined.
   void forget_removed() {
     const auto is_removed = [this](const std::string& name) {
       const KindDefinition found = find_definition(*installed_, name);

@@ -1,4 +1,6 @@
-// Checks the programs of durable actors on every node that has them, also in a standby region.
+// Checks the programs of durable actors. Each kind of actor has a definition file, which names an
+// external program that runs the actors' code. Every node that has such a program checks it, also
+// in a standby region.
 #pragma once
 
 #include "actors/service_host/definition.hpp"

@@ -101,6 +101,8 @@ class RequestMeter::Metered final : public http::Exchange {
     const std::chrono::duration<double> took = meter_.clock_.monotonic() - began_;
     route_.seconds.observe(took.count());
     route_.count(meter_.metrics_, method_, status);
+    // The remaining metrics cover only data requests from real clients. A 404 counts as a completed
+    // read, because it only says that the record does not exist.
     if (!is_load_) return;
     if (status >= 500 || status == 429)
       meter_.metrics_.client_errors.add();
@@ -111,6 +113,7 @@ class RequestMeter::Metered final : public http::Exchange {
   const RequestMeter& meter_;
   const http::Responder responder_;
   const http::Method method_;
+  // True for a request that reads or writes records and does not come from the web console.
   const bool is_load_;
   Route& route_;
   const MonotonicTime began_;

@@ -22,6 +22,12 @@ namespace {
 using integration::Mapping;
 using json::Value;
 
+// Runs one test. It decodes the sample file into messages, applies the adapter's mapping to each,
+// and reports the outcomes. The file is one of three things:
+//
+//   read_inbound()   messages from the external system
+//   read_observed()  the external system's data for a reconciliation
+//   read_record()    a record that the adapter would export
 class SampleRun {
  public:
   explicit SampleRun(const api::SampleFile& sample)
@@ -46,6 +52,7 @@ class SampleRun {
   static constexpr std::size_t tested_max = 10'000, shown_max = 20, shown_bytes_max = limits::mib;
   static constexpr Millis duration_max{30'000};
 
+  // Counts messages, and keeps the first few for the response.
   struct Tally {
     std::size_t count = 0, bytes = 0;
     json::Array shown;
@@ -106,11 +113,14 @@ class SampleRun {
     return lacks("reconciliation '" + sample_.reconcile + "'");
   }
 
+  // The file holds the record's value, and the file name without its extension is the key.
   Result<void> read_record() {
     integration::RecordVersion version{
         sample_.exported, sample_.name.substr(0, sample_.name.rfind('.')), {}};
     TriedMessage message{version.collection + "/" + version.key, "1", version.collection,
                          as_json()};
+    // An export mapping expects the record's metadata in the field "_record". If the sample lacks
+    // it, add the metadata of a first version that was written now.
     if (message.documents && message.documents->front().find("_record") == nullptr) {
       version.record.value = Bytes{json::to_text(message.documents->front())};
       version.record.version = 1;
@@ -120,6 +130,9 @@ class SampleRun {
     for (const auto& exported : adapter_.definition.exports) {
       if (exported.collection != sample_.exported) continue;
       TriedMessage input = message;
+      // Such an export maps an instruction instead of the plain record. An instruction is the
+      // record as prepared for one receiver, with an action and net quantities. Null means that
+      // there is nothing to send.
       if (exported.takes_instruction && input.documents) {
         Value& document = input.documents->front();
         document =
@@ -138,6 +151,8 @@ class SampleRun {
     return std::vector{std::move(document)};
   }
 
+  // Maps the message, and adds the outcome to `failed_` or `passed_`. `mapping` is null if the
+  // message type has none. Returns false when the test has reached its limit of messages or time.
   bool add(const TriedMessage& message, const Mapping* mapping) {
     is_complete_ = failed_.count + passed_.count < tested_max && sys::monotonic_now() < deadline_;
     if (!is_complete_) return false;
@@ -156,6 +171,7 @@ class SampleRun {
     for (const Value& document : *message.documents) {
       Value outcome = try_mapping(
           *mapping, document,
+          // The context holds the adapter, the message's ID and version, the time, and revision 1.
           {sample_.adapter, message.id, message.version, mainstay::time_text(sample_.now), "1"});
       fails = fails || is_rejected(outcome);
       for (const char* list : {"records", "effects"})
@@ -171,6 +187,8 @@ class SampleRun {
   const OneAdapter adapter_;
   const MonotonicTime deadline_ = sys::monotonic_now() + duration_max;
   Tally failed_, passed_;
+  // `is_read_` is false if the adapter ignored the file because of its name. `is_complete_` is
+  // false if the test stopped at a limit.
   bool is_read_ = true, is_complete_ = true;
 };
 

@@ -23,6 +23,7 @@ class ServerMeter {
  private:
   std::mutex mutex_;
   Source source_;
+  // The counters at the previous measure(). Only the increase since then is added to the metrics.
   http::ServerCounts before_;
 };
 

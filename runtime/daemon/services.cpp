@@ -15,6 +15,8 @@ namespace mainstay::daemon {
 
 namespace {
 
+// Lets the opened library register its service kinds. Returns the addresses at which the library is
+// loaded, so that a crash inside it can be attributed to its service.
 Result<sys::CodeRange> load_kinds(void* library, const std::string& path, service::Kinds& kinds) {
   const auto* release = static_cast<const char* const*>(dlsym(library, "mainstay_service_release"));
   const auto add = reinterpret_cast<service::AddServices>(dlsym(library, "mainstay_add_services"));
@@ -34,6 +36,8 @@ Result<sys::CodeRange> load_kinds(void* library, const std::string& path, servic
                         reinterpret_cast<std::uintptr_t>(loaded.dlfo_map_end)};
 }
 
+// Parses a definition. `is_in_actors` is true for a file in the subdirectory "actors". Definitions
+// of durable actors must be in that subdirectory, and all other services must be outside it.
 Result<service_host::Definition> service_definition_of(const sys::Path& path, json::Value table,
                                                        bool is_in_actors) {
   if (is_in_actors && table.find("kind") == nullptr)
@@ -70,6 +74,8 @@ service_host::DefinitionsPtr ServiceFiles::poll() {
 
 void ServiceFiles::read(const std::vector<std::string>& definitions) {
   auto next = std::make_shared<service_host::Definitions>();
+  // Leave out each actors/NAME.toml for which a service NAME.toml exists, and report the clash as a
+  // configuration error (`mistakes`). The file is still read, so that it is watched for changes.
   std::vector<std::string> distinct;
   for (const std::string& file : definitions) {
     const sys::Path path{file}, service = path.parent_path().parent_path() / path.filename();
@@ -107,10 +113,13 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
       TRY_ASSIGN(const Library loaded, library_at(library));
       TRY_ASSIGN(definition.made_by, loaded.kinds.find(definition.kind));
       const auto check = std::bind_front(definition.made_by.check, definition.settings);
+      // The check of a library could hang, so `checks_` runs it on another thread with a timeout.
       TRY(library.empty() ? check() : checks_.run(file + definition.hash, check));
       if (crashes_ != nullptr) crashes_->set_library(definition.name, loaded.code);
       return {};
     };
+    // load_contained() turns an exception into an error, and skips a service whose loading has
+    // crashed this node before.
     TRY(sys::load_contained(crashes_, definition.name, load));
     definition.content = [hash = content_hash(table, {}, loader_.version_of(library))] {
       return placement::Content{hash};

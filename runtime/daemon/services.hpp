@@ -41,7 +41,9 @@ class ServiceFiles {
   ServiceFiles(std::string directory, const sys::Clock& clock, sys::CrashNotes* crashes)
       : files_{"services.directory", std::move(directory), clock, placement::actors_subdirectory},
         crashes_{crashes} {}
+  // Loads all these definition files, and makes the result the current definitions (`now_`).
   void read(const std::vector<std::string>& definitions);
+  // Reads and checks one definition file, and adds the definition to `into`.
   Result<void> take(const std::string& file, service_host::Definitions& into);
   // Loads a library once. The path "" gives the built-in kinds.
   Result<Library> library_at(const std::string& path);

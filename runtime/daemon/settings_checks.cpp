@@ -13,6 +13,8 @@ Result<void> SettingsChecks::run(const std::string& key, std::function<Result<vo
   if (!result.valid()) {
     std::packaged_task<Result<void>()> task{std::move(check)};
     result = task.get_future();
+    // The suspect is the service or adapter that is blamed if the thread crashes. The new thread
+    // inherits it from the caller.
     std::thread{[task = std::move(task), suspect = sys::current_suspect()]() mutable {
       const sys::RunningAs running{suspect};
       task();

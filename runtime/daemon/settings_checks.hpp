@@ -1,5 +1,6 @@
-// Runs a library's check of its settings on another thread. The thread that reads the definitions
-// also places and supervises everything else, so it must not wait for a check that hangs.
+// Runs the function with which a service or adapter library validates its settings, on a separate
+// thread. The thread that reads the definitions also starts and supervises the node's services and
+// adapters, so it must not wait for a check that hangs.
 #pragma once
 
 #include <functional>
@@ -16,9 +17,11 @@ namespace mainstay::daemon {
 class SettingsChecks {
  public:
   // Runs `check`, and waits up to `within` for its result. `check` must own the data that it uses.
-  // Its exceptions reach the caller. If it does not finish in time, the call fails with
-  // `deadline_exceeded`. Later calls with the same key then fail at once, until the first call
-  // after the check has finished returns its result.
+  // Its exceptions reach the caller.
+  //
+  // If `check` does not finish in time, the call fails with `deadline_exceeded`, and `check` keeps
+  // running. While it runs, calls with the same key fail at once. After it has finished, the next
+  // call with that key returns its result.
   Result<void> run(const std::string& key, std::function<Result<void>()> check,
                    Millis within = Millis{10'000});
 

@@ -29,6 +29,7 @@ bool asks_to_end_drain(int signal);
 // SIGRTMIN + 1 requests a clean shutdown, followed by a restart as the selected release.
 bool asks_to_start_again(int signal);
 
+// Returns true for the signals that start a shutdown, which are SIGTERM, SIGINT and SIGRTMIN + 1.
 inline bool asks_to_end(int signal) {
   return !asks_for_dump(signal) && !asks_to_reload(signal) && !asks_to_drain(signal) &&
          !asks_to_end_drain(signal);

@@ -10,6 +10,7 @@
 #include "runtime/sys/crash_blame.hpp"
 
 void mainstay::daemon::watch_threads() {
+  // Constructing a RunningAs gives the thread its signal stack. Null means that it has no suspect.
   const sys::RunningAs nobody{nullptr};
 }
 

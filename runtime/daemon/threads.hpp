@@ -1,7 +1,10 @@
-// Gives every thread of the daemon a signal stack, and attributes its crashes to the same service
-// or adapter as those of the thread that started it (runtime/sys/crash_blame.hpp). To do so,
-// threads.cpp replaces pthread_create in the whole process. Sanitizer builds keep the sanitizer's
-// replacement instead.
+// Prepares every thread of the daemon for crash reports (runtime/sys/crash_blame.hpp). Each thread
+// gets a signal stack, so that even a stack overflow reaches the signal handler. A new thread also
+// inherits its creator's "suspect", which is the service or adapter that is blamed if the thread
+// crashes.
+//
+// To do so, threads.cpp replaces pthread_create in the whole process. Sanitizer builds keep the
+// sanitizer's replacement instead.
 #pragma once
 
 namespace mainstay::daemon {

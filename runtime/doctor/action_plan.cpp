@@ -50,6 +50,9 @@ ActionWords words_for(const wire::AdminRequest& request) {
   UNREACHABLE();
 }
 
+// Fills in the plan for one request. Each plan_*() function checks the preconditions of its action
+// against the state that the nodes have reported. It then lists the consequences with note() and
+// warn().
 class Planner {
  public:
   Planner(const Evidence& evidence, const ClusterView& view, ActionPlan& plan)
@@ -109,6 +112,8 @@ class Planner {
       warn("no-other-ready-node", {{"node", node_}},
            "no other node is known to be ready, so load balancers may have no node to send "
            "requests to");
+    // Prefer the leader's view, which can decide for any node whether it is safe to stop. The view
+    // of another node can decide that only for the node itself.
     const ClusterView* judge = view_of(view_.leader) != nullptr ? view_of(view_.leader) : own;
     const cluster::StopSafety safety =
         cluster::can_stop_safely(judge != nullptr ? *judge : view_, node_);
@@ -142,6 +147,7 @@ class Planner {
       return {};
     }
     const MemberView* target = member_of(view_, node_);
+    // A named target must be a voter. Without a target, there must be a second voter to choose.
     if (node_ ? target == nullptr || !target->voter : voters_of(view_) < 2)
       return fail(
           Errc::invalid_argument,
@@ -157,6 +163,9 @@ class Planner {
     return {};
   }
 
+  // Warns if the transfer would not last, because leadership returns to the ready voter with the
+  // highest priority (`preferred`). `target` is the named node, or else the ready voter with the
+  // highest priority other than the leader.
   void warn_if_leadership_returns() {
     const std::vector<MemberView> members = labelled_members(evidence_);
     const MemberView* target = nullptr;
@@ -179,12 +188,15 @@ class Planner {
   // frozen node keeps its link for some seconds.
   bool answers_leader(const ClusterView& leader, const MemberView& member) const {
     if (member.id == leader.self) return true;
+    // `match` is the last log entry that the member has acknowledged. `takes_part` is set for a
+    // voter that responds, has caught up and is not draining.
     if (!member.connected || member.match == 0) return false;
     const ClusterView* own = view_of(member.id);
     return member.takes_part || (own != nullptr && own->leader == leader.self);
   }
 
-  // Applies the leader's own rules to what the nodes report.
+  // Predicts a membership change with replica::plan_change(), which the leader also uses for the
+  // real change. The input is the membership that the leader reports.
   Result<void> plan_membership() {
     const ClusterView* leader = view_of(view_.leader);
     if (leader == nullptr)
@@ -262,6 +274,7 @@ class Planner {
   const Evidence& evidence_;
   const ClusterView& view_;  // The newest view of any node.
   ActionPlan& plan_;
+  // The node that the action applies to. It is unset for a transfer without a named target.
   const NodeId node_;
 };
 

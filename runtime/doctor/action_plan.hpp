@@ -12,6 +12,7 @@
 
 namespace mainstay::doctor {
 
+// One predicted consequence of the action.
 struct ActionEffect {
   std::string code;  // A stable identifier, such as "leadership-moves".
   bool is_warning = false;
@@ -29,7 +30,8 @@ struct ActionPlan {
   std::vector<ActionEffect> effects;
 };
 
-// Uses only `evidence.nodes`. REQUIRES: the request is not set_version.
+// Uses only `evidence.nodes`.
+// REQUIRES: the request is not set_version.
 ActionPlan plan_action(const Evidence& evidence, const wire::AdminRequest& request);
 
 json::Value to_json(const ActionPlan& plan);

@@ -37,9 +37,10 @@ struct AlertStatus {
   bool settled = false;  // The node has been running long enough to evaluate all checks.
   std::map<std::string, ChannelStatus> channels;
   std::optional<std::uint64_t> disk_seconds_left;
-  json::Value sent;  // The alerts that were sent to the channels, in the format of alerts::Tracker.
+  // The alerts that were sent to the channels, as alerts::Tracker serializes them.
+  json::Value sent;
   std::uint64_t crashes = 0;  // The number of crashes within the last day.
-  // When each adapter or service stopped, keyed by StoppedWork::subject().
+  // The Unix time at which each adapter or service stopped. A key is, for example, "adapter erp".
   std::map<std::string, std::uint64_t> stopped_since_ms;
   LocalFaults faults;
 };

@@ -15,7 +15,8 @@ namespace mainstay::doctor {
 
 namespace {
 
-// Nodes send only these metrics to each other. If a condition reads another metric, add it here.
+// The metrics that the doctor's checks read. Nodes send only these metrics to each other, so a
+// check that reads another metric must add it here.
 constexpr std::string_view judged_metrics[] = {
     "mainstay_ca_certificate_expires_timestamp_seconds",
     "mainstay_certificate_expires_timestamp_seconds",
@@ -70,16 +71,20 @@ auto read_list(const Fetch& fetch, const std::string& path, std::string_view mem
   }
 }
 
-// Records an item of GET /v1/adapters or /v1/services as stopped. An actor kind is recorded once
-// for all its shards.
+// Adds an item of GET /v1/adapters or /v1/services (`row`) to `evidence.stopped`. `type` is
+// "adapter" or "service". An actor kind is listed with one item for each shard, but is added only
+// once.
 void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
   using Cause = StoppedWork::Cause;
   StoppedWork work{type, placement::definition_name(text_of(row, type)), Cause::failed,
                    text_of(row, "detail")};
   if (work.detail.empty()) work.detail = text_of(row, "state");
   if (flag_at(row, "paused")) work.cause = Cause::paused;
+  // No node has a definition. "candidates" lists the nodes with a valid definition, and "mistakes"
+  // lists the nodes with an invalid one.
   if (items_at(row, "candidates").empty() && items_at(row, "mistakes").empty()) {
-    // An operator has had the cluster forget it.
+    // An item that has run (epoch) but is assigned to no node was retired by an operator with the
+    // `forget` command. It is not reported.
     if (number_at(row, "node") == 0 && number_at(row, "epoch") != 0) return;
     work.cause = Cause::removed;
   }
@@ -99,8 +104,10 @@ void collect_services(const Fetch& fetch, Evidence& evidence) {
   evidence.services = read_list(fetch, "/v1/services", "services", noting_stops, evidence.unseen);
 }
 
-// On a standby or a stale node, the checks on age are disabled. The rows there grow old even though
-// the adapter works elsewhere.
+// Reads the adapters with their reconciliations. An adapter has the state "standby" if the other
+// region runs it, and "unknown" if this node's data is stale. The local timestamps then grow old
+// even though the adapter works. They are therefore set aside with a 0, which disables the checks
+// for overdue work.
 void collect_adapters(const Fetch& fetch, Evidence& evidence) {
   const auto with_reconciliations = [&](const json::Value& row) {
     AdapterSeen adapter = adapter_of(row);
@@ -124,7 +131,9 @@ void collect_backups(const Fetch& fetch, Evidence& evidence) {
   const std::size_t failures = evidence.unseen.size();
   evidence.backups = read_list(fetch, "/v1/backups", "backups", backup_of, evidence.unseen);
   evidence.drills = read_list(fetch, "/v1/drills", "drills", drill_of, evidence.unseen);
+  // With an incomplete list, an existing service would appear to have been removed.
   if (evidence.unseen.size() != failures) return;
+  // Backup and drill services each keep a status record, so these keys name all that have ever run.
   const auto names_in = [&](const std::string& collection) {
     return read_list(
         fetch, "/v1/collections/" + collection + "/records", "records",
@@ -146,6 +155,7 @@ void collect_region(const Fetch& fetch, Evidence& evidence) {
     evidence.unseen.push_back(
         {path, region.error().message, region.error().code == Errc::forbidden});
   if (!region) return;
+  // Adapters and services are not expected to run in a standby region.
   if (flag_at(*region, "paired") && !flag_at(*region, "is_primary")) evidence.stopped.clear();
   for (const json::Value& problem : items_at(*region, "problems")) {
     RegionProblemSeen seen{text_of(*region, "region"), text_of(problem, "code"),
@@ -227,14 +237,17 @@ AdapterSeen adapter_of(const json::Value& adapter) {
     for (const json::Value& notice : items_at(*notices, "first"))
       seen.first_notices.emplace_back(text_of(notice, "document"), text_of(notice, "detail"));
   }
-  // The remaining fields change without any operator action, so their stale values are not used.
+  // The state is "unknown" if this node's data is stale. The remaining fields change without any
+  // operator action, so their stale values would mislead and are left unset.
   if (text_of(adapter, "state") == "unknown") return seen;
   if (const json::Value* verification = adapter.find("doubt")) {
     seen.verifying_since = time_at(*verification, "since");
     seen.verification_waits_for = text_of(*verification, "waits_for");
     seen.verification_needs_operator = flag_at(*verification, "needs_operator");
   }
-  // A node of release 0.7 reports only `hash`, which covers the complete files.
+  // The candidates are the nodes that could run the adapter. Their `content_hash` ignores secrets
+  // and site addresses. A node of release 0.7 reports only `hash`, which covers the complete files,
+  // so `hash` is then used for all nodes.
   const json::Array& candidates = items_at(adapter, "candidates");
   const auto has_content = [](const json::Value& one) { return one.find("content_hash"); };
   const char* hash = std::ranges::all_of(candidates, has_content) ? "content_hash" : "hash";
@@ -262,8 +275,9 @@ ServiceSeen service_of(const json::Value& service) {
   ServiceSeen seen{text_of(service, "service"),       text_of(service, "quarantine"),
                    text_of(service, "stuck"),         text_of(service, "last_rejection"),
                    number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
-  // The content is not compared for single shards, which all have the files of their kind, or for
-  // backups, which have their own condition.
+  // `content_at` holds the hash of each node's code and definition, which the doctor compares. It
+  // stays empty in three cases. A single shard of an actor kind has the same files as the kind. A
+  // backup service has its own check. The state "unknown" means that the data is stale.
   if (placement::definition_name(seen.name) != seen.name ||
       text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
     return seen;

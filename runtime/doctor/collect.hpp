@@ -18,12 +18,13 @@ namespace mainstay::doctor {
 using Fetch = std::function<Result<json::Value>(const std::string& target)>;
 
 // Reads collections, adapters, services, backups, drills and the region without needing a quorum.
-// Each list that cannot be read is added to `evidence.unseen`.
+// Each list that cannot be read is added to `evidence.unseen`, so that the doctor reports it as
+// unchecked.
 void collect_stored_state(const Fetch& fetch, Evidence& evidence);
 // Reads the last upgrade, if there was one. The errors are those of `fetch`.
 Result<void> collect_upgrade(const Fetch& fetch, Evidence& evidence);
 
-// Returns the names of the metrics that the doctor's conditions read.
+// Returns the names of the metrics that the doctor's checks ("conditions") read.
 std::span<const std::string_view> metrics_for_conditions();
 // Extracts the samples of these metrics from a text in the Prometheus format.
 Metrics samples_for_conditions(const std::string& text);

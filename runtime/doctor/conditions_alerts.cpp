@@ -1,6 +1,10 @@
 // The checks ("conditions") of `mainstay doctor` that use the status of each node's alert notifier.
 // They cover the disk space forecast, faults that only the node itself records, and failures of the
 // alerts themselves.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 #include <map>
 #include <set>
@@ -28,6 +32,8 @@ std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
   return statuses;
 }
 
+// Implements two checks. With `Soon`, it reports the disks that fill up within
+// `disk_full_soon_within`. Without it, it reports the disks that fill up later.
 template <bool Soon>
 void disk_forecast(const Evidence& evidence, Found& found) {
   for (const auto& [node, status] : alert_statuses(evidence)) {
@@ -93,6 +99,7 @@ void sign_in_failing(const Evidence& evidence, Found& found) {
 }
 
 void alerts_failing(const Evidence& evidence, Found& found) {
+  // Each channel is reported only once, even if it fails on several nodes.
   std::set<std::string> named;
   for (const auto& [node, status] : alert_statuses(evidence))
     for (const auto& [name, channel] : status.channels)
@@ -112,6 +119,8 @@ void alerts_invalid(const Evidence& evidence, Found& found) {
                 {{"node", node}, {"detail", status.definition_error}});
 }
 
+// Reports the first difference between the nodes. It compares the hashes of alerts.conf first, and
+// then the receiver of each channel, whose URL may come from a separate file.
 void alerts_differ(const Evidence& evidence, Found& found) {
   const std::pair<const NodeId, AlertStatus>* first = nullptr;
   const auto statuses = alert_statuses(evidence);

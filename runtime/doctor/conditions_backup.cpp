@@ -1,5 +1,10 @@
-// The checks ("conditions") of `mainstay doctor` for backups and restore drills. They report
-// services that are missing, failing or overdue, and repositories that do not match the cluster.
+// The checks ("conditions") of `mainstay doctor` for backups and restore drills. A drill restores a
+// backup as a test. The checks report services that are missing, failing or overdue, and
+// repositories that do not match the cluster.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <algorithm>
 #include <array>
 
@@ -15,13 +20,14 @@ namespace {
 
 using BackupCause = cluster::backups::Cause;
 
-// A stalled backup is reported after one minute, but counts only as an early warning for this much
-// longer. Scripts rely on the doctor's exit code staying 0 until a backup has been stalled for five
-// minutes.
+// A stalled backup is reported after one minute. For this much longer, the finding is marked as an
+// early warning, which does not change the doctor's exit code. Scripts rely on the exit code
+// staying 0 until a backup has been stalled for five minutes.
 constexpr std::chrono::minutes early_warning_for{4};
 constexpr std::int64_t overdue_seconds_max = 24 * 3600;
 constexpr std::int64_t drill_overdue_seconds_max = 2 * 3600;
 
+// Returns how many seconds ago the given time was.
 std::int64_t seconds_behind(const Evidence& evidence, std::int64_t unix_seconds) {
   return std::chrono::duration_cast<std::chrono::seconds>(evidence.now.time_since_epoch()).count() -
          unix_seconds;
@@ -43,6 +49,7 @@ std::string reason(const BackupSeen& backup) {
                                  : "the service is " + backup.state;
 }
 
+// Returns true if the repository contains writes that are not part of this cluster's history.
 bool has_other_history(const BackupSeen& backup) {
   return backup.cause == BackupCause::repository_diverged;
 }
@@ -70,6 +77,8 @@ void backup_diverged(const Evidence& evidence, Found& found) {
                 {{"service", backup.name}, {"detail", backup.problem}});
 }
 
+// A rival is another cluster in the same repository that continues the same history, so that a
+// restore cannot choose between the two.
 void backup_rivals(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
     for (const std::string& rival : backup.rivals)
@@ -87,6 +96,7 @@ void backup_missing(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
     // During a retry, `problem` still holds the error of the failed attempt.
     const bool is_first_attempt = !backup.running.empty() && backup.problem.empty();
+    // `full.at` is the time of the last full backup, and is unset if there is none.
     if (backup.full.at || is_first_attempt || has_other_history(backup)) continue;
     found.add(
         name_of(backup), "no full backup has finished yet: " + reason(backup),
@@ -100,6 +110,8 @@ void backup_missing(const Evidence& evidence, Found& found) {
   }
 }
 
+// Reports services that have a full backup, but have stopped saving new writes. exposure_of() tells
+// up to which time the data can be restored, and whether that needs attention.
 void backup_stands_still(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
     if (!backup.full.at || has_other_history(backup)) continue;
@@ -165,6 +177,7 @@ void drill_old(const Evidence& evidence, Found& found) {
   }
 }
 
+// Reports the services that have run in the past (`reported`), but that no node defines any more.
 template <class Seen>
 void add_gone(const std::vector<std::string>& reported, const std::vector<Seen>& defined,
               const std::string& kind, Found& found) {
@@ -195,6 +208,8 @@ void backup_none(const Evidence& evidence, Found& found) {
               "define a service with `kind = \"backup\"`, as described in docs/backup.md");
 }
 
+// Returns true if there are backup services, but no drill tests the repository of any of them. An
+// empty repository name is not known yet, and counts as a match.
 bool drills_miss_backups(const Evidence& evidence) {
   for (const DrillSeen& drill : evidence.drills)
     for (const BackupSeen& backup : evidence.backups)

@@ -1,5 +1,13 @@
 // The checks ("conditions") of `mainstay doctor` for the cluster as a whole. They cover the quorum,
 // the leader, the membership and the agreement between replicas.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
+//
+// A view is the state of the cluster as one node reports it. The doctor takes two samples of each
+// node. `view` is the second sample and `before` is the first, and growth() is the increase of a
+// counter between them.
 #include <algorithm>
 #include <array>
 
@@ -34,6 +42,7 @@ std::string own_reason_for_lag(const Evidence& evidence, NodeId id) {
   return reason.empty() ? reason : ". It reports: " + reason;
 }
 
+// Returns `advice`, or advice to free disk space if the node has no room for the leader's snapshot.
 std::string unless_snapshot_lacks_space(const Evidence& evidence, NodeId id,
                                         const std::string& advice) {
   if (failure_of_check(find_node(evidence, id), "snapshot").empty()) return advice;
@@ -59,13 +68,15 @@ bool has_lost_majority(const Evidence& evidence) {
   return static_cast<std::uint64_t>(intact) < cluster::quorum_of(voters_of(*view));
 }
 
-// Returns true if the voter is running, but the leader reported in both of the doctor's samples
-// that it does not take part. A draining voter is excluded, because it has its own condition.
+// Returns true if the voter is running, but the leader reported in both samples that it does not
+// take part. A voter takes part if it responds, has caught up and is not draining. A draining voter
+// is excluded here, because it has its own check.
 bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr || !member.voter || !is_up(evidence, member)) return false;
   const NodeSeen* node = find_node(evidence, member.id);
   if (node != nullptr && node->view && node->view->draining) return false;
+  // `voters` is 0 if the leader's release is older than 0.6.0, which does not report `takes_part`.
   const auto leaves_out = [&member](const ClusterView& view) {
     return view.role == "leader" && view.voters != 0 &&
            std::ranges::none_of(view.members, [&member](const MemberView& other) {
@@ -76,6 +87,7 @@ bool is_lagging(const Evidence& evidence, const MemberView& member) {
   return leaves_out(*leader) && before && leaves_out(*before);
 }
 
+// Lists the voters that are down or lagging, for use in a message.
 std::string down_list(const Evidence& evidence, const ClusterView& view) {
   std::string list;
   for (const MemberView& member : view.members) {
@@ -122,6 +134,7 @@ bool looks_like_demo(const ClusterView& view) {
          });
 }
 
+// Returns `command`, or the equivalent command for a demo cluster.
 std::string unless_demo_restarts(const ClusterView& view, const std::string& command) {
   if (!looks_like_demo(view)) return command;
   return "mainstay demo restart   # outside the demo, start the node's mainstayd process again";
@@ -141,6 +154,7 @@ std::string start_advice(const Evidence& evidence, const ClusterView& view,
   return unless_upgrade_restarts(evidence, advice);
 }
 
+// Returns advice to start the first voter that is down, or advice to wait if there is none.
 std::string start_command(const Evidence& evidence, const ClusterView& view) {
   for (const MemberView& member : view.members)
     if (member.voter && !is_up(evidence, member) && !has_other_data(evidence, member))
@@ -149,6 +163,8 @@ std::string start_command(const Evidence& evidence, const ClusterView& view) {
 }
 
 void nobody_answers(const Evidence& evidence, Found& found) {
+  // is_barred() means that a node is reachable, but the token or its certificate was rejected.
+  // Other checks report that case.
   if (evidence.nodes.empty() || newest_view(evidence) != nullptr || is_barred(evidence)) return;
   std::string why;
   for (const NodeSeen& node : evidence.nodes) why += (why.empty() ? "" : "; ") + node.problem;
@@ -225,6 +241,7 @@ void no_leader(const Evidence& evidence, Found& found) {
       {{"term", view->term}, {"up", voters_up(evidence, *view)}, {"voters", voters_of(*view)}});
 }
 
+// Reports many leader changes between the two samples, or a high rate since the node started.
 void leader_flapping(const Evidence& evidence, Found& found) {
   constexpr const char* changes = "mainstay_leader_changes_total";
   for (const NodeSeen& node : evidence.nodes) {
@@ -352,6 +369,8 @@ void unreachable_node(const Evidence& evidence, Found& found) {
   }
 }
 
+// Returns advice for a node that responds to the doctor but has no link to the leader. If the node
+// responds at another address than the member list has, it may have moved.
 std::string reconnect_advice(const NodeSeen& leader, const NodeSeen& node,
                              const MemberView& member) {
   const std::string& peer = member.peer_address;
@@ -373,6 +392,7 @@ void stuck_peer(const Evidence& evidence, Found& found) {
     if (!member.voter || member.id == leader->self) continue;
     const NodeSeen* node = find_node(evidence, member.id);
     const bool answers = node != nullptr && node->view;
+    // The checks lost-writes and log-conflict report these nodes.
     if (answers && (!node->view->lost_writes.empty() || node->view->log_conflict)) continue;
     if (!member.connected && answers)
       found.add(node_name(member.id),

@@ -1,5 +1,20 @@
 // The checks ("conditions") of `mainstay doctor` for the integration hub. They cover the adapters,
 // their messages and outbound operations, and discrepancies with the external systems.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
+//
+// The code uses these terms:
+//
+//   effect       an outbound operation
+//   lane         a delivery worker, which sends outbound operations
+//   counterpart  the external system
+//   path         a part of an adapter that moves data: its source, export or a delivery worker
+//   heartbeat    a test message that is sent along each path at regular intervals
+//   left alone   the circuit breaker of a path is open
+//   parked       in the dead-letter queue
+//   mistake      a configuration error
 #include <algorithm>
 #include <array>
 
@@ -20,8 +35,9 @@ constexpr std::int64_t effect_seconds_max = 600;
 constexpr std::int64_t verification_seconds_max = 24 * 3600;
 // A reconciliation that has missed this many scheduled runs is reported as overdue.
 constexpr std::uint64_t runs_missed_max = 3;
-// A path with an error is reported when its last heartbeat is this old. Waiting for three missed
-// heartbeats could take hours, although the adapter's state is "failing" from the first error on.
+// A path with an error is reported when its last heartbeat is this old. Normally a path is reported
+// only after three missed heartbeats. That could take hours, during which the adapter's state would
+// already be "failing".
 constexpr std::uint64_t failing_path_age_ms_max = 60'000;
 
 std::int64_t seconds_since(const Evidence& evidence, std::int64_t unix_seconds) {
@@ -62,6 +78,7 @@ void adapter_without_node(const Evidence& evidence, Found& found) {
 
 void definitions_differ(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
+    // For each hash of the definition, the IDs of the nodes that have it, separated by commas.
     std::map<std::string, std::string> nodes_of;
     for (const auto& [node, hash] : adapter.hash_of) {
       std::string& nodes = nodes_of[hash];
@@ -169,6 +186,9 @@ void counterpart_left_alone(const Evidence& evidence, Found& found) {
              {"detail", path.trouble}});
 }
 
+// Reports files that have been waiting for too long. The path "source" counts the inbound files
+// that the adapter has not read. Other paths count the outbound files that the external system has
+// not collected.
 void add_left_files(const Evidence& evidence, bool is_inbound, const char* fix, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters)
     for (const PathSeen& path : adapter.paths)
@@ -218,6 +238,8 @@ void adapter_renamed(const Evidence& evidence, Found& found) {
                 {{"adapter", adapter.name}, {"detail", adapter.detail}});
 }
 
+// Reports the adapter's notices. A notice names a document, file or table that a person should
+// check. The evidence holds only the first few notices, which are grouped by their text.
 void doubtful_documents(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     if (adapter.first_notices.empty()) continue;
@@ -243,6 +265,9 @@ void doubtful_documents(const Evidence& evidence, Found& found) {
   }
 }
 
+// After a restore or a take-over, an adapter verifies its state against the external system. With
+// `NeedsOperator`, this reports at once the verifications that cannot finish without an operator.
+// Without it, this reports the other verifications if they take too long.
 template <bool NeedsOperator>
 void adapter_verifying(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
@@ -278,6 +303,8 @@ void counterpart_differs(const Evidence& evidence, Found& found) {
             {{"adapter", adapter.name}, {"reconciliation", seen.name}, {"count", seen.open}});
 }
 
+// Reports scheduled reconciliations that have never run, are overdue, or have failed. `detail`
+// holds the error of the last run.
 void reconciliation_old(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters)
     for (const ReconciliationSeen& seen : adapter.reconciliations) {

@@ -1,5 +1,13 @@
 // The checks ("conditions") of `mainstay doctor` for a single running node. They cover its disk,
 // clock, certificates, queues, data corruption and actors.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
+//
+// A view is the state of the cluster as one node reports it. The doctor takes two samples of each
+// node. `view` is the second sample and `before` is the first, and growth() is the increase of a
+// counter between them.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -37,9 +45,9 @@ std::int64_t seconds_of(WallTime time) {
   return std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
 }
 
-// Returns the node with whose clock the other clocks are compared. This is the node that measured
-// the offsets, unless its clock disagrees with the majority and another node's clock agrees with
-// it.
+// Returns the node whose clock serves as the reference for the others. The offsets in `view` are
+// relative to the node that reported it, so that node is the first choice. If its clock disagrees
+// with most voters, the reference is a voter whose clock agrees with most voters, if there is one.
 MemberView reference_clock(const ClusterView& view) {
   const auto is_measured = [](const MemberView& member) {
     return member.voter && member.connected;
@@ -72,6 +80,8 @@ std::int64_t offset_by_http_date(const NodeSeen* node, const NodeSeen* reference
   return std::abs(seconds) < seconds_min ? 0 : std::llround(seconds * 1000);
 }
 
+// Reports the clocks that differ from the reference clock. A member without a measured offset is
+// compared by its HTTP Date header, but only if the cluster has a leader.
 void clock_skew(const Evidence& evidence, Found& found) {
   const ClusterView* base = leader_view(evidence);
   if (base == nullptr) base = newest_view(evidence);
@@ -120,6 +130,7 @@ void slow_disk(const Evidence& evidence, Found& found) {
   }
 }
 
+// Returns true if the voters that are up and have free disk space are too few for a quorum.
 bool lacks_quorum_with_space(const Evidence& evidence, const ClusterView& view) {
   const auto able = std::ranges::count_if(view.members, [&evidence](const MemberView& member) {
     const NodeSeen* node = find_node(evidence, member.id);
@@ -150,6 +161,7 @@ void disk_filling(const Evidence& evidence, Found& found) {
     if (!node.view || node.view->disk_low) continue;
     const std::uint64_t free = node.view->disk_free_bytes, total = node.view->disk_total_bytes;
     if (free == 0 && total == 0) continue;  // The disk has not been measured yet.
+    // This tests free < 5 % of total.
     const bool small = total != 0 && free / disk_free_percent_min < total / 100;
     if (free < disk_free_min || small)
       found.add(name_of(node),
@@ -163,6 +175,9 @@ void disk_filling(const Evidence& evidence, Found& found) {
   }
 }
 
+// A certificate to check. `subject` is the node or configuration file that it belongs to, `what`
+// describes it, and `renew` is the advice for replacing it. `expires` is in Unix seconds, or 0 if
+// there is no such certificate.
 struct Certificate {
   std::string subject, what, renew;
   std::int64_t expires = 0;
@@ -307,6 +322,7 @@ void actor_restarting(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     if (!node.view) continue;
     for (const ActorView& actor : node.view->actors)
+      // A node lists an invalid service definition among its actors, with this suffix on the name.
       if (actor.name.ends_with(" (definition)"))
         found.add(name_of(node), actor.name + " is invalid: " + actor.last_end,
                   "correct the file in services.directory on that node, or install the library "
@@ -340,6 +356,7 @@ void apply_lag(const Evidence& evidence, Found& found) {
   }
 }
 
+// Reports nodes whose timer ticks are often late, which shows a lack of CPU time.
 void starved_host(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     // Ticks that come too late are merged into the next one, so `ticks` does not include them.
@@ -372,6 +389,7 @@ constexpr std::array link_refusals{
     LinkRefusal{"handshake", "The other side hangs, or is not a Mainstay node"},
 };
 
+// Reports nodes that rejected incoming node-to-node connections between the two samples.
 void strangers(const Evidence& evidence, Found& found) {
   // Handshakes with a frozen member time out. The condition unreachable-node reports that member.
   const bool member_is_silent = std::ranges::any_of(evidence.nodes, [](const NodeSeen& node) {
@@ -394,6 +412,7 @@ void strangers(const Evidence& evidence, Found& found) {
 }
 
 std::string not_ready_advice(const NodeSeen& node) {
+  // The node had committed entries to apply at the first sample, but has applied none since.
   const bool applies_nothing = node.before && node.before->applied == node.view->applied &&
                                node.before->commit > node.before->applied;
   if (applies_nothing)

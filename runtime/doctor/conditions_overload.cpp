@@ -1,5 +1,5 @@
 // The check ("condition") of `mainstay doctor` for a cluster that receives more writes than it can
-// apply.
+// apply. The table at the end gives the check's name, severity, meaning, risk and function.
 #include <array>
 
 #include <fmt/format.h>

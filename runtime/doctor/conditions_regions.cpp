@@ -10,6 +10,8 @@ namespace mainstay::doctor {
 
 namespace {
 
+// Each entry has the name, severity, meaning and risk of a condition. The last field is the
+// detection function, which with_region_problems() fills in below.
 constexpr std::array region_descriptions{
     Condition{"region-link-stopped", Severity::critical,
               "replication from the other region has stopped, and an operator must fix the cause",
@@ -96,6 +98,8 @@ constexpr std::array region_descriptions{
               "a hand-over is rejected, and the standby does not take over automatically", nullptr},
 };
 
+// The detection function for entry `index` of the table. It turns each reported problem with that
+// name into a finding. `mend` is the advice that fixes the problem.
 template <std::size_t index>
 void region_problem(const Evidence& evidence, Found& found) {
   for (const RegionProblemSeen& problem : evidence.region_problems) {
@@ -106,6 +110,8 @@ void region_problem(const Evidence& evidence, Found& found) {
   }
 }
 
+// Returns a copy of the table in which entry i has region_problem<i> as its detection function. A
+// plain function pointer cannot capture the index, so each entry needs its own instantiation.
 template <std::size_t... index>
 constexpr auto with_region_problems(std::index_sequence<index...> /*all*/) {
   auto table = region_descriptions;

@@ -1,5 +1,9 @@
 // The checks ("conditions") of `mainstay doctor` for the consequences of rolling a node back to a
 // VM snapshot or to an older copy of its data directory.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 #include <map>
 
@@ -10,9 +14,12 @@ namespace mainstay::doctor {
 
 namespace {
 
-// A running node reports its lost writes itself. For a stopped node, they are read from a marker in
-// its data directory.
+// Reports each node that still holds acknowledged writes that the rest of the cluster has lost. A
+// running node reports this itself. For a stopped node, the doctor reads a marker file in its data
+// directory.
 void lost_writes(const Evidence& evidence, Found& found) {
+  // A node that holds such writes. `evidence` is its explanation, and `directory` is its data
+  // directory, or a placeholder if the path is unknown.
   struct Holder {
     std::string evidence, directory;
   };

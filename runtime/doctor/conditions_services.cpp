@@ -1,5 +1,10 @@
 // The checks ("conditions") of `mainstay doctor` for services and durable actors, and for
-// quarantined adapters.
+// quarantined adapters. A service or adapter is quarantined, and thus stopped on all nodes, after
+// its code has crashed a node.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 
 #include <fmt/format.h>
@@ -67,8 +72,13 @@ void service_writes_rejected(const Evidence& evidence, Found& found) {
                 {{"service", service.name}, {"detail", service.last_rejection}});
 }
 
-// Returns the content hashes of only those nodes that are up. The row of a node that is down or was
-// removed may not match its current files.
+// Returns the Content of the service for each node that is up. The last report of a node that is
+// down or was removed may not match its current files. A Content has these fields:
+//
+//   hash          the hash of the code and definition that the node runs or would run
+//   installed     the hash of an actor kind's installed files, even if they failed their check
+//   problem       why the installed files failed their check
+//   cannot_start  true if no earlier version can start either
 std::map<std::uint64_t, placement::Content> current_contents(const Evidence& evidence,
                                                              const ServiceSeen& service) {
   auto contents = service.content_at;
@@ -87,6 +97,7 @@ void program_cannot_start(const Evidence& evidence, Found& found) {
     for (const auto& [node, content] : current_contents(evidence, service)) {
       if (content.problem.empty()) continue;
       nodes.push_back(node);
+      // Prefer to describe a node on which no version starts at all.
       if (!worst.cannot_start) worst = content;
     }
     if (nodes.empty()) continue;
@@ -103,8 +114,9 @@ void program_cannot_start(const Evidence& evidence, Found& found) {
   }
 }
 
-// Nodes that have the same files installed are not reported here, even if the files fail on some of
-// them. The condition program-cannot-start reports that case.
+// Reports services whose running version differs between nodes. Two nodes that have the same files
+// installed do not count as different, even if one of them runs an earlier version because the
+// files failed there. The condition program-cannot-start reports that case.
 void service_code_differs(const Evidence& evidence, Found& found) {
   for (const ServiceSeen& service : evidence.services) {
     const auto contents = current_contents(evidence, service);

@@ -1,5 +1,9 @@
 // The checks ("conditions") of `mainstay doctor` for the setup of the cluster. They cover its
 // voters, hosts, releases and indexes.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 
 #include <fmt/format.h>
@@ -58,6 +62,7 @@ void shared_host(const Evidence& evidence, Found& found) {
 }
 
 void version_mix(const Evidence& evidence, Found& found) {
+  // For each release, the IDs of the nodes that run it, separated by commas.
   std::map<std::string, std::string> nodes_of;
   for (const NodeSeen& node : evidence.nodes) {
     const std::string& release = node.view ? node.view->release : node.release;
@@ -77,6 +82,11 @@ void version_mix(const Evidence& evidence, Found& found) {
             {{"releases", releases}});
 }
 
+// Reports an upgrade that needs an operator's decision. The advice depends on the state:
+//
+//   ended       the upgrade has failed or was rolled back
+//   finalizing  the cluster version is being raised
+//   soaking     all nodes run the new release, and a rollback is still possible
 void upgrade_waits(const Evidence& evidence, Found& found) {
   using upgrade::State;
   if (!evidence.upgrade) return;
@@ -95,6 +105,8 @@ void upgrade_waits(const Evidence& evidence, Found& found) {
             {{"release", plan.to}, {"detail", question}});
 }
 
+// The cluster version determines which formats and features the nodes may write. Finalizing an
+// upgrade raises it.
 void version_not_finalized(const Evidence& evidence, Found& found) {
   const ClusterView* view = newest_view(evidence);
   if (view == nullptr) return;

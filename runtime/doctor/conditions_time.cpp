@@ -1,5 +1,10 @@
-// The checks ("conditions") of `mainstay doctor` for the cluster time. A single wrong clock is
-// reported in conditions_node.cpp.
+// The checks ("conditions") of `mainstay doctor` for the cluster time. This is the time with which
+// the leader stamps writes. It is confirmed when the clocks of a majority of the voters agree. A
+// single wrong clock is reported in conditions_node.cpp.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 #include <cmath>
 
@@ -16,6 +21,7 @@ namespace {
 
 constexpr const char* fix_clocks = "timedatectl set-ntp true   # on every node";
 
+// Reads a metric that is in seconds, and returns it in milliseconds.
 Millis clock_sample(const NodeSeen& node, std::string_view metric) {
   return Millis{std::llround(sample(node.metrics, metric) * 1000)};
 }
@@ -30,6 +36,7 @@ const NodeSeen* time_keeper(const Evidence& evidence) {
   return node;
 }
 
+// Returns true if the cluster version is high enough to allow the cluster time to be set back.
 bool can_reset_time(const NodeSeen& node) {
   return node.view && node.view->cluster_version >= record::majority_time_version;
 }
@@ -81,7 +88,8 @@ void time_unconfirmed(const Evidence& evidence, Found& found) {
 }
 
 void time_differs(const Evidence& evidence, Found& found) {
-  // A node that runs the doctor has no independent clock to compare with.
+  // `observer` is set if a node collected the evidence. That node has no independent clock to
+  // compare with, so only the command-line tool makes this check.
   if (evidence.observer) return;
   const NodeSeen* node = time_keeper(evidence);
   if (node == nullptr) return;

@@ -1,5 +1,9 @@
 // The checks ("conditions") of `mainstay doctor` for API tokens that have expired or will expire
 // soon.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 
 #include "runtime/doctor/findings.hpp"

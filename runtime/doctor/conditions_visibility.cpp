@@ -1,5 +1,9 @@
 // The checks ("conditions") that report which nodes and data `mainstay doctor` could not examine.
 // Without them, a lack of access would be mistaken for a lack of problems.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 
 #include <fmt/format.h>
@@ -10,6 +14,8 @@ namespace mainstay::doctor {
 
 namespace {
 
+// Reports the nodes that are reachable, but that the doctor could not query because of the token or
+// the node's certificate (`by`). `mend` is the advice.
 void add_barred(const Evidence& evidence, Barred by, const std::string& mend, Found& found) {
   for (const NodeSeen& node : evidence.nodes)
     if (node.barred == by)
@@ -37,6 +43,8 @@ void node_not_trusted(const Evidence& evidence, Found& found) {
              found);
 }
 
+// Reports the data that the doctor requested but did not get. `forbidden` selects either the
+// requests that the token does not permit, or those that failed for another reason.
 void add_unseen(const Evidence& evidence, bool forbidden, const std::string& mend, Found& found) {
   for (const Unseen& unseen : evidence.unseen)
     if (unseen.forbidden == forbidden)
@@ -51,6 +59,8 @@ void not_for_this_token(const Evidence& evidence, Found& found) {
   add_unseen(evidence, true, "run doctor with a token that can read all collections", found);
 }
 
+// Reports the local files that the doctor's user may not read. The advice repeats the option with
+// which the host was inspected, which is --data if there is only a data directory.
 void permission_denied(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts) {
     const std::string mend = "run doctor as root: sudo mainstay doctor --" +

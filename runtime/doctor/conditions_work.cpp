@@ -1,5 +1,9 @@
 // The checks ("conditions") of `mainstay doctor` for adapters, services and actors that do no work,
 // for example because they are paused or no longer defined.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <algorithm>
 #include <array>
 
@@ -17,6 +21,7 @@ using StopCause = StoppedWork::Cause;
 
 constexpr std::chrono::hours stopped_time_max{1};
 
+// The texts for one cause of a stop. `cause` is a stable code for the finding's parameters.
 struct StopWords {
   std::string cause, reason, advice;
 };
@@ -49,8 +54,9 @@ StopWords words_of_stop(const StoppedWork& work) {
               (is_adapter ? command("status") : "mainstay service list")};
 }
 
-// Uses the longest duration that any node reports, because a node may not have observed the whole
-// period.
+// Reports work that has been stopped for at least `stopped_time_max`. Each node reports since when
+// it has seen the work stopped. The longest duration is used, because a node may not have observed
+// the whole period.
 void work_stopped(const Evidence& evidence, Found& found) {
   std::map<std::string, Millis> lasted;
   for (const NodeSeen& node : evidence.nodes)

@@ -1,4 +1,10 @@
-// The checks ("conditions") of `mainstay doctor` for a cluster whose nodes have zone labels.
+// The checks ("conditions") of `mainstay doctor` for a cluster whose nodes have zone labels. A zone
+// is a group of nodes that can fail together, such as one site. A zone drill cuts a zone off on
+// purpose, as a test.
+//
+// Each check is a function that reads the Evidence, which is the data that the doctor has
+// collected. For each problem, the function calls found.add(subject, observation, advice,
+// parameters). The table at the end lists each check with its name, severity, meaning and risk.
 #include <array>
 
 #include <fmt/format.h>
@@ -85,6 +91,9 @@ void zone_link_down(const Evidence& evidence, Found& found) {
       const ZoneState state = report.find(zone)->state;
       return state == ZoneState::isolated || state == ZoneState::down;
     };
+    // `pairs` counts the pairs of running nodes with one node in each zone. The link is down if
+    // there are such pairs, but none is connected. A zone that is down or isolated has its own
+    // check.
     if (link.pairs == 0 || link.pairs_connected != 0 || is_affected(link.zone) ||
         is_affected(link.other_zone))
       continue;
@@ -106,6 +115,7 @@ void zone_link_slow(const Evidence& evidence, Found& found) {
     const std::uint64_t needed_ms = (link.rtt_us * round_trips_per_election_timeout + 999) / 1000;
     if (needed_ms <= election_ms) continue;
     const double rtt_ms = static_cast<double>(link.rtt_us) / 1000;
+    // Advise the next multiple of 100 ms.
     const std::uint64_t advised_ms = (needed_ms / 100 + 1) * 100;
     found.add(link_name(link),
               fmt::format("the round-trip time is {:.1f} ms, and raft.election_min is {} ms",

@@ -37,9 +37,10 @@ std::string summary_of(const Diagnosis& diagnosis) {
   return "The cluster is healthy.";
 }
 
-// A voter counts as ready if the leader reports that it takes part, and the observing node's own
-// information agrees. The leader's report can be a second old, so it may still list a node that has
-// just failed.
+// Counts the voters and the ready voters. A voter is ready if the leader reports that it responds
+// and has caught up (`takes_part`), and if the voter's own last report agrees. The leader's report
+// alone can be a second old, so it may still list a node that has just failed. A voter whose
+// release sends no reports is judged by the leader's report alone.
 FaultTolerance fault_tolerance_of(const Survey& survey) {
   const ClusterView* leader = survey.leader();
   FaultTolerance tolerance;
@@ -56,6 +57,8 @@ FaultTolerance fault_tolerance_of(const Survey& survey) {
   return tolerance;
 }
 
+// Returns why the node could not be fully checked, or nullopt if it could. A full check needs two
+// reports with metrics, so that counters can be compared.
 std::optional<Unchecked> unchecked_of(const Survey& survey, const SurveyedNode& node) {
   const NodeId id = node.member.id;
   if (node.unknown)
@@ -101,8 +104,9 @@ Severity severity_named(std::string_view name) {
   return Severity::warning;
 }
 
-// Returns true for a condition that only the node evaluates. This includes conditions that this
-// release does not know.
+// Returns true if only a node can evaluate this condition, and the command-line tool cannot. The
+// tool evaluates the groups listed here, except for index-not-ready, which needs the stored
+// collections. A condition that this release does not know is left to the node.
 bool is_judged_by_node(std::string_view code) {
   if (code == "index-not-ready") return true;
   for (const auto part : {rollback_conditions(), cluster_conditions(), setup_conditions(),

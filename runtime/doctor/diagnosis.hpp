@@ -27,7 +27,8 @@ Problem problem_of(const Finding& finding);
 // A node or a piece of data that the doctor could not check.
 struct Unchecked {
   std::string what;
-  // The name of an UnknownReason, or "no_metrics", "forbidden", "failed" or "backup_pending".
+  // Why it was not checked. For a node, this is "no_link", "silent", "old_release" or "no_metrics".
+  // For data, it is "forbidden", "failed" or "backup_pending".
   std::string reason;
   NodeId node;
   std::string detail;
@@ -50,9 +51,9 @@ struct Diagnosis {
   std::vector<Unchecked> unchecked;
   // The next two fields are for the alert notifier, and are not part of the JSON document.
   std::vector<StoppedWork> stopped = {};
-  std::vector<std::string> expired_tokens =
-      // The finding subjects of all expired tokens, including those that are no longer reported.
-      {};
+  // The subjects ("token NAME") of all expired tokens, including tokens that expired too long ago
+  // to be reported.
+  std::vector<std::string> expired_tokens = {};
 
   // Returns `healthy` only if everything was checked and nothing worse than a note was found.
   Verdict verdict() const;
@@ -66,10 +67,13 @@ json::Value to_json(const Diagnosis& diagnosis);
 // not a diagnosis.
 Result<std::vector<Problem>> problems_in(const json::Value& document);
 
-// Merges a node's findings (`from_node`) into a caller's findings (`own`). The caller has queried
-// the nodes directly, but has not read the stored state. Its own findings are used for the nodes
-// that responded to it. The node's findings are used for the stored state and for all other nodes.
-// The result is sorted by severity, and then by the position in `order`.
+// Merges two lists of findings. The command-line tool computes `own` from `seen`, which it has
+// collected by querying the nodes directly. It has not read the cluster's stored state, such as
+// adapters and backups. `from_node` is the diagnosis of one node, which has read that state.
+//
+// All findings in `own` are kept. A finding in `from_node` is added if only a node can make that
+// check, or if it concerns a node that did not respond to the tool. The result is sorted by
+// severity, and then by the position in `order`.
 std::vector<Problem> merge_problems(std::vector<Problem> own, const Evidence& seen,
                                     const std::vector<Problem>& from_node,
                                     const std::vector<const Condition*>& order);

@@ -56,11 +56,13 @@ bool stands_still(const Evidence& evidence, const ClusterView& leader, const Mem
                                  growth(*node, "mainstay_snapshots_installed_total") >
                              0)
     return false;
+  // `match` is the last log entry that the member has acknowledged to the leader.
   const MemberView* before = member_of(*seen->before, member.id);
   if (before == nullptr || before->match != member.match || behind(leader, member) == 0)
     return false;
-  // A single new entry may still be in flight at the second sample, so it takes two new entries to
-  // prove a stall.
+  // The member is stalled if it already lacked entries at the first sample. If it was up to date
+  // then, at least two entries must have been committed since, because a single entry may still be
+  // in flight at the second sample.
   return behind(*seen->before, *before) > 0 || leader.commit >= seen->before->commit + 2;
 }
 

@@ -32,7 +32,8 @@ using Metrics = std::map<std::string, double, std::less<>>;
 // the doctor does not trust the node's certificate.
 enum class Barred : std::uint8_t { no, by_token, by_certificate };
 
-// The state of one node. The doctor takes two samples of it, with a pause in between.
+// The state of one node. The doctor takes two samples of it, with a pause in between. A view is the
+// state of the cluster as this node reports it.
 struct NodeSeen {
   std::string address;
   NodeId id;                        // Unset for an endpoint that did not report its ID.
@@ -48,7 +49,8 @@ struct NodeSeen {
   // sent no view.
   bool runs_old_release = false;  // The peer is up, but its release sends no reports.
   std::string release = {};
-  std::string alerts = {};  // As in cluster::NodeReport. Set only if a node collects the evidence.
+  // The node's encoded AlertStatus. Set only if a node collects the evidence.
+  std::string alerts = {};
 };
 
 struct CollectionSeen {
@@ -66,7 +68,9 @@ struct ReconciliationSeen {
   std::string detail;  // Why the last run failed.
 };
 
-// One data path of an adapter, which is its source, its export or a delivery worker.
+// One "path" of an adapter, which is a part of it that moves data. The paths are the source
+// (inbound), the export of record changes, and each delivery worker (outbound). Regular test
+// messages, called heartbeats, show whether a path works.
 struct PathSeen {
   std::string name;
   std::uint64_t age_ms = 0;    // The age of the path's newest heartbeat.
@@ -103,9 +107,11 @@ struct AdapterSeen {
   // The adapter started paused, because it seems to be a removed adapter under another name.
   bool is_renamed = false;
   std::string detail = {};  // The reason for the adapter's state.
+  // The number of notices, which are reports about documents that a person should check. If
+  // `has_more_notices` is set, the count is only a lower bound.
   std::uint64_t notices = 0;
   bool has_more_notices = false;
-  // Pairs of document and detail.
+  // The first few notices, each as the name of the document and the text of the notice.
   std::vector<std::pair<std::string, std::string>> first_notices = {};
   bool verification_needs_operator = false;
 };
@@ -119,7 +125,8 @@ struct ServiceSeen {
   std::string last_rejection;
   std::uint64_t lag_seconds = 0;
   std::uint64_t dead_letters = 0;
-  std::map<std::uint64_t, placement::Content> content_at = {};  // The content hashes on each node.
+  // The hashes of the service's code and definition on each node.
+  std::map<std::uint64_t, placement::Content> content_at = {};
 };
 
 // An adapter, a service or a kind of actor that should work in this region, but does not.
@@ -183,7 +190,8 @@ struct PortTaken {
 struct DirectorySeen {
   std::string path;
   bool exists = false;
-  std::string denied;      // What the user who runs the doctor has no permission to read, or "".
+  // The error if the user who runs the doctor may not read the directory, or "".
+  std::string denied;
   std::string damage;      // A description of the damage that was found, or "".
   std::uint64_t node = 0;  // The node ID in identity.json, or 0 if there is none.
   // The cluster ID as 32 hexadecimal digits, or "" if the node has not joined a cluster.
@@ -236,8 +244,8 @@ struct Evidence {
   std::vector<BackupSeen> backups;
   std::vector<DrillSeen> drills;
   std::vector<RegionProblemSeen> region_problems = {};
-  // The backup and drill services that have ever reported to the cluster. `reported` is empty if
-  // the lists above are incomplete.
+  // The names of the backup and drill services that have ever stored a status in the cluster.
+  // `reported` is nullopt if `backups` or `drills` could not be read completely.
   struct Reported {
     std::vector<std::string> backups, drills;
   };
@@ -246,7 +254,8 @@ struct Evidence {
   std::optional<upgrade::Plan> upgrade;  // The most recent upgrade.
   std::vector<HostSeen> hosts;
   NodeId observer = {};  // The node that collected this evidence. Unset if the tool collected it.
-  std::vector<TokenSeen> tokens = {};  // Only a node collects these.
+  // The API tokens. They are listed only if a node collects the evidence.
+  std::vector<TokenSeen> tokens = {};
   std::vector<StoppedWork> stopped = {};
 };
 

@@ -60,6 +60,7 @@ class Found {
 struct Condition {
   std::string_view name;  // A stable identifier, such as "one-failure-from-no-quorum".
   Severity severity;
+  // `means` says what a finding of this condition means, and `risk` states its consequences.
   std::string_view means;
   std::string_view risk;
   void (*detect)(const Evidence& evidence, Found& found);

@@ -10,6 +10,8 @@ namespace mainstay::doctor {
 
 namespace {
 
+// Builds the entry of another node from `heard`, which holds the state of the link to that node and
+// its recent reports.
 SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports& reports,
                            MonotonicTime now) {
   const auto at = reports.find(member.id);
@@ -27,7 +29,8 @@ SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports&
   return node;
 }
 
-// The observer's view and checks are read directly. Its other data comes from its last report.
+// Builds the entry of the observer. Its view and checks are read directly. Its other data comes
+// from the last report that it made for its peers.
 SurveyedNode surveyed_self(ClusterView own, std::vector<Check> checks,
                            const cluster::NodeReports& reports, MonotonicTime now) {
   SurveyedNode node;
@@ -82,8 +85,9 @@ const ClusterView* Survey::leader() const {
   return nullptr;
 }
 
-// Reports are made at different times, so indexes from two reports are never compared. A node that
-// has lost contact with the leader cannot know its own lag.
+// Reports are made at different times, so indexes from two reports are never compared. The lag
+// comes from the node's own report if it has contact with the leader. Otherwise the node cannot
+// know its lag, and the leader's report is used.
 std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
   if (node.view() != nullptr && has_leader_contact(*node.report)) return node.view()->behind_leader;
   const ClusterView* view = leader();
@@ -95,7 +99,8 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
 cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();
-  // A follower's view cannot decide for another node, but it explains why no leader has reported.
+  // Only the leader's view or the node's own view can decide. If neither is available, the
+  // observer's view is passed, so that the result explains why no leader has reported.
   if (view == nullptr && own().leader != observer) view = &own();
   return cluster::can_stop_safely(view == nullptr ? ClusterView{} : *view, node.member.id);
 }

@@ -30,6 +30,8 @@ struct SurveyedNode {
   // The last report, which is out of date if `unknown` is set. Null if there is none.
   std::shared_ptr<const cluster::NodeReport> report;
   Millis age{};  // The age of `report`.
+  // A slightly older report, with which the counters of `report` are compared. Null if there is
+  // none.
   std::shared_ptr<const cluster::NodeReport> earlier;
 
   // Returns the node's view, or null if it has no recent report.
@@ -41,11 +43,13 @@ struct Survey {
   NodeId observer;
   std::vector<SurveyedNode> nodes;  // All members, and the observer even if it is not a member.
 
+  // Returns the observer's own view of the cluster.
   const ClusterView& own() const;
   // Returns the view of the leader of the highest term that any node reports, or null.
   const ClusterView* leader() const;
   // Returns how many committed entries the node has not applied, or nullopt if that is unknown.
   std::optional<std::uint64_t> lag_of(const SurveyedNode& node) const;
+  // Decides whether the node can be stopped without harm to the quorum.
   cluster::StopSafety can_stop(const SurveyedNode& node) const;
   // Returns a sentence that explains why the state of the node is unknown.
   // REQUIRES: node.unknown is set.

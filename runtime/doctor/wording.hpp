@@ -11,7 +11,8 @@
 
 namespace mainstay::doctor {
 
-// The clock of the machine that runs the tool may be less accurate than the clocks of the nodes.
+// The largest tolerated difference between the cluster time and the clock of the machine that runs
+// the tool. It is generous, because that clock may be less accurate than the clocks of the nodes.
 inline constexpr std::chrono::minutes host_clock_error_max{5};
 
 std::string size_text(std::uint64_t bytes);        // For example "1.5 GiB".
@@ -28,8 +29,8 @@ std::string host_of(const std::string& address);  // For example "10.0.0.2" for 
 // Returns true if an actor in this state is not working.
 bool is_trouble(std::string_view actor_state);
 
-// Prefixes advice that stops a node with the `mainstay can-stop` check, because the quorum may
-// depend on that node.
+// Returns "if `mainstay can-stop ID` agrees, " followed by `step`. Use it for advice that stops a
+// node, because the quorum may depend on that node.
 std::string if_node_can_stop(NodeId id, const std::string& step);
 
 // Returns `advice`, or advice to wait if the cluster has a learner. A learner becomes a voter

@@ -22,7 +22,8 @@ bool is_linked(const ClusterView& view, NodeId id) {
   return member != nullptr && member->connected;
 }
 
-// All views are checked, because the nodes of a third zone can still reach a node whose link to one
+// Returns true if the node has reported its own view, or if any other node is connected to it. All
+// views are checked, because the nodes of a third zone can still reach a node whose link to one
 // zone is cut.
 bool is_seen_running(const Evidence& evidence, NodeId id) {
   return std::ranges::any_of(evidence.nodes, [id](const NodeSeen& node) {
@@ -30,10 +31,14 @@ bool is_seen_running(const Evidence& evidence, NodeId id) {
   });
 }
 
+// The leader sets `takes_part` for a voter that responds, has caught up and is not draining. The
+// voter is ready if neither the leader nor the voter itself says otherwise, and at least one of
+// them confirms it.
 bool is_ready_voter(const Evidence& evidence, NodeId id) {
   const NodeSeen* node = find_node(evidence, id);
   const ClusterView* leader = leader_view(evidence);
   const MemberView* member = leader == nullptr ? nullptr : member_of(*leader, id);
+  // `voters` is 0 if the leader's release is older than 0.6.0, which does not report `takes_part`.
   if (member != nullptr && leader->voters != 0 && !member->takes_part) return false;
   if (node != nullptr && node->view) return node->ready;
   return member != nullptr && member->takes_part;
@@ -72,6 +77,7 @@ ZoneSeen observe_zone(const Evidence& evidence, const cluster::Zone& zone) {
   return seen;
 }
 
+// Adds to `link` the connections that the nodes of `from` report to the running nodes of `to`.
 void count_pairs(const Evidence& evidence, const cluster::Zone& from, const cluster::Zone& to,
                  ZoneLink& link) {
   for (const NodeId observer : from.nodes) {

@@ -1,5 +1,6 @@
-// Derives the state of each zone, and of the links between zones, from the doctor's evidence. The
-// functions do no I/O.
+// Derives the state of each zone, and of the links between zones, from the doctor's evidence. A
+// zone is a group of nodes that can fail together, such as one site. A zone drill cuts a zone off
+// on purpose, as a test. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +26,10 @@ struct ZoneSeen {
   cluster::Zone zone;
   ZoneState state = ZoneState::down;
   std::uint64_t voters_ready = 0;
+  // The remaining time of a zone drill, or 0 if there is none.
   std::uint64_t isolated_ms = 0;
   bool has_leader = false;
+  // Whether the other zones have enough voters for a quorum, regardless of their current state.
   bool layout_survives_loss = false;
   // Whether a quorum of voters outside the zone is ready, connected to each other and not low on
   // disk space.
@@ -35,8 +38,8 @@ struct ZoneSeen {
 
 struct ZoneLink {
   std::string zone, other_zone;
-  // A pair is a reporting node in one zone and a running node in the other zone. Both directions
-  // are counted.
+  // The number of node pairs that should be connected. A pair is a node in one zone that has
+  // reported its links, and a running node in the other zone. Both directions are counted.
   std::uint64_t pairs = 0;
   std::uint64_t pairs_connected = 0;
   std::uint64_t rtt_us = 0;  // The round-trip time of the slowest connected pair, or 0 if unknown.
@@ -51,7 +54,8 @@ struct ZoneReport {
   const ZoneSeen* find(std::string_view name) const;
 };
 
-// Returns the members of the newest view, completed with the labels from all other views.
+// Returns the members of the newest view. Zones and priorities that this view lacks are filled in
+// from the views of the other nodes.
 std::vector<MemberView> labelled_members(const Evidence& evidence);
 
 ZoneReport zones_of(const Evidence& evidence);

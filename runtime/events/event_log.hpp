@@ -24,7 +24,8 @@ struct Event {
   Severity severity = Severity::info;
   json::Object parameters;
   std::string message;
-  std::string collection = {};  // If set, only callers who may read it see the event.
+  // If this is set, only callers who may read this collection see the event.
+  std::string collection = {};
 };
 using Events = std::vector<Event>;
 

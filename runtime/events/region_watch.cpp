@@ -11,6 +11,7 @@ Events RegionWatch::observe(region::Status status, const record::TakeOver& taken
   const record::Pairing& pairing = status.pairing;
   const std::string& peer = pairing.peer_name;
   const bool was_paired = known_ && known_->pairing.is_paired();
+  // The same pairing exists in the previous status and in this one.
   const bool continues = was_paired && pairing.is_paired() && known_->pairing.id == pairing.id;
   if (was_paired && !continues)
     add("region_removed", Severity::warning, known_->pairing.peer_name,
@@ -43,6 +44,7 @@ void RegionWatch::watch_link(const region::Status& status) {
     add("region_joined", Severity::info, peer, "Replication with region '" + peer + "' has begun");
   if (status.link == known_->link || status.link == LinkState::waiting) return;
   const std::string link = "The link to region '" + peer + "' ";
+  // The link's state has changed. `link_fault` is unset if the link works.
   if (!status.link_fault) {
     if (!has_joined) add("region_link_recovered", Severity::info, peer, link + "is up again");
     return;
@@ -61,6 +63,7 @@ void RegionWatch::watch_link(const region::Status& status) {
 void RegionWatch::watch_conflicts(const region::Status& status) {
   if (status.conflicts.open > known_->conflicts.open)
     conflicts_unreported_ += status.conflicts.open - known_->conflicts.open;
+  // A report is also due if the wall clock has been set back.
   const bool is_due =
       now_ < conflicts_reported_ || now_ - conflicts_reported_ >= conflicts_reported_every;
   if (conflicts_unreported_ == 0 || !is_due) return;

@@ -14,8 +14,9 @@ class RegionWatch {
   // New conflicts are reported together, at most once per this interval.
   static constexpr Millis conflicts_reported_every{30'000};
 
-  // Returns the events since the last call. The first call returns none. `taken` is the result of
-  // record::last_take_over().
+  // Returns the events since the last call. The first call returns none. `taken` is the last
+  // take-over by either region. In a take-over, one region assumes the other's rights to write to
+  // collections, which are called "homes".
   Events observe(region::Status status, const record::TakeOver& taken, WallTime now);
 
  private:
@@ -23,6 +24,7 @@ class RegionWatch {
   void watch_conflicts(const region::Status& status);
   Event& add(const char* code, Severity severity, const std::string& peer, std::string message);
 
+  // The status and the last take-over at the previous call.
   std::optional<region::Status> known_;
   record::TakeOver taken_;
   std::uint64_t conflicts_unreported_ = 0;

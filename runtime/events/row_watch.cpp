@@ -22,6 +22,8 @@ namespace {
 using json::Value;
 namespace backups = cluster::backups;
 
+// Returns true if `tables` names the collections of the adapters, and false for those of the
+// services.
 bool holds_adapters(const placement::Tables& tables) {
   return std::string_view{tables.placed} == placement::adapters.placed;
 }
@@ -109,7 +111,9 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
       watch_placement(tables, workers[std::string{name}].placed, *std::move(placed));
     return true;
   });
-  // A service that runs on every node has no placement, but can have dead letters.
+  // `tables.placed` assigns each adapter or service to one node. A service that runs on every node
+  // has no such placement, but can have dead letters. It is found in `tables.nodes`, which lists
+  // what each node can run.
   record::scan_rows(view, tables.nodes, "", [&](std::string_view, const Value& row) {
     if (const auto node = placement::node_of(tables, row))
       for (const placement::Candidate& one : node->candidates) workers.try_emplace(one.name);
@@ -117,6 +121,8 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
   });
   const bool have_changed = have_letters_changed(view, letters_collection(tables));
   for (auto& [name, worker] : workers) {
+    // Reuse the previous count if the collection of dead letters is unchanged. A kind of durable
+    // actor, which has its own mail collection, is always counted again.
     if (!have_changed && !view.find_collection(cluster::mail::collection_of(name))) {
       watch_letters(tables, name, worker, worker.letters);
     } else if (holds_adapters(tables)) {
@@ -128,13 +134,15 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
   }
 }
 
-// Compares the collection's totals, which is cheap. This avoids needless counting of an adapter's
-// letters, which reads every commit since the last count.
+// Returns true if the collection's metadata, which includes its totals, has changed since the last
+// call. This cheap test avoids needless counting of an adapter's dead letters, which reads every
+// commit since the last count.
 bool RowWatch::have_letters_changed(const record::StateReader& view, const char* collection) {
   const std::optional<record::Collection> totals = view.find_collection(collection);
   return std::exchange(letter_totals_[collection], totals) != totals;
 }
 
+// Reports the differences between the previous placement (`known`) and the current one (`placed`).
 void RowWatch::watch_placement(const placement::Tables& tables, placement::Placement& known,
                                placement::Placement placed) {
   const std::string& name = placed.name;
@@ -146,6 +154,7 @@ void RowWatch::watch_placement(const placement::Tables& tables, placement::Place
     const char* change = placed.paused ? "paused" : "resumed";
     found_.push_back(worker_event(tables, name, now_, change, std::string{"was "} + change));
   }
+  // Node 0 means unassigned. The last node is kept, so that the next assignment counts as a move.
   if (placed.node == 0) {
     placed.node = known.node;
   } else if (placed.node != known.node) {
@@ -164,6 +173,7 @@ void RowWatch::watch_letters(const placement::Tables& tables, const std::string&
                              Worker& worker, std::size_t letters) {
   if (!is_first_ && letters > worker.letters) worker.letters_unreported += letters - worker.letters;
   worker.letters = letters;
+  // A report is also due if the wall clock has been set back.
   const bool is_due =
       now_ < worker.letters_reported || now_ - worker.letters_reported >= letters_reported_every;
   if (worker.letters_unreported == 0 || !is_due) return;
@@ -188,6 +198,7 @@ void RowWatch::watch_backup(const std::string& name, const backups::SavedState& 
                       backups::states});
     return found_.back();
   };
+  // An "increment" is a differential backup. A backup is new if its name has changed.
   for (const std::string type : {"full", "increment"}) {
     const backups::SavedState::Set& set = type == "full" ? saved.full : saved.increment;
     if (set.name.empty() || std::exchange(known.sets[type], set.name) == set.name) continue;
@@ -202,7 +213,8 @@ void RowWatch::watch_backup(const std::string& name, const backups::SavedState& 
     event.severity = Severity::error;
     event.parameters.emplace_back("problem", Value::string(problem));
   }
-  // Recovery also needs progress, because a service that has just started reports no problem yet.
+  // An empty `problem` does not prove a recovery, because a service that has just started reports
+  // no problem yet. The backup must also cover a time after the start of the failure.
   if (problem.empty() && known.failing_since && saved.restorable_until > known.failing_since) {
     known.failing_since.reset();
     report(now_, "backup_recovered", "is backing up again");
@@ -233,17 +245,21 @@ void RowWatch::watch_upgrade(const upgrade::Plan& plan) {
   const std::optional<upgrade::Plan> known = std::exchange(upgrade_, plan);
   const WallTime since{Millis{plan.since}};
   const bool is_new = !known || known->number != plan.number;
+  // `checking` is the first state of an upgrade. An upgrade that is already further along in the
+  // first view is not reported as started.
   const bool has_begun = plan.state == upgrade::State::checking;
   if (is_new && (has_begun || !is_first_))
     found_.push_back(upgrade_event(plan, since, "upgrade_started", "started"));
   if (!has_begun && (is_new || known->state != plan.state || known->moved != plan.moved))
     found_.push_back(upgrade_step(plan, since));
   const bool goes_forward = plan.is_open() && plan.state != upgrade::State::returning;
+  // Report a change of `paused`. A new upgrade counts as previously not paused.
   if (!is_first_ && goes_forward && plan.paused != (!is_new && known->paused))
     found_.push_back(upgrade_event(plan, now_, plan.paused ? "upgrade_paused" : "upgrade_resumed",
                                    plan.paused ? "was paused" : "was resumed"));
 }
 
+// Parses a stored time. Returns the current time if the text is invalid or lies in the future.
 WallTime RowWatch::time_or_now(const std::string& text) const {
   return std::min(time_of(text).value_or(now_), now_);
 }

@@ -20,8 +20,8 @@ namespace mainstay::events {
 // Only one thread may use this class.
 class RowWatch {
  public:
-  // New dead letters of one adapter or service are reported together, at most once per this
-  // interval.
+  // A dead letter ("letter") is a message or operation that could not be processed. New dead
+  // letters of one adapter or service are reported together, at most once per this interval.
   static constexpr Millis letters_reported_every{30'000};
 
   Events observe(const record::StateReader& view, WallTime now);
@@ -31,7 +31,8 @@ class RowWatch {
  private:
   // A service or an adapter.
   struct Worker {
-    placement::Placement placed;  // `node` is the last node that ran it.
+    // Its assignment to a node. `placed.node` is the last node that ran it.
+    placement::Placement placed;
     std::size_t letters = 0;
     std::size_t letters_unreported = 0;
     WallTime letters_reported;
@@ -42,6 +43,8 @@ class RowWatch {
     std::optional<WallTime> failing_since;
   };
 
+  // `tables` selects either the adapters or the services, and names the collections that describe
+  // them.
   void watch_workers(const record::StateReader& view, const placement::Tables& tables,
                      Workers& workers);
   bool have_letters_changed(const record::StateReader& view, const char* collection);

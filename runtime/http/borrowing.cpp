@@ -1,6 +1,9 @@
-// The part of Connection that moves a connection between two threads. "Home" is its own HTTP
-// thread. The "borrowed" loop is the node's network thread, which can serve small ("brief")
-// requests in its idle time.
+// The part of Connection that moves a connection between two threads. "Home" is the connection's
+// own HTTP thread. The "borrowed" loop is the node's network thread, which can serve small
+// ("brief") requests in its idle time. This saves waking another thread for each request.
+//
+// A connection is "away" while it is on the borrowed loop. It then occupies one of a limited number
+// of "seats" in `shared_.share`, which also closes the loop to clients if they stall it too much.
 #include <utility>
 
 #include "runtime/http/connection.hpp"
@@ -19,8 +22,8 @@ constexpr unsigned brief_in_a_row_min = 4;
 
 // Returns the thread that should serve the request whose header has just been read.
 IoThread& Connection::choose_thread() {
-  // A connection that has served a stream stays home, because the stream's source may still call it
-  // on that thread.
+  // A connection that has served a stream (`pulls_ > 0`) stays home, because the stream's source
+  // may still call it on that thread.
   if (!borrowed_ || pulls_ > 0 || shared_.stopping) return *home_;
   const auto body_bytes = reader_->body_bytes();
   const bool is_brief = body_bytes && *body_bytes <= brief_body_bytes_max &&
@@ -56,6 +59,7 @@ void Connection::deliver(Response response) {
   move_to(*home_, [this, response = std::move(response)]() mutable { send(std::move(response)); });
 }
 
+// Queues the request on the borrowed loop. The loop handles requests in batches, called rounds.
 void Connection::join_round(Request request) {
   ++shared_.requests_borrowed;
   auto handle = [self = shared_from_this(), request = std::move(request)]() mutable {

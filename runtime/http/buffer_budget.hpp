@@ -11,9 +11,9 @@
 
 namespace mainstay::http {
 
-// A buffer may take at most an eighth of the free space. Large buffers are therefore rejected
-// first, so clients that stall on large pages leave room for single records and metrics. The class
-// is thread-safe.
+// A new buffer may take at most an eighth of the free space, unless half of the budget is free.
+// Large buffers are therefore rejected first. Clients that stall while reading large responses thus
+// leave room for small responses, such as single records and metrics. The class is thread-safe.
 class BufferBudget {
  public:
   // Buffers up to this size are not counted, because the limit on connections bounds their sum.

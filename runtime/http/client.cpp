@@ -121,7 +121,8 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     if (!done_) return;
     timer_.cancel();
     if (line_) {
-      line_->transport.close();  // Pending operations keep the Line alive until they are cancelled.
+      // Pending operations keep the connection object alive until they are cancelled.
+      line_->transport.close();
       line_.reset();
     }
     core_.open_.erase(shared_from_this());
@@ -133,11 +134,13 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
  private:
+  // Returns true once the call has finished, after which pending handlers must do nothing.
   bool over() const { return done_ == nullptr; }
 
   void set_timer(MonotonicTime when) {
     timer_.expires_at(when);
     timer_.async_wait([self = shared_from_this()](error_code error) {
+      // The timer may have been set to a later time after this handler was already queued.
       const bool moved = self->timer_.expiry() > sys::system_clock().monotonic();
       if (!error && !moved) self->finish_overdue();
     });
@@ -222,6 +225,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     read_some();
   }
 
+  // Creates a fresh parser for the next response.
   void expect_answer() {
     parser_.emplace();
     parser_->eager(true);
@@ -317,6 +321,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
            std::to_string(core_.options_.body_bytes_max >> 20) + " MiB";
   }
 
+  // Returns true if the body of this response is streamed to `taking_` instead of being collected.
   bool takes_pieces() const {
     return taking_.take && parser_->is_header_done() && parser_->get().result_int() < 300;
   }
@@ -345,6 +350,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     return reply;
   }
 
+  // Finishes the call with the complete response, and keeps the connection for reuse if possible.
   void finish_whole() {
     Reply reply = head();
     reply.body = std::move(parser_->get().body());
@@ -356,6 +362,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     finish(unpacked(std::move(reply)));
   }
 
+  // Decompresses the body, unless the caller has set Accept-Encoding and thus handles that itself.
   Result<Reply> unpacked(Reply reply) const {
     const bool asked = std::any_of(
         call_.headers.begin(), call_.headers.end(),

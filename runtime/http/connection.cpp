@@ -1,3 +1,13 @@
+// A request passes through these functions in order:
+//
+//   begin_request     resets the state for the next request
+//   read, consume     receive and parse the request, and choose the thread that handles it
+//   dispatch_request  calls the handler
+//   answer, send      compress the response if useful, and write it
+//   on_sent           begins the next request, or lingers and closes
+//
+// Connections have no timers of their own. Each sets `deadline_`, and IoThread::sweep() closes
+// those that are overdue.
 #include "runtime/http/connection.hpp"
 
 #include <algorithm>
@@ -25,6 +35,8 @@ constexpr std::size_t linger_bytes_max = 4 * limits::mib;
 constexpr std::size_t compress_bytes_min = 16 * limits::kib;
 constexpr std::size_t compressions_max = 16;
 
+// Appends one header line. Control characters in the value become spaces, so that the value cannot
+// inject a line break.
 void append_header(std::string& head, std::string_view name, std::string_view value) {
   head.append(name).append(": ");
   head.append(value);
@@ -186,6 +198,7 @@ void Connection::on_handshake(error_code error) {
     close();
     return;
   }
+  // The client sent plain HTTP to a TLS port, so the error is sent without TLS.
   transport_.secure(nullptr);
   refuse_request(
       Error{Errc::invalid_argument, "this port requires TLS. Use https:// instead of http://"});
@@ -337,6 +350,7 @@ void Connection::dispatch_request() {
   deadline_ = MonotonicTime::max();  // The handler enforces the request's own deadline.
   ++shared_.requests;
   if (!is_away()) return call_handler(std::move(request));
+  // On the borrowed loop, the request is queued and handled in a batch with others.
   join_round(std::move(request));
 }
 
@@ -463,7 +477,8 @@ void Connection::on_sent(error_code error) {
   body_ = Bytes{};
   body_lease_.release();
   if (error) close();
-  // The response promised keep-alive, so the next request may already be in transit.
+  // If the response promised keep-alive, the connection stays open even if a drain has begun since.
+  // The client's next request may already be in transit.
   else if (keep_alive_)
     begin_request();
   else

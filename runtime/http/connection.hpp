@@ -1,7 +1,9 @@
-// One client connection of the HTTP server. This header is internal to runtime/http. A connection
-// runs on one IoThread at a time, which is either its own HTTP thread ("home") or the borrowed loop
-// (server.hpp). Only answer(), stream(), post() and resume() may be called from other threads. The
-// states change as follows:
+// One client connection of the HTTP server. This header is internal to runtime/http.
+//
+// A connection runs on one IoThread at a time. That is either its own HTTP thread ("home") or the
+// "borrowed loop", which is another component's event loop that serves small ("brief") requests in
+// its idle time. A connection on that loop is "away". Only answer(), stream(), post() and resume()
+// may be called from other threads. The states change as follows:
 //
 //   normal request:        (handshaking ->) idle -> receiving -> handling -> sending -> idle
 //   last response:         sending -> lingering -> closed
@@ -54,6 +56,7 @@ struct Shared {
 
   std::atomic<bool> draining = false;
   std::atomic<bool> stopping = false;
+  // The counters that Server::counts() reports.
   std::atomic<std::uint64_t> open = 0, accepted = 0, refused = 0, requests = 0, bad = 0,
                              timeouts = 0, streams = 0, handshakes_failed = 0,
                              requests_borrowed = 0, buffer_refusals = 0;
@@ -65,6 +68,7 @@ struct Shared {
     const std::lock_guard lock{closed_mutex};
     closed.notify_all();
   }
+  // Records that the server has stopped accepting connections.
   void accepted_last() {
     const std::lock_guard lock{closed_mutex};
     accepting = false;
@@ -110,6 +114,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
 
   // The following functions may be called only on the thread itself.
   void adopt(std::shared_ptr<Connection> connection);
+  // sweep() closes the connections whose deadline has passed. sweep_in() schedules the next sweep.
   void sweep();
   void sweep_in(Millis time);
   void begin_drain();  // Ends the streams that have no natural end, such as change feeds.
@@ -119,7 +124,8 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   void close();  // Closes all connections. run() returns when the last operation is cancelled.
 
   bool is_closed() const { return closed_; }
-  Rounds& rounds() { return *rounds_; }  // Available only for a borrowed loop.
+  // Returns the queue that runs the clients' work in batches. Only a borrowed loop has one.
+  Rounds& rounds() { return *rounds_; }
   Shared& shared() { return *shared_; }
   boost::asio::io_context& context() { return context_; }
   std::unordered_set<std::shared_ptr<Connection>>& connections() { return connections_; }
@@ -175,9 +181,12 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
     lingering,
     closed
   };
+  // How the client finds the end of a response body.
   enum class Framing { length, chunked, until_close };
   class Ticket;
 
+  // The following functions are defined in connection.cpp, except for those that change threads
+  // (borrowing.cpp) and those that stream a body (stream.cpp).
   void shake_hands();
   void on_handshake(boost::system::error_code error);
   void begin_request();
@@ -230,6 +239,7 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   std::shared_ptr<BodySource> source_;            // Set while streaming.
   std::uint64_t pulls_ = 0;  // The number of pieces requested from sources so far.
   std::size_t lingered_bytes_ = 0;
+  // The number of consecutive brief requests, which decides about a move to the borrowed loop.
   unsigned brief_in_a_row_ = 0;
   State state_ = State::idle;
   bool refuse_;

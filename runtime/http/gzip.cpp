@@ -41,6 +41,7 @@ Result<std::string> inflate_all(std::string_view packed, std::size_t bytes_max, 
     if (size > bytes_max)
       return fail(Errc::too_large, "the decompressed response exceeds the limit of " +
                                        std::to_string(bytes_max) + " bytes");
+    // There is room for one byte beyond the limit, so that an excess can be detected.
     out.resize(size + std::min(step, bytes_max + 1 - size));
     stream.next_out = reinterpret_cast<Bytef*>(out.data() + size);
     stream.avail_out = static_cast<uInt>(out.size() - size);
@@ -64,6 +65,7 @@ bool accepts_gzip(const Headers& headers) {
   auto coding = codings.find("gzip");
   if (coding == codings.end()) coding = codings.find("*");
   if (coding == codings.end()) return false;
+  // A weight of zero, such as "q=0" or "q=0.000", forbids the coding. Any other digit allows it.
   for (const auto& [name, value] : coding->second)
     if (boost::beast::iequals(name, "q"))
       return value.find_first_of("123456789") != boost::beast::string_view::npos;
@@ -98,6 +100,7 @@ bool is_packed(const Headers& headers) {
 Result<std::string> unpack(std::string_view packed, std::size_t bytes_max) {
   auto out = inflate_all(packed, bytes_max, any_window_bits);
   if (out || out.error().code == Errc::too_large) return out;
+  // Try again as raw deflate. If that is invalid too, return the first error.
   auto bare = inflate_all(packed, bytes_max, bare_window_bits);
   return bare || bare.error().code == Errc::too_large ? bare : out;
 }

@@ -1,6 +1,7 @@
-// Limits how much of a borrowed event loop (server.hpp) the HTTP clients may use. The loop's owner
-// has time-critical work of its own, which neither the disk nor the clients may delay. This header
-// is internal to runtime/http. The class does no I/O.
+// Limits how much of a borrowed event loop the HTTP clients may use. A borrowed loop belongs to
+// another component (its "owner"), and serves small HTTP requests in its idle time. The owner has
+// time-critical work of its own, which neither the disk nor the clients may delay. This header is
+// internal to runtime/http. The class does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -13,8 +14,8 @@ namespace mainstay::http {
 
 class LoopShare {
  public:
-  // The limit on connections on the loop. This many requests may have to be read before the owner's
-  // next event is handled.
+  // The limit on connections on the loop, each of which occupies one "seat". It bounds the number
+  // of requests that may have to be read before the owner's next event is handled.
   static constexpr std::size_t seats_max = 1024;
   // Clients may stall the loop for half of the time, and may exceed that share by this much.
   static constexpr Millis ahead_max{20};
@@ -33,7 +34,9 @@ class LoopShare {
   // Returns true if the clients may use the loop. Any thread may call this.
   bool is_open(MonotonicTime now) const { return now >= open_from_.load(); }
 
-  // Records that work for clients stalled the loop, for example in a disk read. Call it only on the
+  // Records that work for clients stalled the loop, for example in a disk read. The owner is then
+  // due the same amount of time. If the owner is due more than `ahead_max`, the loop closes to
+  // clients. For example, a single stall of 30 ms closes it for one second. Call this only on the
   // loop.
   void spend(MonotonicTime from, MonotonicTime to) {
     even_at_ = std::max(even_at_, from) + 2 * (to - from);

@@ -52,8 +52,10 @@ class RequestReader {
   std::pair<Request, RequestTraits> take();
 
  private:
+  // Sets `bad_` from an error of the parser.
   void judge(boost::system::error_code error);
   void take_header();
+  // Returns an error if the Host or Transfer-Encoding header is not acceptable.
   std::optional<BadRequest> wrong_header() const;
 
   const RequestLimits limits_;

@@ -57,11 +57,11 @@ class Responder {
   void answer(Response response) const;
   // REQUIRES: no response has been sent yet.
   void stream(Response head, std::shared_ptr<BodySource> source) const;
-  // Runs `work` on the HTTP thread that serves this request. Use it for work that reads a view of
-  // the records.
+  // Runs `work` on the HTTP thread that serves this request. Use it for work that may block, such
+  // as reading stored records.
   void post(std::function<void()> work) const;
-  // Runs `work` on the thread on which the handler ran. For a small request, that may be the
-  // borrowed loop, which must not block (server.hpp).
+  // Runs `work` on the thread on which the handler ran. For a small request, that may be an event
+  // loop that the server borrows from another component (server.hpp), so `work` must not block.
   // REQUIRES: no response has been sent yet.
   void resume(std::function<void()> work) const;
 

@@ -1,7 +1,14 @@
-// Decides how long a request waits to be batched with others. The requests of one batch ("round")
-// share one read-index request and one log entry. Waiting would only slow down a client that sends
-// its next request as soon as it has a response. A request therefore waits only if its connection
-// was idle for much longer than the wait. The class does no I/O.
+// Decides how long a request waits to be batched with others. A batch is called a round. Its
+// requests share one Raft read-index request and one log entry, which saves work under load.
+//
+// A request waits until `period` after the start of the last round, but only if all of these hold:
+//
+//   - The server is busy.
+//   - Recent waits were useful, which means that they gathered several requests.
+//   - The request's connection was idle for much longer than the wait. Otherwise, waiting would
+//     slow down a client that sends its next request as soon as it has a response.
+//
+// The class does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -13,19 +20,21 @@ namespace mainstay::http {
 class RoundPace {
  public:
   static constexpr Millis period{2};
-  // Requests wait only at a rate of at least 1,000 requests per second.
+  // The server counts as busy if `busy_requests` arrive within `busy_within`, which is a rate of
+  // 1,000 requests per second.
   static constexpr std::size_t busy_requests = 32;
   static constexpr Millis busy_within{32};
   // A request waits for at most 1/`idle_per_wait` of the time for which its connection was idle.
   static constexpr int idle_per_wait = 4;
-  // Waiting is suspended for `rest` after several waits in a row that gathered too few requests.
-  // This happens if a single client uses many connections in turn.
+  // A wait is useless if it gathers fewer than `useful_requests_min` requests. This happens if a
+  // single client uses many connections in turn. After `useless_waits_max` such waits in a row, no
+  // request waits for the duration `rest`.
   static constexpr std::size_t useful_requests_min = 3;
   static constexpr int useless_waits_max = 8;
   static constexpr Millis rest{1000};
 
-  // Records the arrival of a request. Returns the latest time at which its round must start, which
-  // is `now` or later.
+  // Records the arrival of a request, whose connection has been idle since `idle_since`. Returns
+  // the latest time at which its round must start, which is `now` or later.
   MonotonicTime arrived(MonotonicTime idle_since, MonotonicTime now) {
     if (++counted_ == busy_requests) {
       if (now - counted_since_ <= busy_within) busy_until_ = now + 2 * busy_within;
@@ -33,6 +42,8 @@ class RoundPace {
       counted_since_ = now;
     }
     const MonotonicTime due = last_round_ + period;
+    // The connection was already idle when the last round began, and the wait is short in
+    // comparison.
     const bool is_patient =
         idle_since < last_round_ && (due - now) * idle_per_wait <= now - idle_since;
     return is_patient && now < due && now < busy_until_ && now >= rests_until_ ? due : now;

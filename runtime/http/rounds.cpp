@@ -1,3 +1,5 @@
+// A job passes through two queues. It waits in `gathered_` until its round (batch) begins, which
+// RoundPace decides. It then waits in `ready_` until run_slice() runs it.
 #include "runtime/http/rounds.hpp"
 
 #include <utility>
@@ -20,6 +22,7 @@ void Rounds::add_request(Job job, MonotonicTime idle_since) {
   const MonotonicTime due = pace_.arrived(idle_since, now);
   gathered_.push_back(std::move(job));
   if (due == now) return begin_round(now);
+  // Only the first request of a round starts the timer.
   if (gathered_.size() > 1) return;
   timer_.expires_after(due - now);
   timer_.async_wait([self = shared_from_this()](boost::system::error_code cancelled) {
@@ -49,6 +52,7 @@ void Rounds::close() {
   ready_.clear();
 }
 
+// Runs the next slice after this many passes of the event loop. Each post() takes one pass.
 void Rounds::run_after(int passes) {
   boost::asio::post(loop_, [self = shared_from_this(), passes] {
     if (self->is_closed_) return;
@@ -72,8 +76,8 @@ void Rounds::run_slice() {
   if (is_running_) run_after(passes_for_owner);
 }
 
-// Charges a stall to the clients' share of the loop. Short slices are accumulated, so that counting
-// the page faults does not cost a system call per request.
+// Reports a slice to `share_` if it stalled the loop. Short slices are accumulated first, because
+// counting the page faults takes a system call, which would otherwise be needed for each request.
 void Rounds::charge(MonotonicTime began, MonotonicTime now) {
   uncharged_ += now - began;
   if (uncharged_ < slice) return;

@@ -1,6 +1,12 @@
-// Runs the work for HTTP clients on a borrowed event loop (server.hpp). The work runs in short
-// slices. The loop's owner gets its turn between the slices, however many clients are waiting. Use
-// this class only on that loop. This header is internal to runtime/http.
+// Runs the work for HTTP clients on a borrowed event loop. Such a loop belongs to another component
+// (its "owner"), and serves small HTTP requests in its idle time.
+//
+// A new request may wait up to two milliseconds, so that it is handled together with others. Such a
+// batch is called a round. Its requests can share one Raft read-index request and one log entry.
+// The work then runs in time slices. The owner gets its turn between the slices, however many
+// clients are waiting.
+//
+// Use this class only on that loop. This header is internal to runtime/http.
 #pragma once
 
 #include <cstdint>
@@ -23,13 +29,16 @@ namespace mainstay::http {
 
 class Rounds : public std::enable_shared_from_this<Rounds> {
  public:
+  // A slice starts no further job after this time.
   static constexpr Millis slice{2};
-  // A slice counts as a stall if it had a major page fault or took this long. A shorter slice
-  // without a disk read has probably only waited for a processor.
+  // A slice counts as a stall of the loop if it had a major page fault, which is a disk read, or if
+  // it took this long. A shorter slice without a disk read has probably only waited for a
+  // processor. After too many stalls, LoopShare closes the loop to clients for a while.
   static constexpr Millis stall{50};
 
   struct Job {
-    // Its own HTTP thread runs the work while the loop is closed to clients.
+    // The request's connection. While the loop is closed to clients, `work` runs on this
+    // connection's HTTP thread instead.
     std::shared_ptr<Exchange> exchange;
     std::function<void()> work;
   };
@@ -39,7 +48,8 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
          std::function<std::int64_t()> count_faults = sys::major_faults_of_thread)
       : loop_{loop}, clock_{clock}, share_{share}, count_faults_{std::move(count_faults)} {}
 
-  // Adds a new request, which may wait for the next round (round_pace.hpp).
+  // Adds a new request, which may wait for the next round. `idle_since` is the time at which its
+  // connection sent the previous response.
   void add_request(Job job, MonotonicTime idle_since);
   // Adds work that does not wait for a round.
   void add(Job job);
@@ -59,6 +69,7 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   RoundPace pace_;
   boost::asio::steady_timer timer_{loop_};
   std::vector<Job> gathered_;  // The requests that wait for the next round.
+  // The jobs that wait for a slice.
   std::deque<Job> ready_;
   std::int64_t faults_ = 0;              // The count of major page faults at the last charge.
   MonotonicTime::duration uncharged_{};  // The total time of the slices since the last charge.

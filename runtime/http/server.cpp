@@ -166,6 +166,8 @@ void Server::Core::on_accept(error_code error, tcp::socket socket,
   accept();
 }
 
+// Starts serving an accepted socket on `thread`. A connection beyond the limit gets only an error
+// response. Far beyond the limit, the socket is dropped, which closes it.
 void Server::Core::take(tcp::socket socket, const std::shared_ptr<IoThread>& thread) {
   const std::size_t open = shared_->open;
   const std::size_t max = shared_->options.connections_max;

@@ -25,9 +25,11 @@ class io_context;
 
 namespace mainstay::http {
 
-// Another component's event loop, which serves small ("brief") requests when it has time
-// (rounds.hpp). If the responses depend on that loop anyway, this saves waking another thread. The
-// handler of a brief request must not stream. It must not block either, except in work that it
+// Another component's event loop, which the server borrows to handle small ("brief") requests when
+// the loop has time (rounds.hpp). In mainstayd, this is the node's network thread. If the responses
+// depend on that loop anyway, this saves waking another thread.
+//
+// The handler of a brief request must not stream. It must not block either, except in work that it
 // passes to Responder::post().
 struct BorrowedLoop {
   // Null for no borrowed loop. The loop must run until the server has stopped, and must outlive

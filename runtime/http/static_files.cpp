@@ -41,7 +41,8 @@ const char* media_type_of_file(std::string_view name) {
   return "application/octet-stream";
 }
 
-// The comparison is weak (RFC 9110, 13.1.2), because proxies may add "W/" to a tag.
+// Returns true if the client's cached copy has this ETag. The tag is searched as a substring,
+// because proxies may put "W/" in front of it (weak comparison, RFC 9110, section 13.1.2).
 bool client_has(const Request& request, std::string_view etag) {
   const auto field = request.headers.find("If-None-Match");
   return field && (*field == "*" || field->find(etag) != std::string_view::npos);

@@ -1,5 +1,7 @@
-// The part of Connection that streams a response body. It pulls pieces from a BodySource, and sends
-// each piece as an HTTP chunk.
+// The part of Connection that streams a response body. It alternates between two steps. pull()
+// requests one piece from the BodySource, and on_piece() sends that piece as an HTTP chunk. An
+// empty piece ends the body. The pulls are numbered, so that a late piece of an ended stream is
+// ignored. HTTP/1.0 has no chunks, so its pieces are sent as they are.
 #include <array>
 #include <atomic>
 #include <charconv>
@@ -84,6 +86,7 @@ void Connection::on_piece_sent(error_code error) {
     pull();
 }
 
+// A draining or stopping server ends streams that have no natural end, such as change feeds.
 bool Connection::must_end_stream() const {
   return (shared_.draining || shared_.stopping) && !source_->finite();
 }
@@ -104,7 +107,8 @@ void Connection::pull() {
   watch();
   pulling_ = true;
   const auto ticket = std::make_shared<Ticket>(shared_from_this(), ++pulls_);
-  // The copy keeps the source alive, because its last piece may reset `source_`.
+  // This copy of the pointer keeps the source alive during next(). The source may give its last
+  // piece from within that call, which resets `source_`.
   const auto source = source_;
   try {
     source->next([ticket](Bytes piece) { ticket->give(std::move(piece)); });
@@ -124,7 +128,8 @@ void Connection::on_piece(std::uint64_t pull, Bytes piece) {
   }
   if (!body_lease_.try_hold(piece.size())) {
     ++shared_.buffer_refusals;
-    close();  // The last chunk is not sent, so that the client resumes from its position.
+    // The final chunk is not sent, so the client sees that the body is incomplete and can resume.
+    close();
     return;
   }
   body_ = std::move(piece);

@@ -189,6 +189,7 @@ class Transport {
     return tls::Progress::done;
   }
 
+  // Continues a TLS write whose last attempt had the result `so_far`.
   template <class Handler>
   void write_on(tls::Progress so_far, Handler handler) {
     if (so_far == tls::Progress::done)
@@ -203,6 +204,7 @@ class Transport {
   Socket socket_;
   std::unique_ptr<tls::Channel> channel_;
   std::string gathered_;  // The concatenated parts of the current TLS write.
+  // The unwritten data of the current TLS write, and the index of the part to write next.
   Parts left_;
   std::size_t at_ = 0;
 };

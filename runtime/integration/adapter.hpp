@@ -54,15 +54,12 @@ struct RawMessage {
 std::string state_version(std::string_view content);
 bool is_state_version(std::string_view version);
 
-// The two properties below (the topic and "version covers content") are stored as parameters in
-// `content_type`, so set `content_type` first.
-//
-// set_topic() names the topic, queue or other channel on which the message arrived. Use it if IDs
-// are unique only within a channel. Mappings read the topic with {"$context": "topic"}. REQUIRES:
-// `topic` is UTF-8.
+// The topic and the mark "version covers content" are stored as parameters in `content_type`. Set
+// `content_type` before you call set_topic() or set_version_covers_content().
 
-// Names the topic, queue or other channel on which the message arrived, if IDs are unique only
-// within a channel. Mappings read it with {"$context": "topic"}. REQUIRES: it is UTF-8.
+// Names the topic, queue or other channel on which the message arrived. Use it if IDs are unique
+// only within a channel. Mappings read the topic with {"$context": "topic"}.
+// REQUIRES: `topic` is UTF-8.
 void set_topic(RawMessage& message, std::string_view topic);
 // Returns "" if no topic was set.
 std::string topic_in(std::string_view content_type);
@@ -140,8 +137,9 @@ EffectResult asked_to_wait(EffectResult result, Millis pause);
 std::optional<Millis> wait_asked_by(const EffectResult& result);
 
 // Marks a result to show that the external system already has an operation with this key, but with
-// different content. After a restore, the cluster may reuse the revision numbers of lost records,
-// which are part of the keys. In that case, the hub sends the operation again with the next number.
+// different content. This can happen after a restore. A key may end with a revision number, as in
+// "shipment/S-17/2", and the restored cluster may reuse a number that it had sent before the
+// restore. In that case, the hub sends the operation again with the next number.
 EffectResult known_otherwise(EffectResult result);
 bool is_known_otherwise(const EffectResult& result);
 
@@ -167,8 +165,9 @@ struct AdapterTraits {
   // unique index or a file name. The hub can then retry without calling lookup() first.
   bool idempotent = false;
   // Set this if apply() makes several calls to the external system. Each call must begin within
-  // `call_timeout` of the start of apply(), and the last call may take another `call_timeout`. An
-  // instance that takes over from this one waits for that longer time.
+  // `call_timeout` of the start of apply(), and the last call may take another `call_timeout`.
+  // After a failover, the hub allows for that longer time before it assumes that the old node's
+  // calls have ended.
   bool several_calls = false;
 };
 
@@ -217,10 +216,11 @@ class Adapter {
   virtual Result<std::optional<json::Value>> lookup(const Effect& effect);
 
   // Sends a harmless request to check that the external system could accept outbound operations.
-  // The hub uses it for heartbeats.
+  // The hub uses it for heartbeats, which are regular test messages through the adapter.
   //
-  // Errors: unsupported if there is no such request. A heartbeat then ends at the delivery worker.
-  // Any other error means that the external system is unreachable, and counts as a failed call.
+  // Errors: unsupported if there is no such request. A heartbeat then tests only the path up to the
+  // delivery worker. Any other error means that the external system is unreachable, and counts as a
+  // failed call.
   virtual Result<void> probe();
 
   // Works like fetch(), but reads a range of past data. `position` is "" at first, and then the

@@ -42,6 +42,8 @@ std::optional<std::string> canonical_violation(const MappedRecord& record) {
     if (!whole) return std::nullopt;
     return violation_of(*declaration, record.value, "");
   }
+  // A ledger is an append-only collection of entries. Its schema applies to an entry's field
+  // `data`.
   if (record.operation != Operation::post)
     return record.collection + " is a ledger, so the mapping must use the operation \"post\"";
   const auto entry =

@@ -1,5 +1,6 @@
-// Declares the collections of the canonical records, such as orders and stock_moves
-// (schemas/records/*.json), and validates mapped records against them.
+// Declares the collections of the canonical records, and validates mapped records against them.
+// Canonical records are the hub's standard business documents, such as orders and stock_moves
+// (schemas/records/*.json).
 #pragma once
 
 #include <optional>
@@ -12,8 +13,9 @@ namespace mainstay::integration {
 
 struct DeclaredCollection {
   std::string name;
-  std::string declaration;       // The JSON body for PUT /v1/collections.
-  std::string relations = "{}";  // The relations of a canonical record, which relations.hpp reads.
+  std::string declaration;  // The JSON body for PUT /v1/collections.
+  // The links of its records to other collections, as JSON (relations.hpp).
+  std::string relations = "{}";
 };
 
 const std::vector<DeclaredCollection>& canonical_collections();

@@ -19,8 +19,13 @@ using json::Value;
 
 namespace {
 
+// The collection that holds one row for each outbound operation. A row's key is the prefix of the
+// receiving system followed by the operation's key. Its field "source" names the record that was
+// sent.
 constexpr const char* copying_operations = "hub-effects";
 
+// Finds the original of one possible copy, whose key is `key`. Each public function starts from a
+// different field of the copy.
 class OriginalSearch {
  public:
   OriginalSearch(const record::StateReader& view, std::string_view collection, std::string_view key)
@@ -29,8 +34,11 @@ class OriginalSearch {
         type_{collection.substr(0, collection.size() - 1)},
         system_{system_prefix(key)} {}
 
-  // Finds the original by `name`, which is the end of the outbound operation's key, the original's
-  // key, or its document number.
+  // Finds the original by `name`, which the copy states. For a shipment, the name is tried as:
+  //
+  //   1. the end of the outbound operation's key, "shipment/<name>"
+  //   2. the key of the original
+  //   3. a shipment number that exactly one record of another system has
   std::optional<Fact> by_name(const std::string& name) const {
     if (auto found = by_operation(type_ + "/" + name)) return found;
     if (auto found = foreign(name)) return found;
@@ -46,16 +54,21 @@ class OriginalSearch {
     return part == std::string::npos ? std::nullopt : by_name(name.substr(0, part));
   }
 
-  // Finds the original by the ERP's reference, which consists of a prefix and the key of the
-  // outbound operation.
+  // Finds the original by the reference that the ERP has stored with the copy. It consists of a
+  // prefix and the key of the outbound operation, as in "HUB:shipment/S-17".
   std::optional<Fact> by_reference(const std::string& reference) const {
     const std::string usual = "HUB:" + type_ + "/";
     if (reference.starts_with(usual)) return by_name(reference.substr(usual.size()));
+    // The prefix is a different one. The operation's key then begins at its type, or else after the
+    // first colon.
     const std::string whole = reference.substr(0, reference.rfind(" #"));
     const std::size_t at = whole.find(type_ + "/");
     return by_operation(whole.substr(at != std::string::npos ? at : whole.find(':') + 1));
   }
 
+  // Finds the original of an ERP's order whose `customer_reference` is the original's number. The
+  // hub must have sent the original to this ERP successfully, and the customer must be the same.
+  // The field "trace" of an operation holds the number of the document.
   std::optional<Fact> by_customer_reference(const Value& order) const {
     const std::string number = text_of(order, "customer_reference");
     std::optional<Fact> found;
@@ -89,8 +102,9 @@ class OriginalSearch {
     return fact;
   }
 
-  // Returns the record from which an outbound operation was created. An operation whose row has
-  // been shrunk stores the collection in the field "in".
+  // Returns the record from which an outbound operation was created. The source's collection is in
+  // the field "collection". If the purge has shrunk an old operation's row to save space, it is in
+  // "in" instead. Only one of the two is set.
   std::optional<Fact> source_of(const Value& operation) const {
     const Value* source = operation.find("source");
     if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
@@ -105,8 +119,10 @@ class OriginalSearch {
 
   const record::StateReader& view_;
   const std::string collection_;
-  // The type of the operation, which is also the name of the field with the document's number.
+  // The collection's name in the singular, such as "shipment". It is the type of the operation, and
+  // also the name of the field with the document's number.
   const std::string type_;
+  // The key prefix of the copy's system, such as "erp/".
   const std::string system_;
 };
 
@@ -114,6 +130,7 @@ class OriginalSearch {
 using CopyDifferences = std::map<std::pair<std::string, std::string>, DatedAmounts>;
 
 CopyDifferences copy_differences(const Fact& original, const Fact& copy, bool are_orders) {
+  // If either record omits the lot of an item, that item is compared without lots.
   std::set<std::string> without_lots, orders;
   for (const Fact* one : {&original, &copy})
     for (const Value& line : json::items_at(one->value, "lines")) {
@@ -144,6 +161,7 @@ CopyDifferences copy_differences(const Fact& original, const Fact& copy, bool ar
 
 std::optional<Fact> original_of(const record::StateReader& view, std::string_view collection,
                                 std::string_view key, const Value& value) {
+  // This is a planted bug for mutation testing. MUTANT() is false in a normal build.
   if (MUTANT(rule_copy_counted)) return std::nullopt;
   const Value* extension = value.find("extension");
   const auto stated = [extension](const char* name) {
@@ -159,6 +177,9 @@ std::optional<Fact> original_of(const record::StateReader& view, std::string_vie
 }
 
 bool may_be_copy(std::string_view stored) {
+  // A copy of a shipment has the field `copy_of` or `reference` in `extension`. The search for the
+  // field name "extension" omits its first letter. If it finds nothing, both searches below fail
+  // too.
   const std::size_t at = stored.find("xtension\"");
   return stored.find("copy_of\"", at) != stored.npos ||
          stored.find("\"reference\"", at) != stored.npos;
@@ -185,6 +206,7 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // The ERP may cancel an order at any time, but cannot cancel a shipment whose goods have left.
   if (theirs == "cancelled") return are_orders || !has_left(original.value);
   if (!are_orders && !has_left(copy.value)) return true;
+  // The copy is in effect, so the original must be in effect too.
   if (are_orders ? ours == "cancelled" : !has_left(original.value)) return false;
   return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
     const auto rest = units.total(one.first.first, one.second, one.second.back().unit);

@@ -1,7 +1,10 @@
-// Links an ERP's copy of a document to its original. The hub posts a shop's order or a warehouse's
-// shipment to the ERP, and then reads the ERP's copy back. Both records are kept, but each pair
-// counts only once. For an order the ERP's copy counts, and for a shipment the warehouse's
-// original. The functions do no I/O.
+// Links an ERP's copy of a document to its original. For example, the hub sends a web shop's order
+// or a warehouse's shipment to the ERP. It later reads the same document back from the ERP, as a
+// second record. Both records are kept, but each pair must count only once in totals. For an order
+// the ERP's copy counts, and for a shipment the warehouse's original.
+//
+// A record's key begins with the system that it came from, as in "erp/SO-1". A Fact is a record
+// with its key. The functions do no I/O.
 #pragma once
 
 #include <optional>

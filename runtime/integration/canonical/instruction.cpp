@@ -51,6 +51,7 @@ Due due_of_closed_order(const Value& order) {
   const auto is_cut = [](const Value& line) {
     return text_of(line, "status") != "cancelled" && is_above_zero(line, "cancelled");
   };
+  // If the hub has derived the lines' progress and nothing is open, the order has fully shipped.
   if (flag_at(order, "derived") && std::ranges::none_of(lines, has_rest)) return Due::change;
   return std::ranges::any_of(lines, is_cut) ? Due::withdrawal : Due::nothing;
 }
@@ -77,6 +78,7 @@ Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
 
 // Returns the action that is due for a production order.
 Due due_of_job(const Value& job, const std::string& status) {
+  // After the final production report, only the statuses "aborted" and "firm" have an effect.
   if (status != "aborted" && status != "firm" && flag_at(job, "finished")) return Due::nothing;
   if (flag_at(job, "held")) return Due::withdrawal;
   if (status == "firm" || status == "dispatched") return Due::start;
@@ -118,7 +120,10 @@ struct Assembly {
   }
 };
 
-// Builds the instruction document for one record and one receiver.
+// Builds the instruction document (`whole_`) for one record and one receiver. build_delivery()
+// handles shipments and receipts, whose quantities are in the line field `moved_`. It splits their
+// lines by order into Shares, and keeps the shares that the receiver wants. build_response()
+// handles the response to an order, and build_other() handles all other records.
 class InstructionBuilder {
  public:
   InstructionBuilder(const record::StateReader& view, std::string_view collection,
@@ -148,7 +153,9 @@ class InstructionBuilder {
     Assembly line;
     DatedAmounts amounts;
   };
-  // The part of a shipment or receipt that belongs to one order.
+  // The part of a shipment or receipt that belongs to one order. `numbers` holds the receiver's and
+  // the customer's number of the order, and `header` adds the order and party fields. `lists` holds
+  // the lines. `totals` has one sum for each order line, and `total_at` finds it by line number.
   struct Share {
     RelatedOrder related;
     Assembly numbers = {}, header = {}, lists = {};
@@ -161,6 +168,7 @@ class InstructionBuilder {
     return {{stated_amount(line, name).value_or(Decimal{}), text_of(line, "unit"), record_.at}};
   }
 
+  // Sets the field `name` to the sum of `amounts` in `unit`, or marks it as unknown.
   void convert(Assembly& into, const char* name, const std::string& item,
                const DatedAmounts& amounts, const std::string& unit, Need need = Need::always) {
     if (const auto total = units_.total(item, amounts, unit))
@@ -171,6 +179,7 @@ class InstructionBuilder {
       into.set_unknown(name, amounts.front().amount.to_string(), total.error().message, need);
   }
 
+  // Adds the quantity in the item's base unit.
   void add_base(Assembly& line, const std::string& item, const DatedAmounts& amounts) {
     const std::string base = units_.base_unit(item);
     line.set("base_unit", base);
@@ -244,6 +253,8 @@ class InstructionBuilder {
     document.take_fields(share.header);
   }
 
+  // Builds the share of the order `number`. A namesake is the receiver's own order that has the
+  // customer's order number, but another customer code.
   Share share_of(const std::string& number) const {
     RelatedOrder related{view_, collection_, record_, number, receiver_.name};
     if (related.has_namesake() && is_wanted_for_party(share_of(number, related)))
@@ -252,8 +263,8 @@ class InstructionBuilder {
   }
 
   // Returns whether the receiver's filter accepts the share only because of its party. The test
-  // repeats the filter with a party code that cannot exist. A filter that lists the ERP's code of a
-  // customer means that this customer is the receiver.
+  // repeats the filter with a party code that cannot exist, which is a line break. A filter that
+  // lists the ERP's code of a customer means that this customer is the receiver.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
     address(offered, share);
@@ -286,6 +297,7 @@ class InstructionBuilder {
     return share;
   }
 
+  // A document may name no order at all. Its order fields then block only mappings that name them.
   static Need need_of_order(const std::string& number) {
     return number.empty() ? Need::by_name : Need::always;
   }
@@ -329,6 +341,7 @@ class InstructionBuilder {
     convert(line, "order_quantity", text_of(ordered, "item"), amounts, unit);
     if (const Value* extension = ordered.find("extension"))
       line.value.set("order_extension", *extension);
+    // If the quantity differs in the order's unit, a mapping must not send it without its unit.
     const DatedAmounts sent = amounts_in(line.value);
     const auto meant = units_.total(text_of(ordered, "item"), sent, unit);
     if (sent.front().amount.is_zero() || (meant && *meant == sent.front().amount)) return;
@@ -360,6 +373,8 @@ class InstructionBuilder {
     if (may_be_ordered && collection_ == "shipments") line.set_unknown("order_line", "0", reason);
   }
 
+  // Adds `amount` to the total of the order line `ordered`. If no order line matches, the total is
+  // named after the document's line (`stated`), and is marked as unknown.
   static void add_to_total(Share& share, const Value& stated, const Result<const Value*>& ordered,
                            const DatedAmount& amount) {
     const Value& source = ordered ? **ordered : stated;
@@ -380,11 +395,13 @@ class InstructionBuilder {
                                     need_of_order(text_of(share.header.value, "order"))});
   }
 
+  // Makes unit conversions use the items of the system that the share's order came from.
   void use_items_of(const Share& share) {
     const Fact* order = share.related.order();
     units_.use_view(view_, order != nullptr ? order->key : record_.key);
   }
 
+  // Adds one line of a shipment or receipt to the document and to its share.
   void add_moved_line(Share& share, const Value& stated) {
     use_items_of(share);
     Assembly line{stated};
@@ -395,6 +412,7 @@ class InstructionBuilder {
       const DatedAmounts amounts = amounts_in(stated, moved_);
       const auto ordered = share.related.line_for(stated);
       const std::string item = text_of(ordered ? **ordered : stated, "item");
+      // An addition is shipped on top of the ordered goods, such as a pallet. It joins no total.
       const bool is_addition =
           !ordered && collection_ == "shipments" && share.related.is_extra(record_.value, stated);
       line.set("quantity", quantity->to_string());
@@ -419,6 +437,7 @@ class InstructionBuilder {
     whole_.append("lines", std::move(line));
   }
 
+  // Adds the share's totals to `order_lines`, and the share itself to `orders`.
   void add_share(Share& share, const std::string& suffix) {
     use_items_of(share);
     for (auto& [line, amounts] : share.totals) {
@@ -484,6 +503,7 @@ class InstructionBuilder {
     whole_.value.set("delivery_lines", Value::array());
     for (auto& [line, amounts] : totals) {
       const std::string item = text_of(line.value, "item");
+      // Mixed units are summed up in the item's base unit.
       if (std::ranges::adjacent_find(amounts, std::not_equal_to{}, &DatedAmount::unit) !=
           amounts.end())
         line.set("unit", units_.base_unit(item));
@@ -495,6 +515,7 @@ class InstructionBuilder {
     }
   }
 
+  // Adds the fields that only shipments have: destination, time, delivery lines and number.
   void describe_departure(const std::map<std::string, Share>& shares) {
     std::set<std::string> destinations;
     for (const auto& [suffix, share] : shares)
@@ -547,6 +568,7 @@ Due due_of(std::string_view collection, const Value& value) {
   if (moved == nullptr) return Due::start;
   const json::Array& lines = items_at(value, "lines");
   const auto is_zero = [moved](const Value& line) {
+    // A missing quantity does not count as zero.
     return stated_amount(line, moved).value_or(Decimal{1, 0}).is_zero();
   };
   if (!lines.empty() && std::ranges::all_of(lines, is_zero)) return Due::withdrawal;

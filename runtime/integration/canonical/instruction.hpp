@@ -1,5 +1,11 @@
-// Builds an instruction, which describes what an external system must do with a record. It includes
-// the data that a mapping cannot look up itself: the party, the order and converted quantities.
+// Builds an instruction, which describes what an external system (the receiver) must do with a
+// record. An instruction is the record itself, plus the data that a mapping cannot look up. That
+// data is the party (the customer or supplier), the related order, and quantities in other units,
+// such as the item's base unit.
+//
+// If a value cannot be determined, for example because the order is missing, its field gets a
+// placeholder and is listed as unknown. This blocks only the mappings that need the field.
+//
 // docs/integration/instructions.md defines the format, which is a released interface. The functions
 // do no I/O.
 #pragma once
@@ -14,6 +20,7 @@
 
 namespace mainstay::integration {
 
+// The action that a record's current state requires from a receiver.
 enum class Due : std::uint8_t {
   nothing,
   start,       // The receiver must get the record.
@@ -22,10 +29,12 @@ enum class Due : std::uint8_t {
 };
 Due due_of(std::string_view collection, const json::Value& value);
 
+// Returns true if the goods of a shipment have left, which means that it is shipped or delivered.
 bool has_left(std::string_view status);
 inline bool has_left(const json::Value& shipment) {
   return has_left(text_of(shipment, "status"));
 }
+// Returns true if the record's status is "cancelled" or "aborted".
 bool is_called_off(const json::Value& value);
 // Returns the name of the line field that holds the moved quantity. Returns null unless the
 // collection holds shipments or receipts.
@@ -35,8 +44,10 @@ const char* moved_field(std::string_view collection);
 // the keys of its outbound operations. The placeholder must never be sent.
 struct UnknownField {
   enum class Need : std::uint8_t {
-    always,        // The value is needed whenever a mapping reads it.
-    by_name,       // A mapping that only copies the whole object does not need the value.
+    always,  // The value is needed whenever a mapping reads it.
+    // The value is needed only if a mapping names this field, and not if it copies the whole
+    // object.
+    by_name,
     without_unit,  // The value is correct, but would mislead a receiver that does not get its unit.
   };
   std::string object;  // A JSON pointer to the object that contains the field.
@@ -58,8 +69,9 @@ struct InstructionReceiver {
   std::string name;  // The name of the adapter.
   // The receiver's unit symbols, keyed by unit code. Null if the receiver supports all units.
   json::Value symbols;
-  // Decides whether the receiver wants the record. It is called once for each of the record's
-  // orders, with the fields of that order.
+  // The receiver's filter, which decides whether it wants the record. The second argument lists the
+  // unknown fields. For a record with several orders, the filter is called once for each order,
+  // with the fields of that order.
   std::function<bool(const json::Value&, const std::vector<UnknownField>&)> wants;
 };
 

@@ -34,6 +34,9 @@ bool is_same_factor(const std::string& one, const std::string& other) {
   return a && b ? *a == *b : one == other;
 }
 
+// Compares two successive versions of an item's units. Adds each factor of `before` that `after`
+// changes or lacks to `replaced`, as valid until `time`. Index 0 is the base unit, which is
+// skipped.
 void add_replaced(const std::vector<OwnUnit>& before, const std::vector<OwnUnit>& after,
                   WallTime time, std::vector<ReplacedFactor>& replaced) {
   for (std::size_t i = 1; i < before.size(); ++i) {
@@ -50,6 +53,7 @@ void add_from_history(const record::StateReader& view, std::string_view key,
   const record::TimeState times = record::read_time_state(view);
   WallTime time{Millis{times.time_of(item)}};
   const WallTime saved = std::exchange(factors.through, time);
+  // In the scan, `after` and `time` belong to the version that follows the visited one.
   std::vector<OwnUnit> after = factors.current;
   std::vector<ReplacedFactor> found;
   view.scan_history("items", key, item.revision - 1, [&](const record::Record& version) {
@@ -70,11 +74,13 @@ void add_from_history(const record::StateReader& view, std::string_view key,
 }  // namespace
 
 std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
+  // Start from the current factors, and undo each replacement that happened after `time`, newest
+  // first.
   std::vector<OwnUnit> units = current;
   for (auto old = replaced.rbegin(); old != replaced.rend() && old->until > time; ++old) {
     const std::string base = units.front().code;
-    // If the old unit has since become the base unit, the inverse of its factor applies to the
-    // former base unit.
+    // Express the old factor in the current base unit. If the old unit has since become the base
+    // unit, the factor is inverted. For example, "1 box = 4 pieces" becomes "1 piece = 0.25 boxes".
     const bool is_base = old->unit == base;
     const auto quantity =
         is_base           ? sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even})
@@ -121,6 +127,7 @@ std::vector<record::Action> save_some_factors(const record::StateReader& view,
   std::vector<record::Action> actions;
   std::size_t scanned = 0, bytes = 0;
   const auto save = [&](std::string_view key, const record::Record& item) {
+    // A cheap text search skips the items whose earlier versions had no conversion factors.
     bool had_factors = false;
     view.scan_history("items", key, item.revision - 1, [&](const record::Record& version) {
       had_factors = version.value.view().find("conversions") != std::string_view::npos;
@@ -131,6 +138,7 @@ std::vector<record::Action> save_some_factors(const record::StateReader& view,
       actions.push_back(record::put_action(factor_rows, factor_row_key(key), to_value(factors)));
       bytes += actions.back().value.size();
     }
+    // Setting `cursor` ends the scan, and tells the next call where to continue.
     if (++scanned == factor_items_scanned_max || actions.size() == factor_rows_saved_max ||
         bytes > factor_bytes_saved_max)
       cursor = key;

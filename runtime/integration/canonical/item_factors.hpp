@@ -1,7 +1,10 @@
-// Reads the current and former unit conversion factors of an item. A record's history expires, so
-// the hub copies replaced factors to the row hub-states/%factors/<item key>. Readers combine that
-// row with the history, so they never wait for the copy. The functions do no I/O. The row has this
-// form:
+// Reads the current and former unit conversion factors of an item, such as 1 box = 12 pieces. An
+// old document must be converted with the factors of its time.
+//
+// Former factors are found in the history of the item's record, but that history expires. The hub
+// therefore saves replaced factors in the row hub-states/%factors/<item key>. Readers combine that
+// row with the newer part of the history, so the row need not be up to date. The functions do no
+// I/O. The row has this form:
 //
 //   {"through": <time of last version read>, "replaced": [{"unit", "quantity", "of", "until"}]}
 #pragma once
@@ -28,7 +31,8 @@ struct ReplacedFactor {
 };
 
 struct ItemFactors {
-  // The base unit comes first. The list is empty for an unknown item.
+  // Each entry gives a unit and its size in the base unit, in which the item is counted. The base
+  // unit itself comes first. The list is empty for an unknown item.
   std::vector<OwnUnit> current;
   std::vector<ReplacedFactor> replaced;  // The former factors, oldest first.
   // The time of the newest item version that has been read.
@@ -48,8 +52,9 @@ ItemFactors read_factors(const record::StateReader& view, std::string_view key);
 // Advances `cursor`, and clears it after the last item.
 std::vector<record::Action> save_some_factors(const record::StateReader& view, std::string& cursor);
 
-// Returns a command that removes the last replaced factor with this unit and quantity, so that its
-// successor applies instead. Errors: not_found.
+// Returns a command that removes a mistyped factor from the item's past. It removes the last
+// replaced factor with this unit and quantity, so that the factor that replaced it applies instead.
+// Errors: not_found.
 Result<record::Command> drop_factor(const record::StateReader& view, std::string_view key,
                                     const OwnUnit& mistyped);
 

@@ -30,8 +30,9 @@ bool is_keyed_by_code(std::string_view key, const record::Record& item) {
   return value && text_of(*value, "item") == key;
 }
 
-// Returns the key prefixes of all systems that have items. A key is "<system>/<code>", so the scan
-// reads one key of each system and skips the rest.
+// Returns the key prefixes of all systems that have items, such as "erp/". The first prefix is "",
+// for imported items, whose key is only their code. Other keys are "<system>/<code>", so the scan
+// reads one key of each system and skips the rest. `bare` counts the keys without a system.
 std::vector<std::string> systems_with_items(const record::StateReader& view) {
   std::vector<std::string> systems{""};
   std::size_t bare = 0;
@@ -120,6 +121,8 @@ const ItemFactors& ItemUnits::factors_of(const std::string& item) {
   if (!is_new || item.empty() || !uses_factors_) return best;
   if (!system_.empty()) best = read_factors(*view_, item_key_in(system_, item));
   if (!best.current.empty()) return best;
+  // The record's own system lacks the item. Use the system that knows the most units of it. If the
+  // factors of two systems contradict each other, use none.
   if (!systems_) systems_ = systems_with_items(*view_);
   for (const std::string& system : *systems_) {
     ItemFactors other = read_factors(*view_, item_key_in(system, item));
@@ -141,12 +144,15 @@ bool ItemUnits::has_several_factors(const std::string& item) {
 
 WallTime ItemUnits::period_of(const std::string& item, WallTime at) {
   for (const ReplacedFactor& one : factors_of(item).replaced)
+    // The period is represented by its last millisecond.
     if (at < one.until) return one.until - Millis{1};
   return WallTime::max();
 }
 
 Result<Decimal> ItemUnits::total(const std::string& item, const DatedAmounts& amounts,
                                  const std::string& unit) {
+  // `same` sums up the amounts that need no conversion. `others` collects the remaining amounts as
+  // exact fractions, so that their sum is rounded at most once.
   Decimal same;
   std::vector<Quotient> others;
   bool has_fraction = false;
@@ -157,9 +163,12 @@ Result<Decimal> ItemUnits::total(const std::string& item, const DatedAmounts& am
     }
     if (amount.is_zero()) continue;
     std::vector<OwnUnit> own = factors_of(item).at(at);
+    // This is a planted bug for mutation testing. MUTANT() is false in a normal build.
     if (MUTANT(rule_units_not_converted))
       for (OwnUnit& one : own) one.quantity = "1";
-    // A factor that uses all 18 decimal places is a rounded fraction, such as a twelfth.
+    // A factor that uses all 18 decimal places is a rounded fraction, such as a twelfth, unless it
+    // is only padded with zeros. The result is then rounded to six places, so that twelve twelfths
+    // give 1.
     for (const OwnUnit& one : own)
       if (const auto point = one.quantity.find('.');
           point != std::string::npos && !one.quantity.ends_with("000000"))

@@ -1,7 +1,7 @@
 // Derives the status of order lines, production orders and lots from facts, such as shipments and
 // test results. Facts may arrive in any order, and the same facts always give the same state.
-// Additional facts never move a status backwards, except that a signed disposition lifts the hold
-// on a lot. All functions are pure.
+// Additional facts never move a status backwards. The only exception is a disposition, which is a
+// signed decision about a test result and can lift the hold on a lot. All functions are pure.
 #pragma once
 
 #include <compare>
@@ -43,7 +43,7 @@ bool goes_back(std::string_view collection, std::string_view before, std::string
 // is empty.
 std::strong_ordering compare_sequences(const std::string& sequence, const std::string& stored);
 
-// Whether goods at a location of this type are not on hand.
+// Returns true if goods at a location of this type do not count as the company's stock on hand.
 inline bool is_outside(std::string_view type) {
   return type == "supplier" || type == "customer" || type == "production" || type == "loss" ||
          type == "transit";

@@ -13,9 +13,13 @@ namespace {
 
 constexpr std::string_view after_all_values = "\xff";
 
-// A balance's key consists of dimensions (item, lot and so on), separated by zero bytes. Finds the
-// first balance after `prefix + after`, and returns its dimension that follows `prefix`. Returns
-// `after_all_values` if there is no such balance.
+// A balance is the stock of one combination of dimensions (item, lot and so on). Its key consists
+// of these values, separated by zero bytes. This function finds the first balance after `prefix +
+// after`, and returns its dimension that follows `prefix`. With an empty prefix, that is the next
+// item. With an item and a zero byte, it is that item's next lot. Returns `after_all_values` if
+// there is no such balance.
+//
+// Callers append the byte 1 to a value in order to skip all balances that have this value.
 std::string next_in_balances(const record::StateReader& view, const std::string& prefix,
                              const std::string& after) {
   std::string value{after_all_values};
@@ -63,6 +67,8 @@ std::string folded_case(std::string_view text) {
   folded.reserve(text.size());
   for (std::size_t at = 0; at < text.size();) {
     const bool is_ascii = static_cast<unsigned char>(text[at]) < 0x80;
+    // code_point_at() gives a length of 0 for invalid UTF-8. Such bytes and ASCII are copied, and
+    // lower() folds the ASCII letters at the end.
     const CodePoint point = is_ascii ? CodePoint{} : code_point_at(text, at);
     if (point.bytes == 0)
       folded += text[at];
@@ -82,6 +88,7 @@ std::string in_ascii_capitals(std::string_view text) {
       // offset from the space.
       c = static_cast<char>(' ' + (text[1] & 1) * 64 + (text[2] & 63));
       text.remove_prefix(2);
+      // U+3000 is the full-width space.
     } else if (text.starts_with("\u3000")) {
       c = ' ';
       text.remove_prefix(2);

@@ -20,13 +20,14 @@ std::string plain_spelling(const std::string& lot);
 // Folds the case of Latin, Greek and Cyrillic letters, so that names can be compared. All other
 // bytes stay unchanged.
 std::string folded_case(std::string_view text);
-// Returns another lot of the item in the ledger that has the same plain spelling, or "".
+// Returns another lot of the item in the ledger that has the same plain_spelling(), or "".
 std::string similar_lot(const record::StateReader& view, const std::string& item,
                         const std::string& lot);
 
-// Finds the items that have a given lot. Balances are ordered by item and then by lot, so the first
-// query takes one lookup per item. Further queries take few lookups if their lots are in ascending
-// order. The view must outlive this object.
+// Finds the items that have a given lot. The ledger's balances are ordered by item and then by lot,
+// so the first query takes one lookup per item. Each item's cursor remembers the range of lots that
+// its last lookup has covered. Further queries therefore take few lookups if their lots are in
+// ascending order. The view must outlive this object.
 class LedgerLots {
  public:
   explicit LedgerLots(const record::StateReader& view) : view_{view} {}

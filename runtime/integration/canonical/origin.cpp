@@ -15,6 +15,7 @@ using json::Value;
 
 namespace {
 
+// Returns `extension.corrected` of a cumulative production report, and 0 for any other record.
 Decimal corrections_of_count(const Value& report) {
   if (!report.is(Type::object) || !json::flag_at(report, "cumulative")) return {};
   const Value* extension = report.find("extension");
@@ -24,14 +25,20 @@ Decimal corrections_of_count(const Value& report) {
   return Decimal::parse(sum->text()).value_or(Decimal{});
 }
 
-// Orders an incoming record against the stored one. The sequence of a cumulative production report
-// is its count. A correction lowers that count, but raises `extension.corrected` by more, so the
-// sum of both gives the order. They are stored separately, because release 0.7.0 compares plain
-// counts with the stored sequence.
+// Orders an incoming record against the stored one. Normally, their sequence values decide.
+//
+// A cumulative production report is a special case, because its sequence is the machine's count. A
+// correction lowers that count, so the newer report would appear older. However, a correction also
+// raises `extension.corrected`, by more than it lowers the count. The sum of the count and
+// `extension.corrected` therefore always grows, and gives the order.
+//
+// The sum itself is not stored as the sequence, because release 0.7.0 compares the stored sequence
+// with plain counts.
 std::strong_ordering compare_with_stored(const MappedRecord& mapped, const Value& stored) {
   const Decimal corrected = corrections_of_count(mapped.value);
   Decimal known = corrections_of_count(stored);
-  // `extension.corrected` restarts from zero after an older release or mapping has run.
+  // `extension.corrected` restarts from zero after an older release or mapping has run. If it has
+  // fallen although the report's time is later, the stored value is therefore ignored.
   if (corrected < known && time_of(text_of(mapped.value, "time")).value_or(WallTime{}) >
                                time_of(text_of(stored, "time")).value_or(WallTime{}))
     known = {};

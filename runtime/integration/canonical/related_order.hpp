@@ -32,11 +32,12 @@ class RelatedOrder {
   bool is_guess(const json::Value& line) const;
   // Returns whether a line for which line_for() fails may still belong to some line of order().
   bool may_be_ordered(const json::Value& line) const;
-  // Applies is_extra_line() to the related order.
+  // Returns whether the line is an addition to the ordered goods, such as a pallet. is_extra_line()
+  // below gives the rules.
   bool is_extra(const json::Value& document, const json::Value& line) const;
 
-  // Returns whether the receiver has a namesake: an order with the customer's order number, but
-  // with a different customer code.
+  // Returns whether the receiver has a namesake of the order. That is an order whose number is the
+  // customer's order number, but whose customer code is different.
   bool has_namesake() const { return namesake_.has_value(); }
   // Treats the namesake as the receiver's own record of the order. party() does not change.
   void adopt_namesake();
@@ -45,6 +46,7 @@ class RelatedOrder {
   // receiver. Both fail with not_found if the order is missing or contradicts the document.
   Result<std::string> party() const;
   Result<bool> is_own() const;
+  // Returns the number that the customer gave the order.
   const std::string& customer_number() const { return customer_number_; }
 
  private:
@@ -57,6 +59,8 @@ class RelatedOrder {
   const std::string document_, number_, system_;
   const char* party_field_;
   std::string stated_party_, reference_, customer_number_, absence_;
+  // `named_` is the record of the order that the document refers to, and `own_` is the receiver's
+  // record of it. `request_` is the shipping request of a shipment that has no order.
   std::optional<Fact> named_, own_, namesake_, request_;
   std::optional<LineMatcher> matcher_;
 };
