@@ -14,11 +14,12 @@ namespace {
 
 constexpr Millis tick{20};
 
-// Rejects an add_member request that contradicts the addresses or the incarnation that the running
-// member advertises. A wrong address would cut the member off at its next connection, and a wrong
-// incarnation would cut it off at once.
+// Rejects an add_member request (`wanted`) for an existing member (`stored`) if it contradicts the
+// addresses or the incarnation that the node advertises (`running`). A wrong address would cut the
+// member off at its next connection, and a wrong incarnation would cut it off at once.
 Result<void> check_running_member(const consensus::Member& wanted, const consensus::Member& stored,
                                   const consensus::Member& running) {
+  // The running node has another data directory than the member, so it is a replacement.
   if (running.incarnation != stored.incarnation) return {};
   if (wanted.incarnation && wanted.incarnation != running.incarnation)
     return fail(Errc::conflict,
@@ -48,6 +49,8 @@ Admin::Admin(caf::actor_config& config, NodeId node,
       view_{std::move(view)},
       ports_{std::move(ports)},
       running_{{node, self}} {
+  // Request IDs start at the clock's value, so they exceed those of an earlier instance of this
+  // actor.
   requests_.emplace(static_cast<std::uint64_t>(kit::now_of(*this).time_since_epoch().count()));
 }
 
@@ -76,8 +79,8 @@ void Admin::on_run_admin_request(RunAdminRequest& request) {
   if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_)
     if (const auto good = check_can_end_drain(node); !good)
       return request.done(Failure{good.error()});
-  // The leader checks this too, but a leader of release 0.5.0 would close the link on such a
-  // request.
+  // The leader checks the version too. It is checked here first, because a leader of release 0.5.0
+  // would close the connection when it receives such a request.
   if (request.request.kind == wire::AdminRequest::Kind::set_version)
     if (const auto good = replica::check_version(*view_->get(), request.request.version); !good)
       return request.done(Failure{good.error()});
@@ -108,6 +111,8 @@ void Admin::add_member(RunAdminRequest& request) {
     if (const auto running = running_.find(wanted.id); running != running_.end())
       if (const auto good = check_running_member(wanted, *stored, running->second); !good)
         return request.done(Failure{good.error()});
+    // The default success message says that the node is a learner, which would be wrong for a voter
+    // that only gets other addresses.
     const bool stays = !wanted.incarnation || wanted.incarnation == stored->incarnation;
     if (stays && stored->role == consensus::MemberRole::voter)
       success = fmt::format(
@@ -125,6 +130,7 @@ void Admin::on_peer_up(const peer_link::PeerUp& up) {
   peer.incarnation = up.incarnation;
   peer.peer_address = up.hello.peer_address;
   peer.api_address = up.hello.api_address;
+  // The flag `shares_status` also shows that the peer understands a request to end its drain.
   if (up.hello.shares_status)
     old_releases_.erase(up.node);
   else

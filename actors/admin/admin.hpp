@@ -1,7 +1,8 @@
-// The admin actor handles administrative requests, such as membership changes and drains. It
-// forwards each request to the leader's replica, or for a drain to the replica of the affected
-// node. AdminRequests holds the retry logic. If this actor fails, it is restarted without affecting
-// other actors.
+// The admin actor handles administrative requests, such as membership changes and drains. A drain
+// moves leadership and work away from a node before maintenance. The actor forwards each request to
+// the replica (the actor that runs Raft) on the leader, or for a drain on the affected node.
+// AdminRequests holds the retry logic. If this actor fails, it is restarted without affecting other
+// actors.
 #pragma once
 
 #include <functional>
@@ -22,13 +23,15 @@ namespace mainstay::admin {
 // The callbacks through which the admin actor sends messages. The node sets them, and they must not
 // block.
 struct Ports {
+  // `replica` sends to this node's replica, and `send` to a peer.
   std::function<void(replica::Administer)> replica;
   std::function<void(NodeId, Incarnation, wire::Body)> send;
 };
 
 class Admin final : public caf::event_based_actor {
  public:
-  // `self` holds this node's incarnation and the addresses that it advertises.
+  // `self` holds this node's incarnation (the ID of its data directory) and the addresses that it
+  // advertises.
   Admin(caf::actor_config& config, NodeId node,
         std::shared_ptr<const replica::Published<replica::View>> view,
         std::shared_ptr<const Ports> ports, const consensus::Member& self = {});

@@ -1,9 +1,10 @@
 // Tracks pending administrative requests and decides when to send them. The class does no I/O and
 // is not thread-safe.
 //
-// A request goes to the leader, except that a drain request goes to the affected node. Until its
-// deadline, a request is sent again after a temporary rejection or a missing response, each time to
-// the current leader. Retries are safe, because a request for a state that already holds succeeds.
+// A request goes to the leader, except that a request to begin or end a drain goes to the affected
+// node. Until its deadline, a request is sent again after a temporary rejection or a missing
+// response, each time to the current leader. Retries are safe, because a repeated request succeeds
+// if its change has already been made.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +39,7 @@ class AdminRequests {
   // Returns the requests to send at this time. `leader` is unset if no leader is known.
   std::vector<Due> due(MonotonicTime now, NodeId leader);
   void answered(const wire::AdminReply& reply, MonotonicTime now);
+  // Fails the requests whose deadline has passed with outcome_unknown.
   void expire(MonotonicTime now);
   bool empty() const { return waiting_.empty(); }
 
@@ -49,6 +51,7 @@ class AdminRequests {
     std::string last_refusal;
     Done done;
     std::string success;
+    // The start of the current series of rejections with Errc::conflict.
     std::optional<MonotonicTime> conflict_since = {};
   };
 

@@ -25,6 +25,7 @@ void ReportBook::add(NodeId node, cluster::NodeReport report, MonotonicTime now)
   // be recent.
   if (!recent.empty() && now - recent.back().received > cluster::report_age_max) recent.clear();
   recent.push_back({now, std::make_shared<const cluster::NodeReport>(std::move(report))});
+  // Keeps the newest report that is old enough for a comparison, and all later ones.
   const auto is_earlier = [now](const Entry& entry) {
     return now - entry.received >= cluster::report_comparison_span;
   };

@@ -1,4 +1,6 @@
-// Keeps the last few status reports of each node. The class does no I/O and is not thread-safe.
+// Keeps the last few status reports of each node. Besides the latest report, it provides one that
+// is a few seconds older, so that callers can see what has changed recently. The class does no I/O
+// and is not thread-safe.
 #pragma once
 
 #include <deque>
@@ -13,8 +15,8 @@ namespace mainstay::admin {
 
 class ReportBook {
  public:
-  // Records that the link to a node is up. If the node has restarted, its earlier reports are
-  // discarded.
+  // Records that the link to a node is up. `boot` identifies the node's current process. If it has
+  // changed, the node has restarted, and its earlier reports are discarded.
   void link_up(NodeId node, BootId boot, const std::string& release, bool sends_reports);
   void link_down(NodeId node);
   void add(NodeId node, cluster::NodeReport report, MonotonicTime now);

@@ -11,7 +11,8 @@ namespace mainstay::admin {
 
 namespace {
 
-// A change of role or state is reported at the next tick, without waiting for the next report.
+// The interval at which the node checks for a change of its role or state. A change is reported at
+// once, without waiting for the next regular report.
 constexpr Millis report_tick{250};
 
 bool has_changed(const cluster::NodeReport& last, const cluster::ClusterView& view, bool ready) {

@@ -1,7 +1,7 @@
 // The reporter actor sends this node's status report to its peers and publishes the reports of all
-// nodes. It does not run on the network thread, so that thread only forwards the encoded bytes. API
-// requests read the published reports and cause no traffic between nodes. If this actor fails, it
-// is restarted without affecting other actors.
+// nodes. It runs outside the network thread, so that encoding and parsing reports does not delay
+// that thread. API requests read the published reports and cause no traffic between nodes. If this
+// actor fails, it is restarted without affecting other actors.
 #pragma once
 
 #include <functional>
@@ -23,6 +23,7 @@ struct ReporterParts {
   api::Backend* backend = nullptr;  // Must outlive the actor.
   // Maps each actor's name to the name of its supervisor.
   std::map<std::string, std::string> supervisors;
+  // An optional callback that lists the adapters, workers and other children of the services.
   std::function<std::vector<cluster::Branch>()> branches;
   std::function<void(NodeId, wire::Body)> send;  // Must not block.
   std::shared_ptr<replica::Published<cluster::NodeReports>> reports;

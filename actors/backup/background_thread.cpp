@@ -9,6 +9,7 @@ namespace mainstay::services {
 
 struct BackgroundThread::Shared {
   std::atomic<bool> stopping{false};
+  // This is held while a function runs. The destructor locks it to wait for that function.
   std::mutex at_work;
 };
 
@@ -21,6 +22,8 @@ BackgroundThread::BackgroundThread(caf::event_based_actor& owner, std::string na
       if (!shared->stopping) next.run();
     }};
   };
+  // The thread is a CAF actor. `detached` gives it its own thread, and `linked` passes its failure
+  // on to the owner.
   actor_ = thread ? owner.spawn<caf::linked + caf::detached>(work) : owner.spawn<caf::linked>(work);
 }
 

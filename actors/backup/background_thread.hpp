@@ -20,13 +20,14 @@ namespace mainstay::services {
 
 class BackgroundThread {
  public:
-  // If a function throws, `owner` exits too. Tests pass false for `thread` to run without a
-  // separate thread.
+  // If a submitted function throws, `owner` exits too. Tests pass false for `thread` to run without
+  // a separate thread.
   BackgroundThread(caf::event_based_actor& owner, std::string name, bool thread);
   ~BackgroundThread();
   BackgroundThread(const BackgroundThread&) = delete;
   BackgroundThread& operator=(const BackgroundThread&) = delete;
 
+  // Queues the function and returns immediately.
   void give(std::function<void()> work);
   // Becomes true when the object is being destroyed. Long-running work must check it and return
   // soon.

@@ -1,3 +1,14 @@
+// The log is archived in a cycle, of which only one step runs at a time:
+//   1. inspect_repository() scans the repository, at the start and then periodically. on_seen()
+//      finds the base backup and any lost files.
+//   2. start_read_barrier() waits until this node has all acknowledged writes (on_reached()).
+//   3. save() uploads the log. on_saved() then reports the barrier's start as the time up to
+//      which the cluster can be restored.
+//
+// The report's field "catalogue" holds what the cluster remembers about the repository, such as its
+// ID and the tokens of the instances that have claimed it. self_.show() sets a metric. MUTANT(x) is
+// false in production, and lets a test switch on a deliberate bug. Backups are scheduled in
+// backup_sets.cpp.
 #include "actors/backup/backup.hpp"
 
 #include <algorithm>
@@ -23,6 +34,7 @@ using std::chrono::duration;
 
 namespace {
 
+// The timeout of a read barrier.
 constexpr Millis read_point_max{10'000};
 constexpr Millis tick_max{5'000};
 constexpr Millis request_tick{100};
@@ -30,8 +42,9 @@ constexpr Millis request_tick{100};
 // slow, the interval grows so that it takes about a fiftieth of the time.
 constexpr Millis inspect_every_min{30'000}, inspect_every_max{3'600'000};
 constexpr int inspect_share = 50;
-// Caps `log_every`. A repository scan also archives the log, but scans may be rare, and a longer
-// interval would then make the backup late.
+// Caps the setting `log_every` at the shortest scan interval. Each scan also archives the log, but
+// scans become rare if they are slow. With this cap, archiving does not become rarer along with
+// them.
 constexpr Millis save_every_max = inspect_every_min;
 // A repository call that takes longer counts as hanging. A backup's files are much larger than the
 // log's files.
@@ -44,8 +57,8 @@ double unix_seconds(WallTime time) {
   return duration<double>(time.time_since_epoch()).count();
 }
 
-// Returns whether an older release wrote the report last. Such a release updates "at" but not
-// "catalogue_at".
+// Returns whether an older release wrote the report last. This release writes the same time to the
+// fields "at" and "catalogue_at", whereas an older release updates only "at".
 bool older_release_has_run(const Report& report) {
   const Value *written = report.find("at"), *checked = report.find("catalogue_at");
   return report.find("catalogue") != nullptr && !MUTANT(older_release_trusted) &&
@@ -130,8 +143,9 @@ void Backup::on_tick() {
   if (!log_busy_) accept_new_repository();
   if (!other_keys_.text.empty()) follow_key_change();
   if (!log_busy_ && now >= log_trouble_.again && now >= save_again_) {
-    if (now >= inspect_again_)
-      inspect_repository();
+    if (now >= inspect_again_) inspect_repository();
+    // The barrier starts one tick early, because waiting for the next tick would exceed the
+    // interval.
     else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
       start_read_barrier();
   }
@@ -161,6 +175,8 @@ void Backup::on_written(const service::Submitted& written) {
 std::shared_ptr<backup::Guard> Backup::make_guard() {
   backup::Guard::Parts parts;
   parts.cluster = cluster_;
+  // A restored cluster descends from other clusters, its ancestors. "inherited" is the position up
+  // to which each was restored, and "offered" is where its archive ended at that time.
   parts.ancestors = backup::ancestry_in(*service::must(self_.view()), cluster_);
   report_.set("ancestors", ids_value(parts.ancestors.clusters));
   if (!parts.ancestors.inherited.empty())
@@ -170,16 +186,18 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   parts.service = self_.service();
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
-  // An older release keeps these fields even when it switches to another repository, so they may be
-  // outdated.
+  // The stored catalogue may describe another repository, because an older release keeps these
+  // fields when the setting changes.
   if (const Value* known = report_.find("catalogue");
       known != nullptr && text_of(*known, "location") != name_of(settings_.storage))
     for (const char* outdated : {"catalogue", "archived_entry"}) report_.set(outdated, {});
-  // Older releases store only "entry", which may be later than the last entry in an archived file.
+  // Without a catalogue, the report comes from an older release. It then has only the field
+  // "entry", which may be later than the last entry in an archived file.
   const Value* catalogue = report_.find("catalogue");
   parts.remembered = backup::Remembered::of(
       catalogue, report_.number(catalogue != nullptr ? "archived_entry" : "entry"));
-  // An older release does not record which keys it has used for the log.
+  // An older release does not record which keys it has used for the log. That log may not be
+  // decryptable with the current keys, so another backup is required.
   if (older_release_has_run(report_)) {
     parts.remembered.needs_backup = true;
     report_.set("catalogue", catalogue_of(parts.remembered, settings_.storage));
@@ -187,6 +205,8 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   return std::make_shared<backup::Guard>(std::move(parts));
 }
 
+// Each node has its own copy of the service's definition. This node's configured keys replace the
+// previous keys only if all nodes have the same definition.
 bool Backup::update_keys() {
   const auto view = self_.view();
   const auto members =
@@ -293,6 +313,7 @@ void Backup::on_seen(const RepositorySeen& message) {
     if (!misplaced_.text.empty()) self_.log(LogLevel::warn, misplaced_.text);
     show_trouble();
   }
+  // Rivals are other clusters in the repository that share a part of this cluster's history.
   if (seen.rivals) report_.set("rivals", ids_value(*seen.rivals));
   base_ = seen.base.set;
   if (new_set_ == checked_set_) {
@@ -305,6 +326,8 @@ void Backup::on_seen(const RepositorySeen& message) {
   lister_.note_contents(
       fmt::format("{} {} {}", seen.sets.size(), base_ ? base_->entry : 0, loss_.text));
   if (!loss_.text.empty()) report_.write();
+  // A claim needs this instance's token to be stored in the cluster first. on_written() continues
+  // once the report has been written.
   if (!seen.needs_claim) return start_read_barrier();
   is_log_current_ = false;
   claim_ticket_ = report_.insist();
@@ -317,6 +340,7 @@ Result<void> Backup::check_other_services(const backup::ClaimsByService& claims)
   for (const auto& [service, claim] : claims) {
     TRY_ASSIGN(const auto view, self_.view());
     const auto row = record::find_value(*view, backups::states, service);
+    // Only a claim whose token is in that service's own report counts.
     const auto writers = backup::Remembered::of(row ? row->find("catalogue") : nullptr, 0).writers;
     if (std::find(writers.begin(), writers.end(), claim.writer) == writers.end() ||
         MUTANT(other_service_ignored))
@@ -380,12 +404,14 @@ void Backup::on_saved(const LogSaved& saved) {
   adopt(saved.state);
   if (!saved.step) return end_session("cannot archive the log", saved.step.error());
   // A downgrade completes when the node discards the log entry that changed the cluster version.
-  // That entry is therefore held until there is a backup that the older release can restore.
+  // hold_log() therefore keeps that entry until there is a backup that the older release can
+  // restore.
   const Index changed = self_.store().log().version_changed();
   const bool awaits_set = !has_base() && changed != 0 && changed >= sets_from_;
   self_.hold_log(awaits_set ? std::min(log_.needed_from, changed) : log_.needed_from);
   if (saved.step->next == Next::save) return save();
   log_busy_ = false;
+  // Next::promise means that the log is archived up to the read barrier.
   const bool went_on = std::exchange(is_log_current_, saved.step->next == Next::promise);
   if (is_log_current_) {
     report_restorable(saved.step->saved);
@@ -396,8 +422,9 @@ void Backup::on_saved(const LogSaved& saved) {
   report_.out_of_reach();
   report_.write();
   inspect_again_ = {};
-  // The repository has changed, perhaps because a copy of this cluster has claimed it. Scan at
-  // once, because such a copy waits only briefly for an objection.
+  // The repository has changed, perhaps because a clone of this cluster has claimed it. A clone
+  // waits only briefly before it starts to write, so the scan that leads to a counter-claim runs at
+  // once.
   if (saved.step->next == Next::inspect && went_on) return inspect_repository();
   // After a claim, wait long enough for any other running instance to notice the claim when it next
   // archives or scans.
@@ -408,6 +435,8 @@ void Backup::on_saved(const LogSaved& saved) {
 
 // --- what can be restored ---
 
+// Detects files that have vanished from the repository. It then lowers the promised time to what
+// can still be restored, and reports the problem.
 void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
   const auto& gap = seen.base.gap;
   std::string loss = seen.base.damage;
@@ -416,7 +445,8 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
-  // Backups that an older release made stay restorable as reported, until this release has
+  // Without a usable base, the promise is withdrawn only if files are lost or the keys differ.
+  // Otherwise it may rest on backups of an older release, and stays until this release has
   // completed a backup.
   if (!base_ && (!loss.empty() || seen.base.has_other_keys))
     limit_promise(std::nullopt);
@@ -436,6 +466,7 @@ void Backup::report_restorable(const backup::Archiver::Saved& saved) {
   saved_ = saved.revision;
   // The last backup's revision is unknown, so count from the current revision.
   if (in_set_ == 0) in_set_ = saved_;
+  // Nothing can be promised without a base, or until the archived log has reached the base.
   if (!has_base() || (base_ && base_->entry > saved.entry)) {
     report_.out_of_reach();
     if (base_ && base_->entry < sets_from_) limit_promise(std::nullopt);
@@ -462,8 +493,9 @@ std::optional<WallTime> Backup::promised_until() const {
   return until != nullptr ? time_of(until->text()) : std::nullopt;
 }
 
-// Reports a gap in the archived log. The field "hole" is cleared after the next full backup. The
-// field "last_gap" stays, because that backup does not fill the gap.
+// Reports a gap in the archived log. The report's field "hole" is cleared after the next full
+// backup, because the latest state is then restorable again. The field "last_gap" stays, because
+// times within the gap remain lost.
 void Backup::show_gap(Index first, Index last) {
   const Value* known = report_.find("hole");
   if (known != nullptr && json::number_at(*known, "last") == last) return;
@@ -506,6 +538,8 @@ void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
+  // Returns if the report is up to date: a hang is already reported, or there is neither a hang nor
+  // a report of one.
   if (hangs != hang_.text.empty()) return;
   hang_ = {};
   if (hangs) {
@@ -530,6 +564,7 @@ void Backup::show_trouble() {
   report_.set("problem", any ? Value::string(worst.text) : Value{});
   report_.set("problem_since", any ? Value::string(time_text(worst.since)) : Value{});
   report_.set("problem_cause", any ? backups::stored_cause(worst.cause, worst.since) : Value{});
+  // exposure_of() evaluates the report by the same rules as the status commands do.
   backups::SavedState saved = backups::saved_state_of(report_.row());
   saved.state = "running";
   const backups::Exposure exposure = exposure_of(saved, self_.wall());

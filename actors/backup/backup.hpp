@@ -1,11 +1,18 @@
 // The backup service continuously copies the cluster's data to a backup repository. By default it
-// archives the log every second. It creates full and differential backups on a schedule and on
+// archives the Raft log every second. It creates full and differential backups on a schedule and on
 // request. Client writes never wait for it.
 //
 // Two background threads do the slow work. One archives the log and scans the repository, and the
-// other creates backups. The service's actor schedules this work and publishes its status
-// (report.hpp). In the code, a "set" is a full or differential backup, and an "increment" is a
-// differential backup.
+// other creates backups. The service's actor schedules this work and publishes its status.
+//
+// The code uses these terms:
+//   set        A full or differential backup. An "increment" is a differential backup.
+//   base       The backup from which a restore starts before it replays the archived log.
+//   report     The service's status row in the cluster (report.hpp). It survives restarts.
+//   promise    The reported time up to which the cluster can be restored.
+//   claim      A file that marks the repository as used by this instance of the service. It
+//              keeps a clone of the cluster from writing there too.
+//   barrier    A read barrier. It waits until this node has applied all acknowledged writes.
 #pragma once
 
 #include <functional>
@@ -38,13 +45,16 @@ struct BackupRequestTick {};
 struct RepositorySeen {
   Result<backup::RepositorySession::Seen> seen;
   backup::RepositorySession::State state;
-  // The reason why the repository works but offers no protection, or "".
+  // The reason why the repository offers no protection although it works (it lies inside the node's
+  // data directory), or "".
   std::string misplaced = {};
 };
+// The result of one step of log archiving.
 struct LogSaved {
   Result<backup::RepositorySession::Step> step;
   backup::RepositorySession::State state;
 };
+// The result of creating a backup.
 struct SetMade {
   Result<backup::MadeSet> made;
 };
@@ -68,7 +78,8 @@ class Backup {
     std::string operation = {};  // The ID of the request, or "" for a scheduled backup.
     WallTime began = {};
     MonotonicTime began_at = {};
-    // Tracks the changes made after this backup. It is kept only after a full backup.
+    // Records the rows that change from the start of this backup. After a full backup it is kept,
+    // so that a differential backup need not scan all rows.
     std::shared_ptr<store::ChangeTracker> tracker = {};
   };
   // A persistent error, with the time at which it began and the time of the next retry.
@@ -88,20 +99,25 @@ class Backup {
   void on_reached(const service::Reached& reached);
   void on_saved(const LogSaved& saved);
   void on_made(const SetMade& made);
+  // Handles the outcome of a write of the report or of the repository listing.
   void on_written(const service::Submitted& written);
 
   // --- the log ---
+  // The Guard checks that the repository is the right one, and writes the claims.
   std::shared_ptr<backup::Guard> make_guard();
-  // Returns whether the keys in use have changed.
+  // Chooses the public keys to encrypt with. Returns true if they have changed.
   bool update_keys();
   void follow_key_change();
+  // Handles an operator's request to use an emptied or replaced repository.
   void accept_new_repository();
   Result<void> connect();
   void inspect_repository();
   void start_read_barrier();
   void save();
   Result<void> check_other_services(const backup::ClaimsByService& claims);
+  // Copies the session's state from the log thread into this object and the report.
   void adopt(const backup::RepositorySession::State& state);
+  // Discards the session after an error, and schedules a retry.
   void end_session(const std::string& what, const Error& error);
 
   // --- what can be restored ---
@@ -122,6 +138,8 @@ class Backup {
   void note_sets(const std::vector<backup::SetName>& sets);
   void check_new_set(const backup::RepositorySession::Seen& seen);
   std::optional<cluster::backups::Request> request() const;
+  // These two write the state of an operator's request into the report. answer_new_set() does so
+  // for the request that led to `new_set_`.
   void answer(const std::string& operation, bool increment, const char* state,
               const std::string& detail);
   void answer_new_set(const char* state, const std::string& detail);
@@ -135,6 +153,7 @@ class Backup {
               cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
   void clear_error(RetriedError& trouble);
   void watch_threads(MonotonicTime now);
+  // Publishes the most important current problem in the report and the metrics.
   void show_trouble();
   void show_problem_gauge(bool any);
 
@@ -144,24 +163,33 @@ class Backup {
   const ClusterId cluster_;
   std::vector<backup::Recipient> recipients_;  // The public keys in use (see key_choice.hpp).
 
-  // The log thread uses both of these. The session is null after a failure.
+  // The log thread uses both of these. The session is the open connection to the repository, and is
+  // null after a failure.
   std::shared_ptr<backup::Guard> guard_;
   std::shared_ptr<backup::RepositorySession> session_;
+  // The start of the last repository scan, the time of the next scan, the start of the last read
+  // barrier, and the earliest time to use the repository again after a claim.
   MonotonicTime inspection_began_{}, inspect_again_{}, asked_{}, save_again_{};
+  // A scan, a read barrier or an archiving step is in progress.
   bool log_busy_ = false;
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.
   bool is_log_current_ = false;
-  // The ticket of the report that must be stored before the service claims the repository, or 0.
+  // Before a claim is written, the report must store this instance's token in the cluster. This is
+  // the ticket of that write (see Report::insist()), or 0 if none is pending.
   std::uint64_t claim_ticket_ = 0;
   std::string accepted_by_;  // The ID of the request that last accepted a replaced repository.
-  WallTime asked_at_{};      // The time at which the last read barrier began.
+  // The wall-clock time at which the last read barrier began. Writes acknowledged before it become
+  // restorable.
+  WallTime asked_at_{};
+  // The part of the log that the repository holds.
   backup::SavedLog log_;
   RetriedError log_trouble_;
 
   // The newest backup that is complete and encrypted with the current keys.
   std::optional<backup::SetName> base_;
-  // Backups before this log index cannot serve as the base (see backup::Claim).
+  // Backups before this log index cannot serve as the base, because the earlier log is encrypted
+  // with other keys or needs a newer release.
   consensus::Index sets_from_ = 0;
   // `new_set_` is a finished backup that no repository scan has confirmed yet. `checked_set_` is
   // its value when the current scan began.
@@ -172,10 +200,11 @@ class Backup {
   Due full_due_, increment_due_;
   // The last revision in the archived log, and the revision of the last backup.
   record::Revision saved_ = 0, in_set_ = 0;
-  // No optional backup starts before this time, so that backups take at most about a twentieth of
-  // the time.
+  // Backups that are neither scheduled nor requested wait until this time, so that they take at
+  // most about a twentieth of the time.
   MonotonicTime set_again_{};
   std::optional<Order> order_;  // The backup in progress.
+  // The last full backup that this instance made, with the rows that have changed since.
   std::optional<backup::TrackedBackup> tracked_;
   RetriedError set_trouble_;
 
@@ -185,7 +214,10 @@ class Backup {
     WallTime since{};
     cluster::backups::Cause cause{};
   };
+  // The problems are a hanging repository call, lost files, nodes that disagree about the keys, and
+  // a repository inside the data directory.
   Notice hang_, loss_, other_keys_, misplaced_;
+  // These measure how long each thread's current repository call has been running.
   backup::CallWatch log_watch_, set_watch_;
 
   Report report_;

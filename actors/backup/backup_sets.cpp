@@ -1,5 +1,11 @@
-// The part of the backup service that schedules and starts full and differential backups. In the
-// code, a "set" is a backup of either kind, and an "increment" is a differential backup.
+// The part of the backup service (backup.hpp) that schedules and starts full and differential
+// backups. In the code, a "set" is a backup of either kind, and an "increment" is a differential
+// backup. The base is the backup from which a restore starts before it replays the archived log.
+// The report is the service's status row in the cluster.
+//
+// next_order() chooses a backup, begin() runs it on a background thread, and on_made() receives the
+// result. The backup counts as done only when a later scan of the repository lists it
+// (check_new_set()). MUTANT(x) is false in production, and lets a test switch on a deliberate bug.
 #include <chrono>
 #include <utility>
 
@@ -36,12 +42,14 @@ bool Backup::has_base() const {
   return base_ && log_.goes_on_from(*base_) && base_->entry >= sets_from_;
 }
 
-// Checks that the repository lists the backup that was just made. A missing backup counts as a
-// failure with backoff, so that a repository that drops backups does not receive one after another.
+// Checks that the repository lists the backup that was just made. If the backup is missing, that
+// counts as a failure, and the retry is delayed. Otherwise, a repository that drops backups would
+// make the service upload one after another without a pause.
 void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   const auto made = std::exchange(new_set_, std::nullopt);
   checked_set_.reset();
-  // The repository's listing may show a backup only after a delay.
+  // The repository's listing may show a backup only after a delay. An earlier "missing" error is
+  // then cleared.
   if (unlisted_set_ && base_ && base_->entry >= unlisted_set_->entry) {
     unlisted_set_.reset();
     clear_error(set_trouble_);
@@ -58,6 +66,7 @@ void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   answer_new_set("failed", set_trouble_.text);
 }
 
+// Compares the last archived revision with the revision of the last backup.
 bool Backup::is_much_to_replay() const {
   return saved_ >= in_set_ + outside_.replayed_max && kit::now_of(self_) >= set_again_;
 }
@@ -70,6 +79,7 @@ void Backup::note_sets(const std::vector<SetName>& sets) {
   const WallTime latest = self_.wall() + future_max;
   for (const SetName& set : sets) {
     if (set.taken_at > latest && !MUTANT(future_backup_counts)) continue;
+    // Only a differential backup has `full_entry`, the log index of its full backup.
     SetName& newest = set.full_entry ? increment : full;
     if (set.entry > newest.entry) newest = set;
   }
@@ -81,8 +91,9 @@ void Backup::note_sets(const std::vector<SetName>& sets) {
   };
   show("full", full);
   show("increment", increment);
-  // If all backups are dated in the future, use a time long ago so that a backup is due. Zero would
-  // restart the schedule at every start of the service.
+  // If all backups are dated in the future, a time in 1970 is used as the last run, so that a
+  // backup is due. Zero would mean "never ran", which makes the schedule wait a full period from
+  // each start of the service.
   const bool all_are_future = full.entry == 0 && !sets.empty();
   full_due_.done(all_are_future ? WallTime{std::chrono::days{7}} : full.taken_at);
   increment_due_.done((full.entry > increment.entry ? full : increment).taken_at);
@@ -100,6 +111,8 @@ std::optional<backups::Request> Backup::request() const {
   return answered ? std::nullopt : std::optional{request};
 }
 
+// Writes the state of an operator's request into the report. `operation` is the request's ID, or ""
+// for a scheduled backup.
 void Backup::answer(const std::string& operation, bool increment, const char* state,
                     const std::string& detail) {
   if (operation.empty()) return;
@@ -116,7 +129,8 @@ void Backup::answer_new_set(const char* state, const std::string& detail) {
 }
 
 // Chooses the next backup to make, if any. A requested backup comes first, then a full backup if
-// the log has no base, then a scheduled backup.
+// there is no base, then a scheduled backup. Order{} is a full backup, and Order{true} a
+// differential one.
 std::optional<Backup::Order> Backup::next_order() {
   if (order_) return std::nullopt;
   if (!log_trouble_.text.empty()) answer_new_set("failed", log_trouble_.text);
@@ -124,9 +138,11 @@ std::optional<Backup::Order> Backup::next_order() {
   // Two backups of the same data in the same second would have the same name.
   const bool is_too_soon =
       base_ && base_->taken_at == std::chrono::floor<std::chrono::seconds>(self_.wall());
+  // The two versions differ while the node converts its records to another format.
   const bool is_ready = is_log_current_ && !new_set_ && !is_too_soon &&
                         records.version() == records.newest_row_version();
   if (const auto asked = request()) {
+    // The request waits until accept_new_repository() has handled it.
     if (asked->new_repository && asked->operation != accepted_by_) return std::nullopt;
     const bool increment = asked->what == "increment";
     if (is_ready) return Order{increment && has_base(), asked->operation};
@@ -138,8 +154,8 @@ std::optional<Backup::Order> Backup::next_order() {
   report_.set("next_full", Value::string(time_text(full_due_.next(now))));
   report_.set("next_increment", Value::string(time_text(increment_due_.next(now))));
   if (!has_base() || full_due_.is_due(now)) return Order{};
-  // A change of the cluster version needs a full backup, because a restore's capabilities depend on
-  // the version of its backup.
+  // A change of the cluster version needs a full backup, because a restore starts with the cluster
+  // version of its backup.
   if (base_->entry < self_.store().log().version_changed() && kit::now_of(self_) >= set_again_)
     return Order{};
   if (increment_due_.is_due(now) || is_much_to_replay()) return Order{true};
@@ -159,6 +175,8 @@ void Backup::begin(Order order) {
   const auto own_file = [this](const char* extension) {
     return self_.store().directory() / "backups" / (self_.service() + extension);
   };
+  // The digest file lists a hash of each row of the last full backup. Together with the tracker of
+  // changed rows, it determines the content of a differential backup.
   set.digest = own_file(".digest");
   set.uploads_in_background = outside_.threads;
   set.release = service::interface_release;
@@ -197,8 +215,11 @@ void Backup::on_made(const SetMade& made) {
   }
   clear_error(set_trouble_);
   const backup::Manifest& manifest = made.made->manifest;
+  // `manifest.full` refers to the full backup of a differential one, so it is unset for a full
+  // backup.
   if (!manifest.full) tracked_ = backup::TrackedBackup{manifest, std::move(tracker)};
   const MonotonicTime now = kit::now_of(self_);
+  // Limits unscheduled backups to about a twentieth of the time.
   set_again_ = now + 20 * (now - order.began_at);
   in_set_ = manifest.counters.revision;
   report_set(*made.made, std::chrono::duration<double>(now - order.began_at).count());

@@ -1,3 +1,7 @@
+// A drill fails if a restore fails or finds corruption, if the repository lacks writes that a
+// backup service reported as archived, or if its newest state is too old. A "saver" is a backup
+// service that writes this cluster to the drill's repository. MUTANT(x) is false in production, and
+// lets a test switch on a deliberate bug.
 #include "actors/backup/drill.hpp"
 
 #include <algorithm>
@@ -28,11 +32,13 @@ using json::Value;
 constexpr Millis schedule_poll_interval{5'000};
 // The backoff limits for repeating a failed drill.
 constexpr Millis again_min{60'000}, again_max{3'600'000};
+// A repository call that takes longer counts as hanging.
 constexpr Millis drill_call_max{600'000};
 // A drill fails if the repository lacks writes older than this. The longest allowed `log_every` is
 // ten minutes.
 constexpr std::chrono::minutes unarchived_max{15};
-// After a stop of the cluster, the backup service needs a moment to catch up.
+// For this long after the service starts, an outdated repository only postpones the drill. After a
+// stop of the cluster, the backup service needs a moment to catch up.
 constexpr Millis catch_up_time{120'000};
 // How long the first drill waits for the backup service to start using the drill's key. Nodes
 // reload changed definitions every second.
@@ -61,6 +67,7 @@ bool is_paused(const record::StateReader& view, const std::string& service) {
 
 // Returns whether a commit after `revision` was made before `time`.
 bool has_commit_before(const record::StateReader& view, record::Revision revision, WallTime time) {
+  // The commits up to `floor` are no longer kept, so they are assumed to be old.
   if (revision < view.counters().floor) return true;
   bool found = false;
   view.scan_commits(revision, [&found, time](const record::Commit& commit) {
@@ -106,6 +113,7 @@ Value with_newest(const Value& result, const Value* history) {
   return Value::array(std::move(results));
 }
 
+// Runs one trial restore, either of the newest state or of a random point in time.
 Result<backup::Rehearsed> rehearse(const Outside& outside, const backup::StorageOptions& at,
                                    const backup::CallWatch::Wrap& watched,
                                    backup::Rehearsal::Parts parts, bool newest) {
@@ -189,6 +197,8 @@ bool Drill::is_due(WallTime now) {
   // definition a little later.
   if (kit::now_of(self_) < started_ + key_wait_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
+    // A saver that reports revision 0 has nothing restorable yet. Without any saver, the schedule
+    // applies.
     if (const auto saved = saved_in(name_of(settings_.storage), self_)) return *saved != 0;
   // If a wrong clock dated the last drill in the future, run another drill. The old result would
   // otherwise appear recent until that date.
@@ -202,7 +212,8 @@ void Drill::begin(Part part) {
   began_ = kit::now_of(self_);
   began_wall_ = self_.wall();
   backup::Rehearsal::Parts parts;
-  // A key can be renewed without any change to the definition.
+  // The key file is read again, because a key can be renewed without any change to the service's
+  // definition.
   parts.keys =
       backup::read_key_file(text_of(self_.settings(), "identity")).value_or(settings_.keys);
   parts.cluster = self_.store().identity().cluster;
@@ -242,8 +253,9 @@ Drill::Staleness Drill::staleness(const backup::Rehearsed& newest) const {
     return {fmt::format(
         "{0}, because the backup service {1} is paused. Run `mainstay service resume {1}`", reach,
         savers.begin()->first)};
-  // The revisions that this instance has observed are checked first. Commit timestamps alone are
-  // unreliable, because at cluster version 2 they lag after a long stop.
+  // The state is recent enough if it has the revision that the cluster had about 15 minutes ago.
+  // This is checked first, because commit timestamps alone are unreliable. At cluster version 2,
+  // they lag behind the real time after a long stop.
   if (!revisions_.empty() && newest.counters.revision >= revisions_.front().second) return {};
   if (!has_commit_before(**view, newest.counters.revision, began_wall_ - unarchived_max)) return {};
   return {fmt::format("{}, and it lacks writes that are more than {} minutes old. Run `mainstay "
@@ -254,12 +266,14 @@ Drill::Staleness Drill::staleness(const backup::Rehearsed& newest) const {
 }
 
 void Drill::on_drilled(const Drilled& drilled) {
+  // The result of a restore that hung is ignored, because its drill has already been reported as
+  // failed.
   if (std::exchange(hangs_, false)) return;
   const Staleness stale = drilled.done ? staleness(*drilled.done) : Staleness{};
   const bool is_too_early = stale.may_catch_up && began_ < started_ + catch_up_time;
   if (is_too_early) not_before_ = started_ + catch_up_time;
-  // Neither case shows a problem with the backups, so the drill is retried without recording a
-  // failure.
+  // The backup service may still be catching up, or the restore could not start (Errc::busy).
+  // Neither shows a problem with the backups, so the drill is retried without recording a failure.
   if (is_too_early || (!drilled.done && drilled.done.error().code == Errc::busy)) {
     part_ = Part::none;
     again_ = kit::now_of(self_) + waits_.next();

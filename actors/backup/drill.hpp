@@ -1,6 +1,7 @@
 // The drill service proves that the backups can be restored. On a schedule, by default every night,
-// it restores the newest state and then a random point in time. It stores the result in the record
-// hub-drills/<service>, and in the repository as <cluster>/evidence/<time>.json.
+// it runs a drill, which is a trial restore into a scratch directory. It restores the newest state
+// and then a random point in time. It stores the result in the record hub-drills/<service>, and in
+// the repository as <cluster>/evidence/<time>.json.
 #pragma once
 
 #include <deque>
@@ -40,10 +41,14 @@ class Drill {
   void on_tick();
   void on_drilled(const Drilled& drilled);
   bool is_due(WallTime now);
+  // begin() starts one restore on the background thread. end() records the result of the whole
+  // drill.
   void begin(Part part);
   void end();
+  // Fails the drill if a call to the repository hangs.
   void watch_thread();
   void note_revision();
+  // Publishes the times of the last passed and the last failed drill as metrics.
   void show_ends();
   void keep_evidence();
   // Returns the problem with a restore that completed, such as corruption or missing writes.
@@ -67,13 +72,15 @@ class Drill {
   Part part_ = Part::none;
   const MonotonicTime started_;  // When this instance of the service started.
   MonotonicTime not_before_{};   // The earliest time for a drill that was postponed.
+  // The start of the current restore, on both clocks.
   MonotonicTime began_{};
   WallTime began_wall_{};
   // The revision that the backup service had reported as archived when the drill began.
   record::Revision promised_ = 0;
+  // The result of the current drill, which each restore adds to.
   json::Value result_;
   // The cluster's revision at each tick. The list goes back to 15 minutes before the drill, or to
-  // this instance's start.
+  // this instance's start. A restore that reaches the first entry's revision is recent enough.
   std::deque<std::pair<MonotonicTime, record::Revision>> revisions_;
 
   backup::CallWatch watch_;

@@ -17,11 +17,14 @@ namespace {
 using cluster::backups::Listing;
 
 constexpr Millis list_every{600'000};
-// Listing takes at most a fiftieth of the time.
+// The pause after a listing is this many times its duration, so listing takes at most a fiftieth of
+// the time.
 constexpr int list_share = 50;
 constexpr Millis listing_write_within{10'000};
 constexpr std::size_t listed_sets_max = 200;
 
+// Lists the backups (sets), newest first, and the files of the archived log (segments). Fails if
+// the log has forked into two histories.
 Result<backup::Archive> list_archive(backup::Storage& storage, ClusterId cluster,
                                      const std::atomic<bool>& stopping) {
   TRY_ASSIGN(backup::SetListing sets, backup::list_sets_of(storage, cluster));
@@ -42,6 +45,7 @@ Result<backup::Archive> list_archive(backup::Storage& storage, ClusterId cluster
 }
 
 Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName& name) {
+  // A backup without `full_entry` is a full backup.
   Listing::Set set{name.text(), time_text(name.taken_at), "", !name.full_entry, name.entry};
   const auto check = backup::check_set(storage, name, backup::Depth::sizes);
   if (!check && check.error().code != Errc::unauthorized) return Failure{check.error()};
@@ -52,9 +56,13 @@ Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName
 }
 
 // Computes the restorable time windows and the holes between them. Two backups belong to the same
-// window if the archived log continues from the older backup to the newer backup.
+// window if the archived log continues from the older backup to the newer backup. `reached[i]` is
+// the point up to which the log continues from `listing.sets[i]`. `gaps` are the places where log
+// files are lost.
 void add_windows(const std::vector<backup::LogPoint>& reached,
                  const std::vector<backup::Hole>& gaps, Listing& listing) {
+  // The last log entry that the current window covers. The loop runs from the oldest backup to the
+  // newest.
   consensus::Index end = 0;
   const auto has_gap_before = [&gaps, &end](consensus::Index entry) {
     return std::any_of(gaps.begin(), gaps.end(), [&end, entry](const backup::Hole& gap) {
@@ -67,6 +75,7 @@ void add_windows(const std::vector<backup::LogPoint>& reached,
     set.until = std::max(set.at, time_text(reached[i].at));
     if (listing.windows.empty() || set.entry > end) {
       if (!listing.windows.empty())
+        // The last value says whether files were lost, as opposed to pruned or never written.
         listing.holes.push_back({listing.windows.back().until, set.at, has_gap_before(set.entry)});
       listing.windows.push_back({set.at, set.until});
     }
@@ -141,8 +150,8 @@ void Lister::on_listed(const RepositoryListed& listed) {
   is_unsaved_ = true;
 }
 
-// A write without an outcome is retried. A rejected write would be rejected again, so it waits for
-// the next listing.
+// A write whose outcome is unknown is retried. A rejected write would be rejected again, so the
+// Lister writes again only after the next listing.
 void Lister::on_written(const service::Submitted& written) {
   if (!written.outcome) is_unsaved_ = true;
 }

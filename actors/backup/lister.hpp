@@ -24,7 +24,9 @@ struct RepositoryListed {
 
 class Lister {
  public:
-  static constexpr std::uint64_t ticket = 1;  // The ticket that identifies the Lister's writes.
+  // The tag of the Lister's writes to the cluster, by which the service routes their outcomes to
+  // on_written().
+  static constexpr std::uint64_t ticket = 1;
 
   // The arguments must outlive the Lister.
   Lister(service::Self& self, const Outside& outside, const backup::StorageOptions& storage);
@@ -42,7 +44,11 @@ class Lister {
   const backup::StorageOptions& storage_;
   cluster::backups::Listing listing_;
   std::string fingerprint_;  // Empty before the first scan.
+  // The repository has changed since the last listing, a listing is running, and `listing_` has yet
+  // to be stored in the cluster.
   bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;
+  // The start of the last listing, the earliest time for the next, and the time of the next regular
+  // one.
   MonotonicTime began_{}, not_before_{}, due_{};
   BackgroundThread thread_;
 };

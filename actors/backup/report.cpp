@@ -25,6 +25,8 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
   const std::string cluster = to_string(self.store().identity().cluster);
   const auto known = record::find_value(*service::must(self.view()), collection, self.service());
   if (known && text_of(*known, "cluster") == cluster) row_ = *known;
+  // These fields describe the previous instance's run, so they are dropped. If the repository has
+  // changed, the fields about the previous repository are dropped too.
   for (const char* passing : {"running", "problem", "problem_since", "revision"})
     row_.erase(passing);
   if (row_.find("repository") != nullptr && text_of(row_, "repository") != repository)
@@ -38,6 +40,7 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
 
 void Report::set(const char* name, Value value) {
   const Value* known = row_.find(name);
+  // Returns if the field already has this value, or is absent and should be removed.
   if (known != nullptr ? *known == value : value.is(json::Type::null)) return;
   changed_ = true;
   if (value.is(json::Type::null))
@@ -48,8 +51,10 @@ void Report::set(const char* name, Value value) {
 
 void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,
                      consensus::Index archived) {
-  // Force a write once archiving has passed a change of the cluster version. The other nodes keep
-  // their logs from the stored entry on, which would delay a downgrade.
+  // A write is forced for the first restorable revision, and once archiving has passed a change of
+  // the cluster version. The other nodes keep their logs from the row's "entry" on. A downgrade
+  // completes only when they have discarded the entry of that change, so an outdated row would
+  // delay it.
   const consensus::Index version_changed = self_.store().log().version_changed();
   const bool passes_version = number("entry") < version_changed && version_changed <= entry;
   if (revision_ == 0 || passes_version) changed_ = true;
@@ -69,6 +74,8 @@ bool Report::is_due() const {
   const MonotonicTime now = kit::now_of(self_);
   if (changed_ || written_ == MonotonicTime{} || now - written_ >= write_at_least_every)
     return true;
+  // Progress is written only if the cluster has had more than bookkeeping writes, such as this row
+  // itself.
   if (revision_ == written_revision_) return false;
   const auto view = self_.view();
   return view && !backups::is_idle_since(**view, written_revision_);
@@ -77,7 +84,8 @@ bool Report::is_due() const {
 void Report::write() {
   if (under_way_ || !is_due()) return;
   row_.set("at", Value::string(time_text(self_.wall())));
-  // An older release updates only "at", which shows that it has run the service.
+  // An older release updates only "at". If the two fields differ later, such a release has run the
+  // service, and the field "catalogue" (the stored facts about the repository) may be outdated.
   if (find("catalogue") != nullptr) row_.set("catalogue_at", Value{*find("at")});
   changed_ = false;
   under_way_ = true;
@@ -99,7 +107,8 @@ void Report::on_written(const service::Submitted& written) {
   if (done) stored_ = submitted_;
   if (done) return write();  // The row may have changed again in the meantime.
   changed_ = true;
-  // The write's only precondition is that the service is still assigned to this node.
+  // The write's only precondition is that the service is still assigned to this node. If it fails,
+  // another node has taken over, so this instance exits.
   if (written.outcome && written.outcome->refused == Errc::precondition_failed) self_.quit();
 }
 

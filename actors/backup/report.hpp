@@ -1,9 +1,9 @@
 // The status row of a backup or drill service, in the collection hub-backups or hub-drills. Its
 // fields are described in schemas/openapi.yaml under Backup and Drill.
 //
-// A changed row is written immediately. The progress of log archiving is an exception. It is
-// written only while the cluster has other writes, and otherwise once an hour, so that an idle
-// cluster stays idle.
+// A changed row is written immediately. The progress of log archiving is an exception, because
+// writing the row adds a log entry, which would be archived and reported in turn. Progress is
+// therefore written only while the cluster has other writes, and otherwise once an hour.
 #pragma once
 
 #include <string>
@@ -45,6 +45,7 @@ class Report {
   service::Self& self_;
   const char* const collection_;
   json::Value row_;
+  // `under_way_` is true while a write of the row is waiting for its outcome.
   bool changed_ = true, under_way_ = false;
   // The sequence numbers of the last submitted and the last committed write.
   std::uint64_t submitted_ = 0, stored_ = 0;

@@ -36,7 +36,8 @@ class Due {
   Due(Schedule schedule, WallTime last) : schedule_{std::move(schedule)}, last_{last} {}
 
   bool is_due(WallTime now) { return next(now) <= now; }
-  // Records a run. Repeating the call with the same time has no effect.
+  // Records a run. Repeating the call with the same time has no effect, so it does not undo
+  // next()'s correction of a time in the future.
   void done(WallTime at) {
     if (at != reported_) reported_ = last_ = at;
   }
@@ -46,6 +47,8 @@ class Due {
 
  private:
   Schedule schedule_;
+  // `last_` is the time from which the next run is computed. `reported_` is the last argument of
+  // done().
   WallTime last_, reported_{};
 };
 

@@ -6,6 +6,7 @@ namespace mainstay::services {
 
 namespace {
 
+// Stores a parsed value in `into`, or records its error as a problem of the setting `name`.
 template <class T>
 void take(DefinitionTable& in, const char* name, T& into, Result<T> read) {
   if (read)
@@ -35,6 +36,7 @@ backup::StorageOptions storage_options_of(DefinitionTable& in) {
 
 integration::ZonePtr zone_of(DefinitionTable& in) {
   integration::ZonePtr zone;
+  // The default "Z" is UTC.
   take(in, "time_zone", zone, integration::find_zone(in.text("time_zone", "Z")));
   return zone;
 }
@@ -44,8 +46,8 @@ void take_schedule(DefinitionTable& in, const char* name, const char* otherwise,
   take(in, name, into, Schedule::parse(in.text(name, otherwise), zone));
 }
 
-// Returns which name the definition uses for the setting "differential". Its older name "increment"
-// is released and must keep working.
+// Returns which name the definition uses for the setting "differential". Earlier releases called it
+// "increment", and that name must keep working.
 const char* differential_name(DefinitionTable& in) {
   const bool has_standard = in.find("differential") != nullptr;
   const bool has_released = in.find("increment") != nullptr;

@@ -14,14 +14,18 @@
 
 namespace mainstay::services {
 
-// Returns the repository's name for the rows in hub-backups and hub-drills. It includes the S3
-// endpoint, because buckets on two servers may have the same name.
+// Returns the repository's name as it is stored in the services' status rows (the collections
+// hub-backups and hub-drills). It includes the S3 endpoint, because buckets on two servers may have
+// the same name.
 std::string name_of(const backup::StorageOptions& storage);
 
 struct BackupSettings {
   backup::StorageOptions storage;
+  // The public keys with which the backups are encrypted.
   std::vector<backup::Recipient> recipients;
+  // The schedules for full and differential backups.
   Schedule full, increment;
+  // The interval at which the log is archived.
   Millis log_every{};
 
   // Errors: invalid_argument, with a message that names the setting and the expected value.
@@ -30,6 +34,7 @@ struct BackupSettings {
 
 struct DrillSettings {
   backup::StorageOptions storage;
+  // The private keys that decrypt the backups.
   std::vector<backup::SecretKey> keys;
   Schedule at;
 
@@ -41,6 +46,7 @@ struct DrillSettings {
 struct Outside {
   std::function<Result<std::unique_ptr<backup::Storage>>(const backup::StorageOptions&)>
       open_storage = backup::open_storage;
+  // If false, background work runs without separate threads.
   bool threads = true;
   bool lists_repository = true;  // Enables the periodic listing in lister.hpp.
   // The disk space that a drill must leave free.

@@ -15,14 +15,14 @@ namespace {
 
 using Gathering = Inbox::Gathering;
 
-// Replication to a node without waiting clients may be deferred until the next tick
-// (runtime/replica/deferral.hpp). To prevent that, the gateway announces its clients twice within
-// the period for which an announcement is valid.
+// To save work, the replica may defer replication to a node without waiting clients until its next
+// tick (runtime/replica/deferral.hpp). The gateway prevents that delay by announcing that it has
+// clients. An announcement is valid for `client_ticks`, and is repeated after half that time.
 constexpr replica::DeferralOptions deferral;
 constexpr std::uint32_t announce_ticks = deferral.client_ticks / 2;
 constexpr Millis announce_every{announce_ticks * limits::tick_ms};
-// The longest pause between checks for waiting requests. Polling is needed because the applier
-// sends no event for the revision that it loads at startup.
+// The longest pause between checks for waiting requests. Polling is needed because the applier (the
+// actor that applies the log to storage) sends no event for the revision that it loads at startup.
 constexpr Millis wait_tick_max{500};
 
 double seconds(MonotonicTime from, MonotonicTime to) {
@@ -93,7 +93,8 @@ caf::behavior Gateway::make_behavior() {
 }
 
 void Gateway::on_exit() {
-  // Requests that sent no wake-up message must fail along with the pending requests.
+  // Requests that were left in the inbox without a wake-up message are taken now, so that they fail
+  // along with the pending requests.
   if (gathering_ != Gathering::nothing) take_inbox();
   writes_.reset();
   reads_.reset();
@@ -116,9 +117,10 @@ void Gateway::refresh_leader() {
   writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
-// A node can learn of a leader before it has the membership entry with the leader's incarnation,
-// for example after a restore of all nodes. The leader drops messages that are addressed to another
-// incarnation, so the gateway corrects the incarnation as soon as that entry arrives.
+// A node can learn of a leader before it has the membership entry with the leader's incarnation
+// (the ID of its data directory), for example after a restore of all nodes. The leader drops
+// messages that are addressed to another incarnation, so the gateway corrects the incarnation as
+// soon as that entry arrives.
 void Gateway::correct_leader_incarnation() {
   const auto shown = view_->get();
   if (shown->status.term != leader_.term) return;
@@ -196,9 +198,11 @@ void Gateway::take(RevisionRequest request) {
 }
 
 // Announces that a reader is waiting on this node, so that replication to the node is not deferred.
-// On a follower, a request for a read point notifies both the local replica and the leader. It uses
-// the context 0, which no real read has. A change feed needs no announcement while feeds are paced,
-// or while changes are too rare to be deferred.
+// A leader only needs to notify its own replica. A follower sends a dummy request for a read point,
+// which notifies both its replica and the leader. Its ID (context) is 0, which no real read has.
+//
+// A change feed needs no announcement while feeds are paced, because it is delayed anyway. Nor does
+// it need one while changes are too rare for the replica to defer them (`is_quiet`).
 void Gateway::announce_reader(bool is_feed) {
   const MonotonicTime now = kit::now_of(*this);
   const record::Revision newest = storage_->revision;
@@ -211,8 +215,8 @@ void Gateway::announce_reader(bool is_feed) {
 }
 
 // Completes the session reads whose revision has been applied. Change feeds are woken only as often
-// as `feed_pace_` allows. A feed that lags behind the revision of the last wake-up never waits, so
-// pacing does not slow down a reader that is catching up.
+// as `feed_pace_` allows. A feed waits only if it has already seen the revision of the last
+// wake-up, so pacing does not slow down a reader that is catching up.
 void Gateway::wake_waiters() {
   const record::Revision newest = storage_->revision;
   const MonotonicTime now = kit::now_of(*this);
@@ -226,8 +230,11 @@ void Gateway::wake_waiters() {
 // Sends all write batches and read point requests that are ready, and restarts the timers.
 void Gateway::pump() {
   const MonotonicTime now = kit::now_of(*this);
-  // The applier sends no event for the index that it loads at startup.
+  // The applied index is taken from the shared state, because no event reports the index that is
+  // loaded at startup.
   reads_->applied(storage_->applied, now);
+  // If fewer kinds of requests may stay in the inbox than before, those that are there are
+  // collected now.
   if (may_gather() < gathering_) take_inbox();
   writes_->release(now);
   for (const auto queue : {requests::WriteClass::small, requests::WriteClass::bulk})
@@ -242,10 +249,10 @@ void Gateway::pump() {
   keep_ticking();
 }
 
-// Returns the requests that may stay in the inbox without waking the gateway. While a read point
-// request is in flight, further reads must wait for the next round anyway. Further writes would
-// mostly wait for the pending writes. The gateway collects these requests when the response
-// arrives, or at the next tick.
+// Returns the kinds of requests that may stay in the inbox without waking the gateway. While a read
+// point request is in flight, further reads must wait for the next round anyway. If writes are
+// pending too, further writes would mostly wait for them. The gateway collects these requests when
+// the response arrives, or at the next tick.
 Gathering Gateway::may_gather() const {
   if (!reads_->is_asking()) return Gathering::nothing;
   return writes_->waiting() > 0 ? Gathering::reads_and_writes : Gathering::reads;
@@ -284,12 +291,15 @@ void Gateway::on_leader_changed(const replica::LeaderChanged& change) {
 
 void Gateway::on_peer_down(const peer_link::PeerDown& down) {
   if (down.node != leader_.leader) return;
+  // Batches may have been lost with the connection. Treating this as a change of leader resends
+  // those without a reply.
   writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
 void Gateway::on_own_outcomes(const storage::OwnOutcomes& event) {
   const MonotonicTime now = kit::now_of(*this);
   const MonotonicTime waiting_since = writes_->operations().oldest(now);
+  // `jumped` means that a snapshot was installed. applied() returns the number of completed writes.
   if (writes_->operations().applied(event.index, event.term, event.outcomes, event.jumped, now) > 0)
     ledger_.acknowledged(now, waiting_since);
   reads_->applied(event.index, now);

@@ -1,5 +1,10 @@
-// The gateway actor passes client requests from the HTTP threads to the replica. It runs on the
-// network thread. The logic is in WriteQueues, ReadBatcher and RevisionWaiters.
+// The gateway actor passes client requests from the HTTP threads to the replica, which is the actor
+// that runs Raft. It runs on the network thread. There are three kinds of requests:
+//   - Writes are queued and sent to the leader in batches (WriteQueues).
+//   - Linearizable reads wait for a read point, which is the leader's commit index, and then
+//     until this node has applied it (ReadBatcher). One request for it, a round, serves many reads.
+//   - Session reads and change feeds wait until this node has applied a given revision
+//     (RevisionWaiters).
 //
 // If the gateway fails, it is restarted without affecting other actors. Its pending writes then
 // fail with outcome_unknown, and its other pending requests fail with not_ready. Requests that are
@@ -30,12 +35,15 @@ struct Ports {
   std::function<void(replica::ProposeBatch)> propose;         // Sends to this node's replica.
   std::function<void(replica::AskReadPoint)> ask_read_point;  // Sends to this node's replica.
   std::function<void(NodeId, Incarnation, wire::Body)> send;  // Sends to a peer.
+  // Tells this node's replica that clients are waiting here, so that it applies entries without
+  // delay.
   std::function<void(replica::ExpectOutcomes)> expect_outcomes = [](replica::ExpectOutcomes) {};
 };
 
 struct GatewayOptions {
   NodeId node;
   BootId boot;
+  // The interval for retries and timeouts of writes and linearizable reads.
   Millis tick{10};
   Millis wait_tick{20};  // A wait for a revision may time out up to this much too late.
 };
@@ -57,6 +65,7 @@ class Gateway final : public kit::NetworkActor {
   void on_inbox_filled();
   void on_batch_answered(const wire::ProposeReply& reply);
   void on_leader_changed(const replica::LeaderChanged& change);
+  // Handles the results of this node's writes after their log entries have been applied.
   void on_own_outcomes(const storage::OwnOutcomes& event);
   void on_read_points(const replica::ReadPoints& event);
   void on_peer_down(const peer_link::PeerDown& down);
@@ -76,6 +85,7 @@ class Gateway final : public kit::NetworkActor {
   void announce_reader(bool is_feed);
   void keep_ticking();
   void await_wait_tick();
+  // Updates the metrics.
   void measure();
 
   const GatewayOptions options_;
@@ -90,19 +100,23 @@ class Gateway final : public kit::NetworkActor {
   std::optional<requests::RevisionWaiters> revisions_;  // Session reads that wait for a revision.
   // Change feed requests that wait for a revision.
   std::optional<requests::RevisionWaiters> feeds_;
+  // On a busy node, change feeds are paced. They are then woken once per interval, not at every
+  // change.
   requests::FeedPace feed_pace_;
+  // Tracks the share of requests answered in time, and the longest wait for a write.
   metrics::Ledger ledger_;
   replica::LeaderChanged leader_;
-  // The mode last passed to Inbox::gather().
+  // The kinds of requests that currently stay in the inbox without waking the gateway.
   Inbox::Gathering gathering_ = Inbox::Gathering::nothing;
   bool ticking_ = false;
-  // The maximum value means that no timer is running.
+  // The time of the next WaitTick. The maximum value means that no timer is running.
   MonotonicTime wait_tick_due_ = MonotonicTime::max();
   // The earliest times at which to notify the replica again that writers or readers are waiting on
   // this node.
   MonotonicTime announce_writer_from_{}, announce_reader_from_{};
   // The revision at the time of the last notification about readers.
   record::Revision announced_revision_ = 0;
+  // The read batcher's counts of rounds and of repeated rounds at the last measure().
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
 };

@@ -34,10 +34,11 @@ struct EndFeeds {};
 
 struct WriteRequest {
   record::Command command;
-  std::size_t weight = 0;  // The number of bytes that was passed to Admission::enter().
+  std::size_t weight = 0;  // The request's size in bytes, as it was passed to Admission::enter().
   MonotonicTime added;
   MonotonicTime deadline;
   std::function<void(Result<record::Outcome>)> done;
+  // The queue for the write. `hosted` is for adapters and services inside the node.
   requests::WriteClass write_class = requests::WriteClass::hosted;
 };
 // The wait that precedes a linearizable read.
@@ -46,7 +47,8 @@ struct ReadRequest {
   MonotonicTime deadline;
   std::function<void(Result<void>)> done;
 };
-// Waits until this node has applied a revision above `after`.
+// Waits until this node has applied a revision above `after`. A change feed uses this to wait for
+// changes. A session read uses it to see at least a revision that its client already knows.
 struct RevisionRequest {
   record::Revision after = 0;
   // True for a change feed, which receives the newest revision at the deadline. False for a session
@@ -75,8 +77,8 @@ class Admission {
     requests_.fetch_sub(1);
     bytes_.fetch_sub(bytes);
   }
-  // Works like enter() for a change feed. Feeds are counted separately, because a node may stop
-  // while feeds are waiting.
+  // Works like enter() for a change feed. Feeds are not included in requests(), because a stopping
+  // node waits for pending requests but need not wait for feeds.
   bool enter_feed() {
     if (feeds_.fetch_add(1) < limits::gateway_feeds_max) return true;
     leave_feed();
@@ -84,8 +86,8 @@ class Admission {
   }
   void leave_feed() { feeds_.fetch_sub(1); }
   std::size_t feeds() const { return feeds_.load(); }
-  // While feeds are paced, a feed must wait for the gateway to wake it, even if a newer revision
-  // already exists.
+  // On a busy node, feeds are paced, which means that they are woken only once per interval. A feed
+  // must then wait for the gateway to wake it, even if a newer revision already exists.
   void pace_feeds(bool is_paced) { are_feeds_paced_.store(is_paced, std::memory_order_relaxed); }
   bool are_feeds_paced() const { return are_feeds_paced_.load(std::memory_order_relaxed); }
   // The gateway publishes which of its write queues are full.

@@ -1,3 +1,11 @@
+// A node numbers its messages from 0 to 255 and then starts again. Its birth message sets the
+// expected number and announces the metrics. After a gap in the numbers or an unannounced metric,
+// the node's data is ignored until its next birth.
+//
+// A reading is one value of one metric in a message. Present readings update the device's current
+// state. Past readings were stored by the node while it was disconnected, and produce historical
+// events. A template instance is a metric that contains other metrics, like a struct. An alias is a
+// number that data messages send in place of a metric's name.
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 
 #include <algorithm>
@@ -127,6 +135,9 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_birth(const SparkplugTopic& t
   const Session born{bd_seq.value_or(0), payload.time.value_or(0), false};
   const auto [session, is_new] = sessions_.try_emplace(topic.node_path(), born);
   Node& node = nodes_[topic.node_path()];
+  // An ended session or another bdSeq means that this birth starts another session. Some nodes
+  // answer a rebirth request by reconnecting. In that case, `resumes` keeps the first of the
+  // sessions that were interrupted in this way.
   if (!is_new && (session->second.ended || session->second.bd_seq != born.bd_seq)) {
     if (!node.died_on_request)
       node.resumes.reset();
@@ -152,7 +163,9 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_death(const SparkplugTopic& t
   if (session == sessions_.end()) return {};
   Node& node = nodes_[topic.node_path()];
   node.speaks = false;
-  // The will of an earlier connection may come after the birth of the next one.
+  // The broker publishes a node's death message (its MQTT last will) when it notices that the
+  // connection is lost. That can happen after the node has reconnected, so a death with another
+  // bdSeq is ignored.
   if (session->second.bd_seq != bd_seq_of(payload).value_or(0) || session->second.ended) return {};
   session->second.ended = true;
   node.died_on_request = node.awaits_birth;
@@ -178,6 +191,8 @@ SparkplugHost::NamedMetric SparkplugHost::member_of(const NamedMetric& parent,
           metric.time.value_or(parent.time), metric.historical || parent.historical};
 }
 
+// Flattens the metrics of a birth message, including template members, into `named`. It also
+// records their aliases in `device`.
 void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
                                const NamedMetric& parent, Device& device,
                                std::vector<NamedMetric>& named) {
@@ -200,7 +215,8 @@ void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Me
   }
 }
 
-// Returns false if the birth did not announce one of the metrics.
+// Flattens the metrics of a data message into `named`, and resolves their aliases. Returns false if
+// the birth did not announce one of the metrics.
 bool SparkplugHost::name_data(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
                               const NamedMetric& parent, const Device& device,
                               std::vector<NamedMetric>& named) {
@@ -238,6 +254,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_birth(const SparkplugTopic& topic,
   Readings past;
   std::vector<NamedMetric> named;
   name_birth(topic, payload.metrics, {"", nullptr, payload.time.value_or(0), false}, device, named);
+  // The first present value of each metric belongs to the birth event. Further values of the same
+  // metric become data events after it.
   for (const auto& [name, metric, time, historical] : named) {
     const MetricValue known{metric->type, value_of(metric->raw, metric->type), time};
     if (historical)
@@ -245,6 +263,7 @@ std::vector<SparkplugEvent> SparkplugHost::on_birth(const SparkplugTopic& topic,
     else if (!device.metrics.try_emplace(name, known).second)
       present.push_back({name, known});
   }
+  // A metric that has only historical values is still announced, with null as its current value.
   for (const auto& [name, known] : past)
     device.metrics.try_emplace(name, MetricValue{known.type, {}, payload.time.value_or(0)});
   SparkplugEvent event = event_of(SparkplugEvent::Kind::birth, topic, payload, device);
@@ -287,13 +306,17 @@ std::vector<SparkplugEvent> SparkplugHost::on_data(const SparkplugTopic& topic,
 }
 
 // Splits readings into consecutive states of the device. A message may hold several values of one
-// metric, in time order (Sparkplug's "Data Publish"). Each value is combined with the other
-// readings up to its time. A counter that restarts for the next order is thus never paired with the
-// previous order.
+// metric, in time order. Each value is combined with the other readings up to its time. A counter
+// that restarts for the next production order is thus never paired with the previous order.
+//
+// For example, with the time after "@", the readings count=90@1, order=B@2, count=0@2 give the two
+// steps {count=90} and {order=B, count=0}.
 std::vector<SparkplugHost::Step> SparkplugHost::steps_of(const Readings& readings) {
   std::vector<Step> steps;
   Step open;
   for (const auto& [name, known] : readings) {
+    // A second value of a metric closes the open step. Readings that are at least as recent as this
+    // value move on to the next step.
     if (const auto same = open.find(name); same != open.end()) {
       Step later;
       if (same->second.since < known.since) {
@@ -309,6 +332,7 @@ std::vector<SparkplugHost::Step> SparkplugHost::steps_of(const Readings& reading
   return steps;
 }
 
+// Stores `value` in `device.earlier`, unless a more recent value of the metric is already there.
 void SparkplugHost::remember(Device& device, const std::string& name, const MetricValue& value) {
   const auto [known, is_new] = device.earlier.try_emplace(name, value);
   if (!is_new && known->second.since <= value.since) known->second = value;
@@ -327,6 +351,7 @@ const SparkplugHost::MetricValue* SparkplugHost::value_at(const Device& device,
   return found;
 }
 
+// Applies current readings to the device, and returns one data event for each step.
 std::vector<SparkplugEvent> SparkplugHost::present_events(const SparkplugTopic& topic,
                                                           const Payload& payload, Device& device,
                                                           const Readings& readings) const {
@@ -368,6 +393,7 @@ std::vector<SparkplugEvent> SparkplugHost::past_events(const SparkplugTopic& top
       if (before == nullptr || !(before->value == read.value)) event.changed.insert(name);
       remember(device, name, read);
     }
+    // The event belongs to the last session that was born at or before its time.
     const auto next = node.sessions.upper_bound(event.time);
     event.session_known = next != node.sessions.begin();
     if (event.session_known) event.session = std::prev(next)->second;

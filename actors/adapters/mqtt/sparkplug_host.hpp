@@ -1,6 +1,10 @@
 // The state of a Sparkplug 3.0 host application. It tracks which edge nodes and devices are online,
-// with their sessions and metrics. It also determines which nodes must be asked for a rebirth (a
-// resend of their full state) because a message was missed.
+// with their sessions and metrics (named values, such as a counter). It also determines which nodes
+// must be asked for a rebirth (a resend of their full state) because a message was missed.
+//
+// An edge node is a gateway that publishes for itself and for its devices. A birth message
+// announces all metrics of a node or device, a data message carries changed values, and a death
+// message reports that the node or device is offline.
 //
 // The class turns messages into events and does no I/O. It is not thread-safe.
 #pragma once
@@ -19,8 +23,9 @@
 
 namespace mainstay::adapters::mqtt {
 
-// Identifies one connection of an edge node to its broker. Sparkplug's bdSeq wraps after 255, so
-// the time of the first birth is included. A rebirth within the session changes neither value.
+// Identifies one connection of an edge node to its broker. The node numbers its connections with
+// the metric bdSeq (birth/death sequence). That number wraps after 255, so the time of the first
+// birth is included. A rebirth within the session changes neither value.
 struct Session {
   std::uint64_t bd_seq = 0;
   std::uint64_t birth = 0;  // Milliseconds since 1970, on the node's clock.
@@ -42,9 +47,9 @@ struct SparkplugEvent {
   std::uint64_t time = 0;  // The payload's timestamp, in milliseconds since 1970.
   std::map<std::string, json::Value> metrics;  // The values of all metrics at that time.
   std::set<std::string> changed;               // The names of the metrics that changed.
-  // A node can later send historical values that it measured while it was disconnected. The values
-  // of the other metrics at that time may be unknown, and so may the session. `unknown` and
-  // `session_known` record this, because nothing is guessed.
+  // A node can later send historical values that it measured while it was disconnected. Their
+  // events have `historical` set. In such an event, `unknown` names the metrics whose value at that
+  // time is not known. `session_known` is false if the time lies before all remembered sessions.
   std::set<std::string> unknown;
   bool session_known = true;
   bool historical = false;
@@ -74,6 +79,7 @@ class SparkplugHost {
   std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
 
   const Sessions& sessions() const { return sessions_; }
+  // The number of detected gaps in the nodes' message sequences, and of dropped duplicate messages.
   std::uint64_t gaps() const { return gaps_; }
   std::uint64_t duplicates() const { return duplicates_; }
 
@@ -111,7 +117,9 @@ class SparkplugHost {
     std::optional<MonotonicTime> asked;
     unsigned requests = 0;      // The number of rebirth requests since the last usable data.
     bool awaits_birth = false;  // No birth has arrived since the last request.
+    // The node sent its death message while a rebirth request was unanswered.
     bool died_on_request = false;
+    // The value for SparkplugEvent::resumes.
     std::optional<Session> resumes;
   };
   // A metric with its full name, such as "Press/Count/Good" for the member of a template.

@@ -26,7 +26,9 @@ using WireParameter = sparkplug_b::Payload::Template::Parameter;
 
 constexpr std::string_view compressed_uuid = "SPBV1.0_COMPRESSED";
 constexpr std::size_t uncompressed_bytes_max = 16 * limits::mib;
-// The path is limited because it is repeated in the name of each member of a template instance.
+// The limit for the path of a template instance, which is the names of the instance and its
+// enclosing instances joined by "/". The path is repeated in the name of each member, so a long
+// path would multiply the memory use.
 constexpr std::size_t template_path_bytes_max = 1024;
 
 constexpr std::array kinds{
@@ -44,6 +46,7 @@ SparkplugKind kind_of(std::string_view word) {
   return SparkplugKind::other;
 }
 
+// Validates UTF-8. It rejects overlong encodings, surrogates and code points above U+10FFFF.
 bool is_utf8(std::string_view text) {
   unsigned more = 0;
   std::uint32_t point = 0;
@@ -56,6 +59,8 @@ bool is_utf8(std::string_view text) {
       const bool surrogate = point >= 0xD800 && point <= 0xDFFF;
       if (--more == 0 && (point < least || point > 0x10FFFF || surrogate)) return false;
     } else if (c >= 0x80) {
+      // The lead byte gives the number of continuation bytes. 0 means that it cannot start a
+      // character.
       more = c >= 0xF8 ? 0 : c >= 0xF0 ? 3 : c >= 0xE0 ? 2 : c >= 0xC0 ? 1 : 0;
       if (more == 0) return false;
       point = c & (0x3FU >> more);
@@ -71,7 +76,8 @@ std::string hex_text(std::string_view bytes) {
   return text;
 }
 
-// The specification has the codes BAD, GOOD and STALE. Some gateways pass on their own codes, of
+// Returns true if the metric's property "Quality" marks its value as unusable. The specification
+// has the codes BAD (0), GOOD (192) and STALE (500). Some gateways pass on their own codes, of
 // which the bad ones are negative.
 bool has_bad_quality(const WireMetric& wire) {
   constexpr std::int32_t bad = 0, stale = 500;
@@ -125,7 +131,9 @@ Metric metric_of_parameter(const WireParameter& wire) {
   return metric;
 }
 
-// The recursion is bounded, because the protobuf parser limits the nesting depth.
+// Decodes a metric and, for a template instance, its members. `path_bytes` is the length of the
+// enclosing instances' path. The recursion is bounded, because the protobuf parser limits the
+// nesting depth.
 Result<Metric> decode_metric(const WireMetric& wire, std::size_t path_bytes) {
   Metric metric;
   metric.name = wire.name();
@@ -156,8 +164,8 @@ Result<sparkplug_b::Payload> parse_wire(std::string_view bytes) {
   return wire;
 }
 
-// The compression algorithm is detected from the data, so the envelope's metric "algorithm" is
-// ignored.
+// Returns the payload that is stored compressed in the body of another payload, the envelope. The
+// compression algorithm is detected from the data, so the envelope's metric "algorithm" is ignored.
 Result<sparkplug_b::Payload> uncompressed(const sparkplug_b::Payload& envelope) {
   const auto bytes = http::unpack(envelope.body(), uncompressed_bytes_max);
   if (!bytes)
@@ -227,6 +235,8 @@ struct MakeValue {
 
 std::optional<SparkplugTopic> parse_topic(std::string_view topic) {
   std::vector<std::string_view> parts;
+  // Splitting stops at six parts, which is enough to see that a topic has more than the allowed
+  // five.
   for (std::string_view rest = topic; parts.size() < 6;) {
     const auto slash = rest.find('/');
     parts.push_back(rest.substr(0, slash));

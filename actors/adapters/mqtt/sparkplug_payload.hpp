@@ -1,5 +1,5 @@
-// Parses and encodes Sparkplug B topics and payloads as plain values. Only this module uses
-// protobuf.
+// Parses and encodes the topics and payloads of Sparkplug B, an MQTT convention for machine data,
+// as plain values. Only this module uses protobuf.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,8 @@
 
 namespace mainstay::adapters::mqtt {
 
+// The prefix "n" stands for an edge node, and "d" for one of its devices. A birth announces all
+// metrics, data carries changed values, and a death reports going offline. `other` is a command.
 enum class SparkplugKind { nbirth, ndata, ndeath, dbirth, ddata, ddeath, other };
 
 // A topic of the form spBv1.0/<group>/<kind>/<node>[/<device>].
@@ -28,7 +30,8 @@ struct SparkplugTopic {
 };
 // Returns nullopt if the text is not a Sparkplug B topic.
 std::optional<SparkplugTopic> parse_topic(std::string_view topic);
-// REQUIRES: `node_path` has the form "group/node".
+// Returns the command topic on which a node is asked to send its birth messages again. REQUIRES:
+// `node_path` has the form "group/node".
 std::string rebirth_topic(const std::string& node_path);
 // Returns the QoS for publishing on this topic. It is 0 for Sparkplug commands, which must not be
 // delivered late, and 1 otherwise.
@@ -55,6 +58,7 @@ struct Metric {
       std::variant<std::monostate, std::uint32_t, std::uint64_t, float, double, bool, std::string>;
 
   std::string name;  // This is "" if the payload has only the alias.
+  // A number that data messages may send in place of the name.
   std::optional<std::uint64_t> alias;
   std::optional<std::uint64_t> time;  // Milliseconds since 1970.
   DataType type = DataType::unknown;
@@ -63,10 +67,13 @@ struct Metric {
   // The members and parameters of a template instance. A template definition has none.
   std::vector<Metric> members = {};
 };
+// Converts a raw value to JSON. Signed integers are encoded as unsigned, so `type` is needed to
+// restore their sign.
 json::Value value_of(const Metric::Raw& raw, DataType type);
 
 struct Payload {
   std::optional<std::uint64_t> time;
+  // The node's message number, which wraps after 255.
   std::optional<std::uint64_t> seq;
   std::vector<Metric> metrics;
 };

@@ -1,3 +1,6 @@
+// Each database and driver formats values differently. The canonical text is the one form per Kind
+// that the adapter uses internally (see the examples at Kind). canonical() converts database output
+// to that form, and parameter_of() converts it to database input.
 #include "actors/adapters/odbc/column.hpp"
 
 #include <algorithm>
@@ -67,6 +70,8 @@ std::string canonical_float(const std::string& text) {
 
 // Normalizes a time so that it has a "T" and seconds, and no trailing zeros in its fraction.
 std::string canonical_time(std::string text) {
+  // The query appends "Z" to every instant. PostgreSQL's special values need that repaired:
+  // "infinity" has no zone, and the "Z" belongs before " BC".
   if (text.ends_with("infinityZ")) text.pop_back();
   if (text.ends_with(" BCZ")) text = text.substr(0, text.rfind(' ')) + "Z BC";
   if (text.size() < date_length || text[4] != '-') return text;
@@ -75,12 +80,14 @@ std::string canonical_time(std::string text) {
   if (text.size() == minutes_length) text += ":00";
   const std::size_t point = text.find('.');
   if (point == std::string::npos) return text;
+  // Removes the fraction's trailing zeros, and the point too if no digit remains.
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
   const std::size_t last = text.find_last_not_of('0', end - 1);
   const std::size_t from = last == point ? point : last + 1;
   return text.erase(from, end - from);
 }
 
+// Normalizes a time and removes a UTC suffix ("Z" or "+00:00"). Other offsets are kept.
 std::string local_time(const std::string& value) {
   std::string text = canonical_time(value);
   if (text.ends_with('Z')) text.pop_back();
@@ -109,7 +116,8 @@ std::string bytes_of_hex(std::string_view hex) {
   return bytes;
 }
 
-// A database may print fewer digits of a floating-point number than it stores.
+// Compares two numbers with a relative tolerance, because a database may print fewer digits of a
+// floating-point number than it stores.
 bool is_close(const std::string& a, const std::string& b) {
   constexpr double tolerance = 1e-5;
   double x = 0;
@@ -123,6 +131,8 @@ bool is_close(const std::string& a, const std::string& b) {
 
 Column column_of(std::string name, std::string_view type) {
   const std::string spelled = lower(type);
+  // `word` is the name that is looked up in `type_rows`. PostgreSQL's names of several words are
+  // first mapped to one word. A bit string longer than one bit is not a boolean.
   std::string word = spelled.substr(0, spelled.find_first_of(" ("));
   if (spelled.starts_with("character varying")) word = "nvarchar";
   if (word == "timestamp" && spelled.ends_with("with time zone")) word = "timestamptz";
@@ -131,6 +141,7 @@ Column column_of(std::string name, std::string_view type) {
   const std::string limits =
       open == std::string::npos ? "" : spelled.substr(open, spelled.find(')') + 1 - open);
   for (const TypeRow& row : type_rows) {
+    // An array type, such as "integer[]", matches no row and is treated as text.
     if (spelled.ends_with("[]") || row.names.find(" " + word + " ") == std::string_view::npos)
       continue;
     std::string exact{row.type};
@@ -188,7 +199,8 @@ Parameter parameter_of(const Column& column, const Cell& value) {
   using Binding = Parameter::Binding;
   if (column.kind == Kind::binary)
     return {value ? Cell{bytes_of_hex(*value)} : std::nullopt, Binding::binary};
-  // SQL Server sorts a narrow column differently when it is compared with wide text.
+  // Only Unicode text columns get a wide parameter. SQL Server sorts a narrow column differently
+  // when it is compared with wide text, so the comparison would disagree with ORDER BY.
   Parameter parameter{value,
                       column.kind != Kind::text || column.narrow ? Binding::narrow : Binding::wide};
   if (!value || column.kind == Kind::text) return parameter;
@@ -202,7 +214,7 @@ Parameter parameter_of(const Column& column, const Cell& value) {
 
 bool holds_value(const Column& column, const Cell& stored, const Cell& written) {
   if (column.kind == Kind::binary) return lower(stored.value_or("")) == lower(written.value_or(""));
-  // Oracle stores an empty string as NULL.
+  // NULL and "" count as equal, because Oracle stores an empty string as NULL.
   const std::string there = parameter_of(column, stored).value.value_or("");
   const std::string sent = parameter_of(column, written).value.value_or("");
   if (is_padded(column) ? without_padding(there) == without_padding(sent) : there == sent)
@@ -210,6 +222,7 @@ bool holds_value(const Column& column, const Cell& stored, const Cell& written) 
   if (column.kind == Kind::instant) return time_of(there) && time_of(there) == time_of(sent);
   if (column.kind == Kind::real) return !there.empty() && !sent.empty() && is_close(there, sent);
   if (column.type == "uuid") return lower(there) == lower(sent);
+  // Numbers and JSON are compared by value, so that "1.50" equals "1.5".
   if (column.kind != Kind::number && !column.type.starts_with("json")) return false;
   const auto a = json::parse(column.kind == Kind::number ? canonical_number(there) : there);
   const auto b = json::parse(column.kind == Kind::number ? canonical_number(sent) : sent);

@@ -27,7 +27,8 @@ enum class Kind : std::uint8_t {
 
 struct Column {
   std::string name;
-  // The type in the spelling that sql::exact_text() expects, such as "numeric(10,2)".
+  // The type in PostgreSQL's spelling, such as "numeric(10,2)", regardless of the database. The
+  // checks against rounding (sql::exact_text()) expect this spelling.
   std::string type;
   Kind kind = Kind::text;
   bool narrow = false;  // The column's character set may lack some Unicode characters.
@@ -39,6 +40,7 @@ struct Column {
 
 // Returns true for MySQL's ENUM and SET, which sort by member number but compare as text.
 bool has_members(const Column& column);
+// Returns true for CHAR(n), which the database pads with spaces.
 bool is_padded(const Column& column);
 // Returns true for MySQL's TIMESTAMP. It stores an instant, but the server reads and writes it in
 // the session's time zone.
@@ -51,6 +53,8 @@ using Cell = std::optional<std::string>;  // A value as text, or nullopt for NUL
 using Row = std::vector<Cell>;
 
 struct Parameter {
+  // The parameter is passed as Unicode text (`wide`), as text in the database's own character set
+  // (`narrow`), or as bytes.
   enum class Binding : std::uint8_t { wide, narrow, binary };
   Cell value;  // For Binding::binary, this holds the raw bytes.
   Binding binding = Binding::wide;

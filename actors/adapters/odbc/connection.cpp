@@ -28,6 +28,8 @@ template <class Work>
 auto finished_in(Millis timeout, Work work) {
   std::packaged_task<decltype(work())()> task{std::move(work)};
   auto result = task.get_future();
+  // The suspect is the adapter that is blamed if the thread crashes the process. The extra thread
+  // inherits it from the caller.
   std::thread thread{[task = std::move(task), suspect = sys::current_suspect()]() mutable {
     const sys::RunningAs running{suspect};
     auto owned = std::move(task);
@@ -41,6 +43,7 @@ auto finished_in(Millis timeout, Work work) {
   return decltype(result){};
 }
 
+// Returns the connection string with the password from `password_file` appended.
 Result<std::string> with_password(const ConnectionOptions& options) {
   if (options.password_file.empty()) return options.connection;
   auto password = sys::read_text_file(options.password_file, password_bytes_max);
@@ -49,6 +52,7 @@ Result<std::string> with_password(const ConnectionOptions& options) {
                 "cannot read the file of the setting 'password_file': " + password.error().message);
   password->erase(password->find_last_not_of("\r\n") + 1);
   const std::string start = options.connection + (options.connection.ends_with(';') ? "" : ";");
+  // ODBC quotes a value with special characters in braces, and doubles each "}" inside it.
   if (password->find_first_of(";{}=+% ") == std::string::npos) return start + "PWD=" + *password;
   std::string escaped;
   for (const char c : *password) escaped.append(c == '}' ? 2 : 1, c);
@@ -59,8 +63,11 @@ std::string text_of(const DriverFailure& failure) {
   return to_string(sql::SqlFailure{failure.sqlstate, failure.message});
 }
 
-// A failure to connect is never invalid_argument, because that would blame the current operation.
+// Converts a failure to connect. The code is never invalid_argument, because the caller would then
+// reject the current outbound operation, which is not at fault.
 Failure connect_failure(const DriverFailure& failure) {
+  // The driver manager reports an unknown data source or driver with the SQLSTATE class IM, and a
+  // library that cannot be loaded with 01000. Class 28 is a failed login.
   const bool lacks_driver = failure.sqlstate.starts_with("IM") || failure.sqlstate == "01000";
   return fail(failure.sqlstate.starts_with("28") ? Errc::unauthorized : Errc::unavailable,
               "cannot connect to the database: " + text_of(failure) +
@@ -85,6 +92,7 @@ Answer Connection::in_time(Call call, Millis timeout) {
 void Connection::close() {
   opened_with_.clear();
   if (!driver_) return;
+  // Destroying the driver disconnects, which may block too.
   finished_in(disconnect_wait, [driver = std::move(driver_)]() mutable { driver.reset(); });
 }
 
@@ -94,6 +102,7 @@ Result<const Dialect*> Connection::open() {
   if (connected) connected = prepare_session();
   if (connected) return dialect_;
   close();
+  // A rejected session setup is not the fault of the caller's statement.
   if (connected.error().code == Errc::invalid_argument) connected.error().code = Errc::unavailable;
   return Failure{connected.error()};
 }
@@ -137,7 +146,8 @@ Result<void> Connection::prepare_session() {
     TRY(run({fmt::format(fmt::runtime(pattern), fmt::arg("ms", timeout.count()),
                          fmt::arg("seconds", seconds))}));
   if (dialect_->name != "mysql") return {};
-  // A MySQL connection in a smaller character set turns other characters into question marks.
+  // A MySQL connection in a smaller character set turns other characters into question marks. To
+  // detect this, a 3-byte and a 4-byte UTF-8 character are sent and read back.
   const std::string sample = "\u4e2d\U00020000";
   const auto echo = run({"select ?", {{sample}}});
   if (!echo && echo.error().code != Errc::invalid_argument) return Failure{echo.error()};
@@ -147,8 +157,9 @@ Result<void> Connection::prepare_session() {
               "CHARSET=utf8mb4 to the setting 'connection'");
 }
 
-// Classifies a failure. Drivers report a lost connection with many different SQLSTATEs, so the
-// connection is tested with a probe.
+// Classifies a failure. The SQLSTATEs HYT00 and HYT01 are timeouts, and HY008 is a cancelled
+// statement. Drivers report a lost connection with many different SQLSTATEs. Before a statement
+// counts as rejected, a probe query therefore tests that the connection still works.
 Error Connection::error_for(const DriverFailure& failure) {
   if (failure.sqlstate.starts_with("HYT")) return {Errc::deadline_exceeded, text_of(failure)};
   Error error = sql::error_of({failure.sqlstate, failure.message});

@@ -38,12 +38,12 @@ class Connection {
 
   // Connects if necessary. The result is never null.
   Result<const Dialect*> open();
-  // Ensures a session on which the setup `statement` has run, and no other setup statement. It
-  // reconnects if necessary. "" requests the login's default settings. REQUIRES: no transaction is
-  // open.
+  // Ensures a session on which the setup `statement`, such as a change of the date format, has run.
+  // If the current session has run another setup statement, it reconnects first. "" requests the
+  // login's default settings. REQUIRES: no transaction is open.
   Result<void> open_with(const std::string& statement);
-  // REQUIRES: open() has succeeded since the last error. A transaction is thus never continued on
-  // another connection.
+  // REQUIRES: open() has succeeded since the last error. run() never reconnects by itself, so a
+  // transaction is never continued on another connection.
   Result<Rows> run(const Statement& statement);
   Result<void> begin();
   // After any error except invalid_argument, the transaction may have been committed.
@@ -55,13 +55,17 @@ class Connection {
 
   Result<void> connect();
   Result<void> prepare_session();
+  // Runs the call on its own thread. If it misses the deadline, the connection is abandoned.
   Answer in_time(Call call, Millis timeout);
+  // Runs the call with the statement timeout. After a failure, it classifies the error and closes
+  // the connection.
   Result<Rows> checked(Call call);
   Error error_for(const DriverFailure& failure);
 
   const ConnectionOptions options_;
   std::shared_ptr<Driver> driver_;
   const Dialect* dialect_ = nullptr;
+  // The setup statement that has run on this session, or "".
   std::string opened_with_;
   // Drivers that are still held by calls that missed their deadline.
   std::vector<std::weak_ptr<Driver>> abandoned_;

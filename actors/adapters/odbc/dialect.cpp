@@ -13,7 +13,9 @@ Dialect mysql_dialect() {
   dialect.name = "mysql";
   dialect.products = {"mysql", "mariadb"};
   dialect.quotes = "``";
-  // Without strict mode, the server truncates text and replaces characters with only a warning.
+  // Without strict mode, the server truncates text and replaces characters with only a warning. The
+  // text in /*M!100300 ... */ runs only on MariaDB 10.3 or later, and the text in /*!50708 ... */
+  // only on MySQL 5.7.8 or later.
   dialect.session = {
       "set session sql_mode = concat_ws(',', nullif(@@sql_mode, ''), 'STRICT_ALL_TABLES'), "
       "innodb_lock_wait_timeout = {seconds}, lock_wait_timeout = {seconds} /*M!100300 , "
@@ -32,11 +34,14 @@ Dialect mysql_dialect() {
   dialect.number_text = dialect.timestamp_text = "cast({0} as char)";
   dialect.float_as_double = "({0} + 0e0)";
   dialect.declared_types = "show columns from ";
-  // The server would compare a number with text as floating point.
+  // Without the cast, the server would compare a number with a text parameter as floating point,
+  // and lose digits.
   dialect.exact_parameter = "cast(? as decimal(65,30))";
   dialect.call = "call {name}({parameters})";
   dialect.lock = "select get_lock(?, @@lock_wait_timeout)";
   dialect.unlock = "select release_lock(?)";
+  // Reports FLOAT as "real", and the precision of time types. `wanted` is the procedure's name
+  // without quotes, optionally with its schema.
   dialect.parameter_types =
       "select case when data_type in ('datetime', 'timestamp', 'time') then concat(data_type, '(', "
       "datetime_precision, ')') when data_type = 'float' then replace(dtd_identifier, 'float', "
@@ -50,6 +55,13 @@ Dialect mysql_dialect() {
       "e.engine = t.engine, (select replace(?, '`', '') as wanted) w where e.transactions = 'NO' "
       "and t.table_name = substring_index(wanted, '.', -1) and t.table_schema = if(instr(wanted, "
       "'.'), substring_index(wanted, '.', 1), database())";
+  // The numbers mean:
+  //   1021, 1114        The disk or table is full.
+  //   1040, 1047, 1053  The server has too many connections, is not ready or is shutting down.
+  //   1205, 1213        A lock wait timed out, or a deadlock occurred.
+  //   1290, 1792, 1836  The server or transaction is read-only.
+  //   1317, 1969, 3024  The statement was interrupted or timed out.
+  //   1927, 2006, 2013  The connection was killed or lost.
   dialect.transient_errors = {1021, 1040, 1047, 1053, 1114, 1205, 1213, 1290,
                               1317, 1792, 1836, 1927, 1969, 2006, 2013, 3024};
   return dialect;
@@ -79,7 +91,9 @@ Dialect postgresql_dialect() {
   dialect.instant_text = "cast({0} at time zone 'UTC' as text) || 'Z'";
   dialect.call = "call {name}({parameters})";
   dialect.lock = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 0))";
-  // The driver invents limits for columns that have none.
+  // The types come from the catalog, because the driver reports a length or precision even for
+  // columns that are declared without one. The checks against rounding would then use wrong limits.
+  // The recursion here and in the next query resolves a domain (typtype 'd') to its base type.
   dialect.column_types =
       "with recursive held as (select attnum, attname, atttypid as type, atttypmod as modifier "
       "from pg_attribute where attrelid = to_regclass(?) and attnum > 0 and not attisdropped union "
@@ -103,7 +117,8 @@ Dialect sqlserver_dialect() {
   dialect.session = {
       "set xact_abort on; set ansi_warnings on; set nocount off; set lock_timeout {ms}"};
   dialect.iso_dates = "set dateformat ymd";
-  // The concatenation gives the parameter the collation of the column.
+  // The concatenation with the column gives the parameter the column's collation. The cast to
+  // varchar then replaces the characters that this collation's code page lacks.
   dialect.stored_characters =
       "cast(cast(isnull(max({0}), '') + ? as varchar(max)) as nvarchar(max))";
   // OUTPUT without INTO is not allowed on a table with triggers.
@@ -119,6 +134,7 @@ Dialect sqlserver_dialect() {
   dialect.remove = "delete t from {source} t{rest}";
   dialect.local_clock = "sysdatetime()";
   dialect.zoned_clock = "sysdatetimeoffset()";
+  // Style 126 is ISO 8601.
   dialect.timestamp_text = "convert(varchar(40), {0}, 126)";
   dialect.instant_text =
       "convert(varchar(40), cast(switchoffset({0}, '+00:00') as datetime2), 126) + 'Z'";
@@ -127,8 +143,8 @@ Dialect sqlserver_dialect() {
       "declare @result int; exec @result = sp_getapplock ?, 'Exclusive', 'Session'; select case "
       "when @result >= 0 then 1 else 0 end";
   dialect.unlock = "exec sp_releaseapplock ?, 'Session'";
-  // The declared lengths are needed because the server silently truncates text that is too long for
-  // a parameter.
+  // The query includes the declared lengths, so that the adapter can check them. The server
+  // silently truncates text that is too long for a parameter.
   dialect.parameter_types =
       "select case when name in ('decimal', 'numeric', 'money', 'smallmoney') then "
       "concat('numeric(', digits, ',', scale, ')') when name = 'datetime' then 'datetime(2)' when "
@@ -138,6 +154,12 @@ Dialect sqlserver_dialect() {
       "from (select type_name(system_type_id) as name, [precision] as digits, scale, max_length as "
       "bytes, parameter_id from sys.parameters where object_id = object_id(?)) p order by "
       "parameter_id";
+  // The numbers mean:
+  //   701, 8645, 1105, 9002    The server is out of memory, data space or log space.
+  //   921, 922, 6005           The database is recovering or shutting down.
+  //   976, 978, 983, 3906      The replica is inaccessible or read-only.
+  //   1204, 1205, 1222         No locks are left, a deadlock occurred or a lock wait timed out.
+  //   10928 and above          Azure SQL is busy, over a limit or unavailable.
   dialect.transient_errors = {701,  921,  922,  976,  978,   983,   1105,  1204,  1205, 1222,
                               3906, 6005, 8645, 9002, 10928, 10929, 40197, 40501, 40613};
   return dialect;
@@ -148,7 +170,9 @@ Dialect oracle_dialect() {
   dialect.name = "oracle";
   dialect.products = {"oracle"};
   dialect.quotes = "\"\"";
-  // ORDER BY must agree with comparisons. With a linguistic NLS_COMP, it already does.
+  // Paging needs ORDER BY to agree with comparisons such as ">". If Oracle compares in binary order
+  // (NLS_COMP), the session is therefore made to sort in binary order too (NLS_SORT). With a
+  // linguistic NLS_COMP, the two already agree.
   dialect.session = {"alter session set nls_numeric_characters = '.,'",
                      "begin for p in (select value from nls_session_parameters where parameter = "
                      "'NLS_COMP' and value = 'BINARY') loop execute immediate 'alter session set "
@@ -159,7 +183,12 @@ Dialect oracle_dialect() {
                       R"(nls_timestamp_tz_format = 'YYYY-MM-DD"{0}"HH24:MI:SS.FFTZH:TZM')";
   dialect.stored_characters = "to_nchar(max({0}) || to_char(?))";
   dialect.snapshot = "set transaction read only";
-  // The call is dynamic, so that a user who may not execute DBMS_LOCK continues without the lock.
+  // The lock's number is taken from the first seven hexadecimal digits of its name. The arguments
+  // request exclusive mode (6), a wait of one second, and release on commit. The outcomes 1 and 2
+  // are timeout and deadlock.
+  //
+  // The call is dynamic SQL, so that a missing privilege on DBMS_LOCK raises an error that can be
+  // caught (-6550). Such a user continues without the lock.
   dialect.lock =
       "declare lock_id integer := to_number(substr(to_char(?), 1, 7), 'xxxxxxx'); outcome integer; "
       "is_busy exception; not_granted exception; pragma exception_init(is_busy, -54); pragma "
@@ -178,11 +207,20 @@ Dialect oracle_dialect() {
   dialect.timestamp_parameter = R"(to_timestamp(?, 'YYYY-MM-DD"T"HH24:MI:SS.FF'))";
   dialect.instant_parameter = R"(to_timestamp_tz(?, 'YYYY-MM-DD"T"HH24:MI:SS.FFTZH:TZM'))";
   dialect.call = "{{call {name}({parameters})}}";
+  // The ORA numbers mean:
+  //   18, 20, 4031           The server is out of sessions, processes or memory.
+  //   51, 54, 60, 4021       A resource is locked, or a deadlock occurred.
+  //   257, 1653, 1654        The archive or a tablespace is full.
+  //   1013, 1555, 4068       The call was cancelled, or its snapshot or package state is gone.
+  //   1033, 1034, 1089       The database is starting, down or shutting down.
+  //   3113, 3114, 3135       The connection was lost.
+  //   16000                  The database is read-only.
   dialect.transient_errors = {18,   20,   51,   54,   60,   257,  1013, 1033, 1034, 1089,
                               1555, 1653, 1654, 3113, 3114, 3135, 4021, 4031, 4068, 16000};
   return dialect;
 }
 
+// Inserts the expression into the pattern. An empty pattern leaves it unchanged.
 std::string around(std::string_view pattern, const std::string& expression) {
   return pattern.empty() ? expression : fmt::format(fmt::runtime(pattern), expression);
 }

@@ -19,18 +19,23 @@ struct Dialect {
   // Statements for each new connection, with the statement timeout in {ms} and {seconds}.
   std::vector<std::string_view> session;
   bool limits_statements = false;  // `session` sets the statement timeout, so the driver need not.
+  // A trivial query that tests the connection.
   std::string_view probe;
-  // Patterns for a query with a row limit and for a query that locks its rows. They use {columns},
-  // {source}, {rest} and {rows}.
+  // Patterns for a query with a row limit ({rows}) and for a query that locks its rows. In these
+  // and the next two patterns, {source} is the table, {columns} the select list, {change} the
+  // assignments, and {rest} the following clauses, such as WHERE and ORDER BY.
   std::string_view limited, locking;
   std::string_view update = "update {source} t set {change}{rest}";
   std::string_view remove = "delete from {source} t{rest}";
   bool compares_rows = false;  // The comparison "(a, b) > (?, ?)" can use an index.
   // The database pads a parameter when it compares it with a CHAR column.
   bool pads_parameters = true;
+  // A stored procedure can commit the caller's transaction.
   bool procedures_may_commit = true;
-  // For databases that silently store "?" for an unsupported character. It is an aggregate, to be
-  // run over no rows, that converts its parameter to the character set of the column {0}.
+  // An expression that shows how the column {0} would store the text "?". The caller compares the
+  // result with the text to detect lost characters. The expression is an aggregate, so it gives a
+  // result without reading any row. It is set only for databases that silently replace unsupported
+  // characters.
   std::string_view stored_characters;
   // A statement that makes the session accept ISO dates with the separator {0} before the time.
   std::string_view iso_dates;
@@ -38,19 +43,23 @@ struct Dialect {
   std::string_view snapshot;
   // An INSERT that returns the column {id} of the inserted row. It also uses {into} and {values}.
   std::string_view insert_returning;
-  // Queries whose results change with each ROLLBACK and with each written row, respectively.
+  // Queries for two counters. The first increases with each ROLLBACK, and the second with each
+  // written row. Reading one before and after a statement shows what a procedure or trigger did.
   std::string_view rollback_count, write_count;
+  // Expressions for the current time, without and with a time zone.
   std::string_view local_clock, zoned_clock;
   // Expressions that read a column as text, for types where drivers differ or lose digits.
   std::string_view boolean_text, number_text, timestamp_text, instant_text;
   // Converts a float to a double, for databases that print only 6 digits of a float.
   std::string_view float_as_double;
-  // Expressions that replace "?" for types to which text is not converted reliably.
+  // Expressions that replace the placeholder "?" for types to which text is not converted reliably.
+  // They are for exact numbers, timestamps in whole seconds, other timestamps, and times with a
+  // zone.
   std::string_view exact_parameter, seconds_parameter, timestamp_parameter, instant_parameter;
   std::string_view call;  // The pattern for a procedure call, with {name} and {parameters}.
   // Statements for a named lock, which is held until the transaction ends or until `unlock`. `lock`
-  // returns 1 if it acquired the lock. If it returns no result set, it raises an error on failure
-  // instead.
+  // either returns a row, which holds 1 on success, or returns no result set and raises an error on
+  // failure.
   std::string_view lock, unlock;
   // The next three are catalog queries whose only parameter is the name of a table or procedure.
   // Each is "" if it is unavailable or unnecessary.

@@ -25,10 +25,13 @@ constexpr std::uint32_t low_surrogate = 0xDC00;
 constexpr std::uint32_t surrogate_mask = 0xFC00;
 constexpr std::uint32_t second_plane = 0x10000;
 constexpr std::uint32_t replacement_character = 0xFFFD;
-constexpr std::size_t short_text_max = 2000;  // A longer parameter needs a "long" SQL type.
+// A longer parameter needs a "long" SQL type, such as SQL_WLONGVARCHAR.
+constexpr std::size_t short_text_max = 2000;
 constexpr std::size_t chunk_bytes = 8192;
 constexpr SQLSMALLINT diagnostics_max = 100;
+// MySQL's own error numbers start at this value.
 constexpr std::int32_t mysql_error_min = 1000;
+// The codes of SQL Server's own types in its ODBC drivers.
 constexpr SQLSMALLINT sql_server_time = -154;
 constexpr SQLSMALLINT sql_server_datetimeoffset = -155;
 
@@ -88,8 +91,12 @@ std::vector<DriverFailure> diagnostics_of(SQLSMALLINT type, SQLHANDLE handle) {
   return records;
 }
 
-// Drivers return SQL_SUCCESS_WITH_INFO for MySQL's errors that have the SQLSTATE of a warning, and
-// for some errors in a batch on SQL Server. PostgreSQL's harmless notices can have any SQLSTATE.
+// Returns true if a statement's result is a failure. SQL_SUCCESS_WITH_INFO can hide an error, so
+// its diagnostics are examined:
+//   - On MySQL, some errors have the SQLSTATE of a warning. Their error number identifies them.
+//   - On SQL Server, an error within a batch has an SQLSTATE of class 07 or above. The lower
+//     classes mean success, warning or no data.
+//   - Elsewhere they are ignored, because PostgreSQL's harmless notices can have any SQLSTATE.
 bool has_failed(SQLRETURN result, SQLHSTMT statement, const Quirks& quirks) {
   if (result != SQL_SUCCESS_WITH_INFO) return result != SQL_SUCCESS;
   return std::ranges::any_of(
@@ -147,7 +154,8 @@ bool bind_parameter(SQLHSTMT statement, std::size_t index, const Parameter& para
   const std::size_t size = bound.text.size() - 1;
   if (parameter.value) bound.length = static_cast<SQLLEN>(size * sizeof(SQLWCHAR));
   SQLSMALLINT type = parameter.binding == Parameter::Binding::narrow ? SQL_VARCHAR : SQL_WVARCHAR;
-  // The size 0 selects nvarchar(max), which works with every collation and can be compared.
+  // Microsoft's driver would send long text as ntext, which cannot be compared and does not work
+  // with every collation. The size 0 selects nvarchar(max) instead.
   const bool is_unlimited = size > short_text_max && quirks.sends_ntext;
   if (size > short_text_max) type = is_unlimited ? SQL_WVARCHAR : SQL_WLONGVARCHAR;
   return succeeded(
@@ -156,6 +164,7 @@ bool bind_parameter(SQLHSTMT statement, std::size_t index, const Parameter& para
                        static_cast<SQLLEN>((size + 1) * sizeof(SQLWCHAR)), &bound.length));
 }
 
+// The driver's description of a result column. `digits` is the number of decimal places.
 struct Described {
   SQLSMALLINT type = 0;
   SQLULEN size = 0;
@@ -168,13 +177,14 @@ std::string time_type_of(const Described& column, bool is_sql_server) {
   const bool zoned = column.type == sql_server_datetimeoffset || name == "timestamptz" ||
                      name == "datetimeoffset" || name.ends_with("with time zone") ||
                      name.ends_with("with local time zone");
-  // SQL Server's datetime counts in 1/300 s, so only hundredths are always exact.
+  // SQL Server's datetime counts in 1/300 s. Only two decimal places are therefore always stored
+  // exactly, although the driver reports three.
   const int digits = is_sql_server && name == "datetime" ? 2 : column.digits;
   return fmt::format("{}({})", zoned ? "timestamptz" : "timestamp", digits);
 }
 
-// Returns the column's type for column_of(). Text lengths are omitted, because the database itself
-// rejects text that is too long.
+// Returns the name of the column's type in a spelling that column_of() understands. Text lengths
+// are omitted, because the database itself rejects text that is too long.
 std::string type_of(const Described& column, bool is_sql_server) {
   if (column.type_name == "bool") return "boolean";
   if (column.type_name.starts_with("json")) return "json";
@@ -194,6 +204,8 @@ std::string type_of(const Described& column, bool is_sql_server) {
       return "real";
     case SQL_FLOAT:
     case SQL_DOUBLE:
+      // Oracle's NUMBER without a precision is exact, although the driver reports it as floating
+      // point.
       return column.type_name == "number" ? "numeric" : "double";
     case SQL_TYPE_DATE:
       return "date";
@@ -206,6 +218,7 @@ std::string type_of(const Described& column, bool is_sql_server) {
     case SQL_BINARY:
     case SQL_VARBINARY:
     case SQL_LONGVARBINARY:
+      // On SQL Server, "timestamp" is another name for rowversion.
       return is_sql_server && column.type_name == "timestamp" ? "rowversion" : "bytea";
     case SQL_GUID:
       return "uuid";
@@ -238,8 +251,9 @@ std::optional<Column> describe_column(SQLHSTMT statement, SQLUSMALLINT number, b
   return column;
 }
 
-// Reads a value of any length in chunks. `terminator` is the number of units that the driver
-// appends to each chunk.
+// Reads a value of any length in chunks. A unit is a byte or a UTF-16 code unit. `terminator` is
+// the number of zero units that the driver appends to each chunk. NULL gives nullopt in `units`.
+// Returns false if the driver fails.
 template <class Unit>
 bool read_units(SQLHSTMT statement, SQLUSMALLINT number, SQLSMALLINT type, std::size_t terminator,
                 std::optional<std::vector<Unit>>& units) {
@@ -255,6 +269,8 @@ bool read_units(SQLHSTMT statement, SQLUSMALLINT number, SQLSMALLINT type, std::
       units.reset();
       return true;
     }
+    // `bytes` is the remaining length including this chunk. It is negative if the driver does not
+    // know it.
     const std::size_t left = bytes < 0 ? SIZE_MAX : static_cast<std::size_t>(bytes) / sizeof(Unit);
     units->insert(units->end(), chunk.data(), chunk.data() + std::min(left, room));
     if (left <= room) return true;
@@ -270,7 +286,8 @@ bool read_cell(SQLHSTMT statement, SQLUSMALLINT number, const Column& column, co
     return true;
   }
   if (quirks.cuts_at_nul && (column.type == "text" || column.type.starts_with("character"))) {
-    // The bytes are UTF-8, because Connection has verified the session's character set.
+    // MariaDB's driver would cut UTF-16 text at a NUL character, so the raw bytes are read instead.
+    // They are UTF-8, because Connection has verified the session's character set.
     std::optional<std::vector<char>> bytes;
     if (!read_units(statement, number, SQL_C_BINARY, 0, bytes)) return false;
     if (bytes) cell = well_formed({bytes->data(), bytes->size()});
@@ -282,6 +299,8 @@ bool read_cell(SQLHSTMT statement, SQLUSMALLINT number, const Column& column, co
   return true;
 }
 
+// Reads the statement's current result into `rows`. A result without columns is a count of changed
+// rows. Returns false if the driver fails.
 bool read_result(SQLHSTMT statement, const Quirks& quirks, Rows& rows) {
   SQLSMALLINT count = 0;
   if (!succeeded(SQLNumResultCols(statement, &count))) return false;
@@ -361,11 +380,13 @@ Answer Driver::execute(const Statement& statement, Millis timeout) {
   Wide text = wide_of(statement.sql);
   Rows rows;
   SQLRETURN result = SQLExecDirectW(handle, text.data(), SQL_NTS);
+  // ODBC returns SQL_NO_DATA for an UPDATE or DELETE that matches no row.
   if (result == SQL_NO_DATA) {
     rows.affected = 0;
     result = SQLMoreResults(handle);
   }
-  // A procedure reports its error after the results of the statements that came before it.
+  // Only the first result set is kept, but all results are checked. A procedure reports its error
+  // only after the results of its earlier statements.
   for (; result != SQL_NO_DATA; result = SQLMoreResults(handle))
     if (has_failed(result, handle, quirks_) ||
         (rows.columns.empty() && !read_result(handle, quirks_, rows)))

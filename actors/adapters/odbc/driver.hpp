@@ -39,7 +39,8 @@ using Answer = tl::expected<Rows, DriverFailure>;
 struct Quirks {
   bool is_sql_server = false;
   bool is_mysql = false;
-  bool sends_ntext = false;  // Microsoft's driver uses this legacy type for "long" parameters.
+  // Microsoft's driver sends "long" text parameters as the legacy type ntext.
+  bool sends_ntext = false;
   bool cuts_at_nul = false;  // MariaDB's driver truncates UTF-16 text at its first NUL character.
 };
 

@@ -39,14 +39,18 @@ std::string_view misfit(const Column& column, const std::string& value) {
     return "a time in whole minutes";
   if (column.declared.starts_with("year") && (value.size() != 4 || !all_digits(value)))
     return "a year with four digits";
+  // MySQL interprets a number for an ENUM or SET as the position of a member. A number is allowed
+  // only if it is itself the name of a member.
   if (has_members(column) && json::is_number(canonical(column_of("", "bigint"), value)) &&
       column.declared.find("'" + value + "'") == std::string::npos)
     return "the name of a member, not its number";
   return "";
 }
 
-// Converts a UTC time to the session's time zone for MySQL's TIMESTAMP. Fails if the conversion
-// cannot be reversed.
+// Converts a UTC time to the session's time zone for MySQL's TIMESTAMP. Other values are returned
+// unchanged. The query also converts the result back to UTC. A different result means that the
+// local time is ambiguous, as in the hour that repeats when daylight saving time ends, and the
+// function fails.
 Result<Cell> in_session_zone(Connection& connection, const std::string& target,
                              const Column& column, const std::string& value) {
   const bool in_utc = value.ends_with('Z') || value.ends_with("+00:00");
@@ -68,8 +72,8 @@ Result<Cell> in_session_zone(Connection& connection, const std::string& target,
 
 }  // namespace
 
-// Other date formats are unsafe, because a database interprets them by its own settings and may
-// swap the day, month and year.
+// Tests for the prefix YYYY-MM-DD. Other date formats are unsafe, because a database interprets
+// them by its own settings and may swap the day, month and year.
 bool starts_with_iso_date(std::string_view text) {
   constexpr std::string_view shape = "0000-00-00";
   const auto fits = [](char wanted, char c) { return wanted == '0' ? is_digit(c) : c == wanted; };
@@ -107,8 +111,8 @@ Result<Cell> exact_cell(Connection& connection, const std::string& target, Colum
   return in_session_zone(connection, target, column, exact);
 }
 
-// A difference that rounding or truncation does not explain is assumed to be a trigger's deliberate
-// change.
+// Tries rounding and truncating the written number to 0, 1, 2, ... decimals. If no result equals
+// the stored number, the difference is assumed to be a trigger's deliberate change.
 bool was_rounded(const Column& column, const Cell& stored, const Cell& written) {
   if ((column.kind != Kind::number && column.kind != Kind::real) || !stored || !written)
     return false;

@@ -14,9 +14,10 @@ bool starts_with_iso_date(std::string_view text);
 // string as hexadecimal digits.
 Column column_for(Column column, const json::Value& value);
 
-// Validates a document field and returns the text to bind. It also applies column_for() to
-// `column`. `target` and `source` name the column and the field in error messages. Errors: those of
-// Connection, and invalid_argument.
+// Converts a document field into the text to bind for `column`, and fails if the database would
+// alter the value. It also applies column_for() to `column`. `target` and `source` name the column
+// and the field in error messages. Errors: invalid_argument for such a value, and the errors of
+// Connection, because a time zone conversion queries the database.
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
                         const std::string& source, const json::Value& field);
 

@@ -1,3 +1,6 @@
+// Connects the hub's adapter interface to the ODBC classes. The Poller turns table rows into
+// inbound messages. A Writer performs one outbound operation (Effect). observe() lists rows for
+// reconciliation, which compares them with the hub's records.
 #include "actors/adapters/odbc/odbc_adapter.hpp"
 
 #include <algorithm>
@@ -44,8 +47,9 @@ class OdbcAdapter final : public integration::Adapter,
         connection_{settings_.connection},
         poller_{name_, settings_.polls, connection_} {}
 
-  // Writes are idempotent only with a marker table, whose unique index rejects a repeated key.
-  // Otherwise, the hub must wait until an earlier call can no longer commit before it retries.
+  // A marker table records the key of each performed operation under a unique index, which rejects
+  // a repeated key. Writes are idempotent only if they all use such a table. Otherwise, the hub
+  // must wait until an earlier call can no longer commit before it retries.
   integration::AdapterTraits traits() const override {
     const auto has_marker = [](const Write& write) { return !write.marker_table.empty(); };
     return {.has_source = !settings_.polls.empty(),
@@ -59,6 +63,7 @@ class OdbcAdapter final : public integration::Adapter,
     return poller_.fetch(position, messages_max);
   }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override {
+    // The body of such a message is the reason why its row could not be read.
     if (message.content_type == integration::unreadable_content)
       return fail(Errc::invalid_argument, message.body);
     return sql::decode_row(message);
@@ -97,7 +102,8 @@ class OdbcAdapter final : public integration::Adapter,
   Result<bool> has_key(const Effect& effect) override {
     const Write* write = table_of(settings_.writes, effect.type);
     if (write == nullptr) return false;
-    // The columns are dropped, because the document may be of another type and not fit them.
+    // Only the key matters here. The other columns are dropped, because the document may belong to
+    // another type of operation, and converting it for these columns could fail.
     Write key_only = *write;
     key_only.columns.clear();
     return Writer{settings_.marker_name, key_only, effect, connection_}.has_key();
@@ -126,6 +132,8 @@ Result<std::vector<integration::SetupCheck>> OdbcAdapter::check_destinations() {
   for (const Write& write : settings_.writes) {
     TRY(connection_.open());
     const auto checked = Writer{settings_.marker_name, write, {}, connection_}.check_tables();
+    // A wrong table or a missing privilege is a finding of the check. Any other error means that
+    // the check could not run.
     if (!checked && checked.error().code != Errc::invalid_argument &&
         checked.error().code != Errc::unauthorized)
       return Failure{checked.error()};
@@ -145,6 +153,7 @@ Result<Page> OdbcAdapter::query_page(const std::string& kind, const std::string&
                     "[settings.observe]");
   Poll poll;
   poll.type = kind;
+  // The newline ends a "--" comment on the query's last line.
   poll.table = "(" + query->second + "\n)";
   poll.key = {"id"};
   const std::vector<Poll> polls{poll};

@@ -1,3 +1,6 @@
+// Reads and validates the adapter's settings. Settings::wrong() records a configuration error and
+// lets parsing continue, and Settings::done() returns the result at the end. A source is the text
+// that says where a column's value comes from (see Sources).
 #include "actors/adapters/odbc/odbc_settings.hpp"
 
 #include <algorithm>
@@ -21,6 +24,7 @@ bool is_object_name(std::string_view name) {
     if (c == '"' || c == '`' || c == '[') {
       at = name.find(c == '[' ? ']' : c, at + 1);
       if (at == std::string_view::npos) return false;
+      // Bytes with the high bit set belong to non-ASCII characters, which are allowed.
     } else if (!is_alphanumeric(c) && (static_cast<unsigned char>(c) & 0x80U) == 0 &&
                std::string_view{"_$#@."}.find(c) == std::string_view::npos) {
       return false;
@@ -29,6 +33,7 @@ bool is_object_name(std::string_view name) {
   return true;
 }
 
+// Reads a setting that holds the name of a table or procedure.
 std::string take_object(Settings& from, std::string_view setting, bool required) {
   std::string name = required ? from.required_text(setting) : from.text(setting, "");
   if (!is_object_name(name))
@@ -55,7 +60,8 @@ std::vector<std::string> take_list(Settings& from, std::string_view setting) {
   return list;
 }
 
-// Users often copy a statement from their SQL tool together with its semicolon.
+// Trims whitespace and semicolons, because users often copy a statement from their SQL tool
+// together with its semicolon.
 std::string without_semicolon(std::string_view query) {
   return std::string{trimmed(query, " \t\r\n;")};
 }
@@ -73,6 +79,7 @@ void read_poll_mode(Settings& from, Poll& poll) {
   const std::string status = from.text("status_column", "");
   require_one(from, {"version_column", "timestamp_column", "status_column"},
               {!version.empty(), !timestamp.empty(), !status.empty()});
+  // Only one of the three names is not empty.
   poll.column = version + timestamp + status;
   if (!version.empty()) {
     poll.overlap = static_cast<std::int64_t>(from.integer("overlap", 1000, 0, version_overlap_max));
@@ -122,6 +129,8 @@ Poll read_poll(Settings& from) {
   return poll;
 }
 
+// Validates a source. A column of a line table (`in_line`) may also use "$id", or the name of a
+// field of the array item.
 void check_source(Settings& from, std::string_view setting, const std::string& source,
                   bool in_line) {
   if (source == "$key" || source == "$subject" || source == "$document") return;
@@ -169,6 +178,7 @@ LineTable read_lines(Settings& from) {
   return lines;
 }
 
+// Reads the settings that determine how the adapter proves that an operation was already applied.
 void read_proof(Settings& from, Write& write) {
   write.key_column = from.text("key_column", "");
   write.lookup = without_semicolon(from.text("lookup", ""));
@@ -185,8 +195,10 @@ void read_proof(Settings& from, Write& write) {
     from.wrong("lookup", "must have a ? for each value of 'lookup_parameters'");
 }
 
-// Returns the columns whose sources also occur in `header`. Returns an empty list unless they cover
-// all sources of `header`.
+// Returns the columns of a line table that are filled from the same sources as the header's columns
+// `header`, and thus refer to the header. For example, the header column {NO, "/order"} selects the
+// line column {ORDER_NO, "/order"}. Returns an empty list unless every source of `header` is
+// covered.
 Sources columns_from(Sources columns, const Sources& header) {
   std::erase_if(columns, [&header](const auto& column) {
     return std::ranges::count(header, column.second, &Sources::value_type::second) == 0;
@@ -211,6 +223,8 @@ void read_replacement(Settings& from, Write& write) {
   write.replace_where = without_semicolon(from.text("replace_where", ""));
   if (write.marker_table.empty())
     from.wrong("replace", "requires 'marker_table', because a replaced row proves nothing");
+  // Replacing a document deletes its old lines. They are found by the header's generated ID if they
+  // store it, and otherwise by the columns in 'replace'.
   for (LineTable& lines : write.lines) {
     lines.header = columns_from(lines.columns, {{"", "$id"}});
     if (lines.header.empty()) lines.header = columns_from(lines.columns, write.replace);

@@ -13,11 +13,14 @@
 
 namespace mainstay::adapters::odbc {
 
-// The kind of column through which a poll detects changed rows.
+// How a poll detects rows to read: by a rising version number, by a modification time, or by a
+// status that marks them as pending.
 enum class PollMode : std::uint8_t { version, timestamp, status };
 
-// A table of line items. Its rows become an array in the document of their header row.
+// A table of line items, such as order lines. Its rows become an array in the document of their
+// header row, which is a row of the polled table.
 struct PollLines {
+  // The name of the array in the document.
   std::string field;
   std::string table;
   // Pairs of a column in this table and the matching column of the header.
@@ -38,8 +41,10 @@ struct Poll {
   // The column with the ordering key. If it is "", each row has its own ordering key.
   std::string subject;
   PollMode mode = PollMode::version;
-  std::string column;        // The polling column, which holds the version, timestamp or status.
-  std::int64_t overlap = 0;  // How far each pass reads back, in versions or milliseconds.
+  std::string column;  // The polling column, which holds the version, timestamp or status.
+  // How far before the latest value each read of the table starts, so that rows that commit late
+  // are still found. The unit is versions or milliseconds.
+  std::int64_t overlap = 0;
   // The status values of rows that must be read. "" stands for NULL.
   std::vector<std::string> pending;
   // The status to set after a row was read. If it is "", the adapter does not change the rows.
@@ -59,7 +64,8 @@ struct LineTable {
   std::string each;
   Sources columns;
   json::Object constants;
-  // The columns that refer to the header. They are set only if Write::replace is used.
+  // The entries of `columns` that refer to the header row. They identify the lines to delete when a
+  // document is replaced, and are set only if Write::replace is used.
   Sources header = {};
 };
 
@@ -69,18 +75,26 @@ struct Write {
   // Exactly one of these three is set.
   std::string table, procedure, statement;
   Sources columns;
-  // Fixed values by column name. The external system may change them later.
+  // Fixed values by column name, such as an initial status. The external system may change them
+  // later.
   json::Object constants;
   std::vector<LineTable> lines;
   std::string id_column;  // A column of `table` whose value the database generates.
   // The sources of the parameters for `procedure` or `statement`.
   std::vector<std::string> parameters;
+  // Whether a write that changes no row succeeds. If this is not set, the kind of statement
+  // decides.
   std::optional<bool> allow_no_rows;
-  // Exactly one of these three is set. It supplies the proof that an operation was applied.
+  // Exactly one of these three is set. It supplies the proof that an operation was already applied.
+  // `key_column` is a column of `table` that stores the operation's idempotency key. `lookup` is a
+  // query that finds the written row. `marker_table` gets one row (a marker) for each operation.
   std::string key_column, lookup, marker_table;
   std::vector<std::string> lookup_parameters;  // The sources of the parameters for `lookup`.
-  std::string receipt;  // The column of the proving row whose value goes into the receipt.
-  // The entries of `columns` that identify the row of the document's earlier revision.
+  // The column, in the row found by `key_column` or `lookup`, whose value is reported as the
+  // external system's reference for the operation (its receipt).
+  std::string receipt;
+  // The entries of `columns` that identify a document's row, such as the order number. If this is
+  // set, a later revision of the document updates that row instead of inserting another.
   Sources replace;
   std::string replace_where;  // An SQL condition that a row must meet to be replaced.
 };

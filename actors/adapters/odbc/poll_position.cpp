@@ -1,3 +1,6 @@
+// Converts a PollPosition to and from JSON. Each function named *_value() writes one struct, and
+// the matching *_in() reads it. The JSON fields mirror the struct's members, which window.hpp
+// explains for Window. Small structs are stored as arrays of strings, and counts as strings.
 #include "actors/adapters/odbc/poll_position.hpp"
 
 #include <charconv>
@@ -69,7 +72,8 @@ TablePosition table_in(const Value& value) {
   return table;
 }
 
-// A type that was removed from the definition keeps its position, in case it is added again.
+// Parses the extension of a position that the adapter saved. A message type that was removed from
+// the adapter's definition keeps its position, in case it is added again.
 Result<PollPosition> saved_position_in(const std::string& extension) {
   TRY_ASSIGN(const Value value, json::parse(extension));
   PollPosition position;
@@ -80,12 +84,14 @@ Result<PollPosition> saved_position_in(const std::string& extension) {
     for (const auto& [type, table] : tables->members()) position.tables[type] = table_in(table);
   if (const Value* read = value.find("read"))
     for (const Value& item : read->items()) {
+      // Each item is the version, followed by the parts of the key.
       std::vector<std::string> texts = texts_in(&item);
       position.read.push_back({texts.at(0), {texts.begin() + 1, texts.end()}});
     }
   return position;
 }
 
+// Parses a position that an operator entered, such as {"order": 1200}. It has no extension.
 Result<PollPosition> set_position_in(const std::string& text, const std::vector<Poll>& polls) {
   const auto value = json::parse(text);
   const auto wrong = [&text](const std::string& why) {

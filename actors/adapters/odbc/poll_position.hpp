@@ -1,6 +1,9 @@
-// The read position of an `odbc` adapter. The part that operators see and set has the start of each
-// table's window, as in {"order": "2026-01-31T08:00:00"}. The window is the range of versions or
-// times that the next pass reads. All other state is in the position's extension.
+// The read position of an `odbc` adapter. Its text has two parts. The first part, which operators
+// see and set, gives the first version or time to read for each message type, as in {"order":
+// "2026-01-31T08:00:00"}. The second part, called the extension, holds all other state.
+//
+// A pass is one complete read of a table's recent rows, and may span several pages. The window is
+// the range of versions or times that a pass reads.
 #pragma once
 
 #include <cstdint>
@@ -28,17 +31,21 @@ struct TablePosition {
   std::string stopped;  // The reason why the position is no longer valid, or "".
 };
 
-// A pending row that was delivered to the hub. It may be marked as done if it has not changed
-// since.
+// A row that was delivered to the hub because its status was pending. After the hub has stored it,
+// the row's status is set to done, unless the row has changed since.
 struct ReadRow {
+  // The message's version, which is a hash of the row's content.
   std::string version;
   std::vector<std::string> key;
 };
 
 struct PollPosition {
   std::map<std::string, TablePosition> tables;  // The positions by message type.
-  std::string turn;                             // The type to read next, or "" for the first.
-  std::uint64_t pages = 0;  // A page counter, which makes the position differ after each page.
+  // The tables are read in turn. This is the message type to read next, or "" for the first.
+  std::string turn;
+  // A page counter. It makes the position differ after each page with messages, even if no window
+  // has moved.
+  std::uint64_t pages = 0;
   // The message type of the rows in `read`.
   std::string read_type;
   std::vector<ReadRow> read;  // The rows from the last page that must be marked as done.
@@ -48,6 +55,7 @@ struct PollPosition {
 Result<PollPosition> parse_poll_position(const std::string& text, const std::vector<Poll>& polls);
 std::string to_string(const PollPosition& position);
 
+// These two convert between a list of strings and a JSON array. A null pointer gives an empty list.
 json::Value texts_value(const std::vector<std::string>& texts);
 std::vector<std::string> texts_in(const json::Value* array);
 

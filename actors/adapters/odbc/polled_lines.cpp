@@ -1,3 +1,10 @@
+// open() prepares the parts of this query, and read() runs it:
+//
+//   select <line columns>, <first join column>, <header identity>
+//   from (select ... from <headers> where <filter>) h
+//   left join <lines> t on <join> and (<where>) order by <line key>
+//
+// The left join returns one row with NULLs for a header without lines.
 #include "actors/adapters/odbc/polled_lines.hpp"
 
 #include <algorithm>
@@ -12,6 +19,7 @@ Result<PolledLines> PolledLines::open(const Relation& header, const std::vector<
   std::vector<std::string> needed = settings.columns;
   needed.insert(needed.end(), settings.key.begin(), settings.key.end());
   for (const auto& pair : settings.join) needed.push_back(pair.first);
+  // An empty list makes Relation::open() access all columns.
   if (settings.columns.empty()) needed.clear();
   TRY_ASSIGN(const Relation table, Relation::open(header.connection(), settings.table, needed));
   const Dialect& dialect = table.dialect();
@@ -38,6 +46,7 @@ Result<PolledLines> PolledLines::open(const Relation& header, const std::vector<
     if (conditions.empty()) lines.selected_.push_back({qualified(dialect, own), own});
     conditions.push_back(qualified(dialect, own) + " = " + of_header(other));
   }
+  // The newline ends a "--" comment at the end of the user's condition.
   if (!settings.where.empty()) conditions.push_back("(" + settings.where + "\n)");
   for (const Column& column : identity) lines.selected_.push_back({of_header(column), column});
   std::vector<Column> order;
@@ -59,6 +68,8 @@ Result<std::optional<PolledLines::ByHeader>> PolledLines::read(const Filter& hea
   if (rows.size() > lines_max) return std::optional<ByHeader>{};
   ByHeader found;
   for (const Row& row : rows) {
+    // `joined` points to the join column, which is NULL if the header has no lines. The header's
+    // identity follows it.
     const auto joined = row.begin() + static_cast<std::ptrdiff_t>(columns_.size());
     json::Array& lines = found[Row(joined + 1, row.end())];
     if (!joined->has_value()) continue;

@@ -1,5 +1,6 @@
-// Reads the line items of many header rows with one query. The database joins the two tables, so
-// its own collations and conversions decide which lines belong to a header. Use it from one thread.
+// Reads the line items (such as order lines) of many header rows (such as orders) with one query.
+// The database joins the two tables, so its own collations and conversions decide which lines
+// belong to a header. Use it from one thread.
 #pragma once
 
 #include <map>

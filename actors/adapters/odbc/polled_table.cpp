@@ -1,3 +1,6 @@
+// A page is read in two steps. One query reads the rows of the polled table, called headers, and
+// one further query per line table reads their line items. Where the database supports it, all
+// these queries run in one snapshot. A page is shortened if its headers have too many lines.
 #include "actors/adapters/odbc/polled_table.hpp"
 
 #include <algorithm>
@@ -27,6 +30,8 @@ bool is_about_encoding(const Result<RowPage>& page) {
                    page.error().message.ends_with("(SQLSTATE 22P05)"));
 }
 
+// Splits the part of a message ID after the type into the key's values. For example, "A%2F1/7"
+// gives "A/1" and "7".
 std::vector<std::string> key_in(std::string_view parts) {
   std::vector<std::string> key{""};
   for (; !parts.empty(); parts.remove_prefix(1)) {
@@ -62,6 +67,7 @@ Result<PolledTable> PolledTable::open(Connection& connection, const Poll& poll) 
   needed.insert(needed.end(), {poll.column, poll.subject});
   for (const PollLines& lines : poll.lines)
     for (const auto& pair : lines.join) needed.push_back(pair.second);
+  // An empty list makes Relation::open() access all columns.
   if (poll.columns.empty()) needed.clear();
   TRY_ASSIGN(Relation relation, Relation::open(connection, poll.table, needed));
   PolledTable table{std::move(relation), poll};
@@ -90,6 +96,7 @@ Result<void> PolledTable::check_polling_column() {
                   by_version ? "a whole number" : "a date or a timestamp"));
 }
 
+// Returns the column's index in `selected_`, and appends the column first if it is missing.
 std::size_t PolledTable::index_of(const Column& column) {
   for (std::size_t i = 0; i < selected_.size(); ++i)
     if (selected_[i].name == column.name) return i;
@@ -98,8 +105,9 @@ std::size_t PolledTable::index_of(const Column& column) {
 }
 
 Result<void> PolledTable::choose_columns() {
-  // The status column is omitted, so a row has the same document before and after it is marked. A
-  // full resync then recognizes it as unchanged.
+  // The status column is omitted from the document, so a row has the same document before and after
+  // it is marked as done. A full resync then recognizes it as unchanged. With several pending
+  // values, the status carries information and is kept.
   const bool hides_status = !poll_->done.empty() && poll_->pending.size() == 1;
   if (poll_->columns.empty())
     for (const Column& column : relation_.columns())
@@ -122,6 +130,8 @@ Result<void> PolledTable::choose_columns() {
 }
 
 Result<void> PolledTable::open_lines() {
+  // A header is identified by its key and its polling value. A header that changes before its lines
+  // are read then no longer matches, which leading_rows() detects.
   std::vector<Column> identity = keys_;
   identity.push_back(column_);
   for (const PollLines& settings : poll_->lines) {
@@ -184,12 +194,15 @@ Result<PolledRow> PolledTable::row_of(const Row& row, json::Object lines) const 
   if (subject_index_) message.subject = row.at(*subject_index_).value_or("");
   message.body = json::to_text(json::Value::object(std::move(fields)));
   message.version = integration::state_version(message.body);
+  // A dead letter could store only part of such a body, so the message names the table that keeps
+  // the complete row.
   if (!integration::fits_in_letter(message.body)) integration::set_kept_in(message, poll_->table);
   return polled;
 }
 
-// Reads the lines for as many leading rows as the limits allow, and returns these rows. It returns
-// at least one.
+// Reads the lines of the given header rows, and returns the rows as messages. If they have too many
+// lines, or if a header has changed meanwhile, only the first few rows are returned. Unless `rows`
+// is empty, the result has at least one row.
 Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> rows) const {
   std::vector<json::Object> fields(rows.size());
   for (std::size_t table = 0; table < lines_.size() && !rows.empty(); ++table) {
@@ -202,6 +215,7 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
     TRY_ASSIGN(auto found,
                lines_[table].read(filter().among(keys_, keys),
                                   rows.size() == 1 ? header_lines_max : page_lines_max));
+    // The rows have too many lines together, so only the first quarter is tried.
     if (!found && rows.size() > 1) return leading_rows(rows.first((rows.size() + 3) / 4));
     if (!found)
       return fail(
@@ -212,7 +226,8 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
     for (std::size_t i = 0; i < rows.size(); ++i) {
       Row identity(keys[i].begin(), keys[i].end());
       identity.push_back(rows[i].at(column_index_));
-      // Without a snapshot, the header may have changed since it was read.
+      // Without a snapshot, the header may have changed since it was read. The page then ends
+      // before it.
       if (auto lines = found->extract(identity))
         fields[i].emplace_back(settings.field, json::Value::array(std::move(lines.mapped())));
       else
@@ -235,7 +250,8 @@ Result<RowPage> PolledTable::page(const Filter& filter, RowOrder order,
                                   std::size_t rows_max) const {
   if (auto whole = read_snapshot(filter, order, after, rows_max); !is_about_encoding(whole))
     return whole;
-  // After an encoding error, the page is read row by row, so only the bad rows become dead letters.
+  // After an encoding error, only the keys of the page are read, and then each row separately. Only
+  // the bad rows then become dead letters. Each error closes the connection, so it is opened again.
   PolledTable keys = *this;
   keys.reads_only_keys_ = true;
   keys.lines_.clear();
@@ -266,7 +282,8 @@ Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> id
   std::vector<std::vector<std::vector<std::string>>> batches;
   for (auto id = ids.begin(); id != ids.end();) {
     std::vector<std::string> key = key_in(id->substr(poll_->type.size() + 1));
-    // The setting 'key' has changed since this row was read.
+    // The setting 'key' has changed since this row was read. The row cannot be looked up, so it is
+    // not reported as missing.
     if (key.size() != keys_.size()) {
       id = ids.erase(id);
       continue;
@@ -288,6 +305,8 @@ Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> id
   return ids;
 }
 
+// Calls read_page(), within one snapshot transaction if the rows have lines and the database
+// supports that.
 Result<RowPage> PolledTable::read_snapshot(Filter filter, RowOrder order,
                                            const std::vector<std::string>& after,
                                            std::size_t rows_max) const {
@@ -320,8 +339,12 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
   for (const std::size_t index : indexes) sorted.push_back(selected_[index]);
   const Dialect& dialect = relation_.dialect();
   std::vector<Expression> expressions = expressions_of(dialect, selected_);
+  // Selecting NULL in place of the other columns keeps all indexes valid.
   for (std::size_t i = 0; reads_only_keys_ && i < expressions.size(); ++i)
     if (std::ranges::count(indexes, i) == 0) expressions[i] = {"null", column_of("", "text")};
+  // A MySQL TIMESTAMP is read as local time, which is ambiguous in the hour that repeats when
+  // daylight saving time ends. For Filter::after(), each sort column therefore gets a second sort
+  // value, which is the Unix time near such a change.
   if (std::ranges::any_of(sorted, is_local_instant))
     for (const Column& column : sorted) {
       indexes.push_back(expressions.size());
@@ -359,13 +382,17 @@ Result<Survey> PolledTable::survey() const {
     expressions.push_back({clock, column_of("", zoned ? "timestamptz" : "timestamp")});
     filter.with(name + " <= " + clock);
   }
-  // A version above @@dbts comes from another database, whose transactions are unknown here.
+  // For SQL Server's rowversion, min_active_rowversion() gives the lowest version that may still be
+  // committed. It is not used if the table has a version above this database's counter (@@dbts).
+  // Such a version comes from another database, whose transactions are unknown here.
   const bool knows_active = column_.kind == Kind::rowversion;
   if (knows_active)
     expressions.push_back(
         {"case when max(" + name + ") <= @@dbts then min_active_rowversion() end", column_});
   TRY_ASSIGN(const Row row, relation_.aggregate(expressions, filter));
   Survey survey{row.front().value_or(""), "", {}};
+  // The last expression is either that lowest version or the clock. With a plain version column
+  // there is neither, and `now` gets a value that is never used.
   (knows_active ? survey.oldest_active : survey.now) = row.back().value_or("");
   return survey;
 }
@@ -419,6 +446,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   if (earlier.size() != keys_.size() + 1) return false;
   TRY_ASSIGN(const std::vector<std::string> now, witness(earlier[0]));
   if (!now.empty()) return now != earlier;
+  // No single row has the version any more. That is normal after an update, which raises the row's
+  // version. Only a lower version indicates a restore.
   TRY_ASSIGN(
       const Row row,
       relation_.aggregate({{"max(" + qualified(relation_.dialect(), column_) + ")", column_}},
@@ -437,10 +466,13 @@ Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
   std::vector<std::vector<std::string>> keys;
   keys.reserve(read.size());
   for (const ReadRow& row : read) keys.push_back(row.key);
+  // The filter uses the current content of `keys`, which is narrowed below to the unchanged rows.
   const auto pending = [&] { return filter().one_of(column_, poll_->pending).among(keys_, keys); };
   TRY_ASSIGN(const std::vector<Row> rows, relation_.locked_rows(selected_, pending()));
   if (read.size() == 1 && rows.size() > 1) return key_is_ambiguous(read[0].key);
   keys.clear();
+  // Builds each locked row's message again, and keeps the key if the message's version is still the
+  // one that was delivered. The loop is needed because leading_rows() may handle only some rows.
   for (std::set<std::vector<std::string>> seen; seen.size() < rows.size();) {
     TRY_ASSIGN(const std::vector<PolledRow> current,
                leading_rows(std::span{rows}.subspan(seen.size())));

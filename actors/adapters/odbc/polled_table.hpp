@@ -1,6 +1,9 @@
 // Reads the rows of one table or view as messages, a page at a time. Each page continues after the
 // sort values of the last row (keyset pagination), so no cursor stays open and memory use does not
 // grow with the table.
+//
+// The polling column is the version, timestamp or status column that shows which rows to read. A
+// row may have line items in other tables, which become arrays in its message.
 #pragma once
 
 #include <optional>
@@ -35,6 +38,7 @@ struct RowPage {
   std::vector<std::string> after;
 };
 
+// `by_column` sorts by the polling column first, and then by the key.
 enum class RowOrder : std::uint8_t { by_key, by_column };
 
 // The functions fail with the errors of Connection, or with invalid_argument if the table does not
@@ -45,7 +49,9 @@ class PolledTable {
   // only in key order.
   static Result<PolledTable> open(Connection& connection, const Poll& poll);
 
+  // Returns the polling column.
   const Column& column() const { return column_; }
+  // Returns a filter that holds only the condition of the setting 'where'.
   Filter filter() const { return relation_.filter().with(poll_->where); }
   // Returns a filter for the row with this message ID, or nullopt if `id` is not a message ID of
   // this table.
@@ -57,17 +63,21 @@ class PolledTable {
 
   Result<RowPage> page(const Filter& filter, RowOrder order, const std::vector<std::string>& after,
                        std::size_t rows_max) const;
-  // Returns the message IDs for which the table has no row, regardless of status.
+  // Returns the subset of `ids` for which the table has no row, regardless of status.
   Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
   // The next six functions examine the polling column. They ignore the setting 'where', because a
   // row may start to match it without getting another version.
-  Result<Survey> survey() const;  // The result's `behind` is not filled in.
+  // Queries the highest value and the database's time. Survey::behind is left for behind() to fill.
+  Result<Survey> survey() const;
+  // Summarizes the rows whose value is below `start`.
   Result<RowsBeforeWindow> behind(const std::string& start) const;
+  // Counts the rows whose value compares with `value` by the SQL operator `sign`, such as "<".
   Result<std::uint64_t> count(std::string_view sign, const std::string& value) const;
   Result<std::string> lowest_positive() const;  // Returns "" if no value is positive.
-  // Returns the version, followed by the key of the row that has it. The result is empty unless
-  // exactly one row has this version.
+  // Returns a witness, which is a version together with the row that has it, for contradicts() to
+  // check later. The list holds the version followed by the row's key. It is empty unless exactly
+  // one row has this version.
   Result<std::vector<std::string>> witness(const std::string& version) const;
   // Takes an earlier result of witness(). Returns true if that row has a lower version than before,
   // or if another row has its version. Both indicate that the table was restored.

@@ -1,3 +1,12 @@
+// A pass over a table that is polled by version or timestamp has three steps:
+//   1. begin_pass() surveys the polling column and computes the next window. If rows have
+//      appeared below the current window, it moves the window back or stops reading.
+//   2. read() returns the rows whose polling column is NULL or unset. "Unset" means that the
+//      column holds a placeholder, such as 0 or 1900-01-01.
+//   3. read() returns the rows from the window's start upwards. The next window then applies.
+//
+// A pass over a table that is polled by status reads the pending rows. The position lists them, and
+// acknowledge() marks them (sets their status to done) after the hub has stored them.
 #include "actors/adapters/odbc/poller.hpp"
 
 #include <algorithm>
@@ -17,7 +26,8 @@ namespace {
 constexpr std::size_t delivered_rows_max = 100'000;
 // A fetch returns after this many pages, so that the worker can do other work.
 constexpr std::size_t pages_per_fetch_max = 20;
-// The most rows to mark per page, because the position lists them all.
+// The most rows in a page whose rows will be marked as done. The position lists them all, so this
+// bounds its size.
 constexpr std::size_t marked_rows_max = 500;
 constexpr std::size_t marks_per_transaction = 50;
 // The most rows with placeholder values that every pass reads again.
@@ -39,11 +49,15 @@ bool reads_unset(const Window& window, const Window& next) {
   return next.unset != 0 && (next.unset <= unset_rows_max || next.unset != window.unset);
 }
 
-// Calls examine(), with special handling of version 0. That version is either a placeholder or the
-// first value of a counter that has wrapped. Only a wrapped counter produces further low versions,
-// so the lowest positive version decides.
+// Calls examine(), which checks whether rows have appeared below the window, with special handling
+// of version 0. A row with version 0 holds either a harmless placeholder, or the first value of a
+// counter that has wrapped. Only a wrapped counter goes on to produce 1, 2 and so on. The lowest
+// positive version (`lowest_set`) is therefore examined in place of 0, and saved in `next` for the
+// next pass.
 Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, Window window,
                                    Survey survey, Window& next) {
+  // No special handling applies if no row has version 0, or if there is no earlier positive minimum
+  // to compare with.
   if (poll.mode != PollMode::version || survey.behind.lowest != "0" || !window.behind ||
       (window.behind->lowest == "0" && window.lowest_set.empty()))
     return examine(poll, window, survey);
@@ -51,15 +65,21 @@ Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, W
   if (next.lowest_set.empty()) return examine(poll, window, survey);
   TRY_ASSIGN(next.at_lowest_set, table.count("=", next.lowest_set));
   if (!window.lowest_set.empty()) window.behind->lowest = window.lowest_set;
+  // If more rows than before share the lowest positive version, the counter has issued it again.
+  // The 0 then stays in the survey, which makes examine() stop reading.
   const bool is_issued_again =
       next.lowest_set == window.behind->lowest &&
       next.at_lowest_set > std::max<std::uint64_t>(window.at_lowest_set, 1);
   if (!is_issued_again) survey.behind.lowest = next.lowest_set;
-  // Within the window, late commits may still add lower versions.
+  // The saved minimum is capped at the window's start, because late commits may still add lower
+  // versions within the window.
   if (!is_before(poll, next.lowest_set, window.start)) next.lowest_set = window.start;
   return examine(poll, window, survey);
 }
 
+// Returns the filter for a backfill. The range is one message ID (given as both bounds), or else
+// bounds on the polling column. For a table that is polled by status, the bounds apply to the first
+// key column.
 Result<Filter> past_rows(const Poll& poll, const PolledTable& table,
                          const integration::Range& range) {
   const bool by_status = poll.mode == PollMode::status;
@@ -82,6 +102,8 @@ Result<Filter> past_rows(const Poll& poll, const PolledTable& table,
 
 }  // namespace
 
+// Fails if the saved position belongs to another table, column or key, or if reading has been
+// stopped.
 Result<void> Poller::check_position(const Poll& poll, TablePosition& position) const {
   const std::string source = source_of(poll);
   if (position.source != source && !position.source.empty()) {
@@ -102,6 +124,8 @@ Result<void> Poller::check_position(const Poll& poll, TablePosition& position) c
                   poll.table, position.stopped, name_));
 }
 
+// Starts a pass by setting `position.pass`. Sets `position.stopped` instead if the version counter
+// was reset.
 Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
                                 TablePosition& position) {
   if (poll.mode == PollMode::status) {
@@ -125,6 +149,8 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
       is_before(poll, survey.behind.lowest, lowest_real_value(poll))) {
     TRY_ASSIGN(next.unset, table.count("<", lowest_real_value(poll)));
   }
+  // The witness is the highest version with the key of its row. If the previous witness no longer
+  // holds, the table was restored and is read again from the beginning.
   if (poll.mode == PollMode::version && !survey.newest.empty() && !next.start.empty()) {
     TRY_ASSIGN(next.witness, table.witness(survey.newest));
   }
@@ -165,6 +191,8 @@ Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& pos
   } else if (pass.in_nulls || position.window.start.empty()) {
     filter.is_null(table.column(), pass.in_nulls);
   } else if (pass.after.empty()) {
+    // Only the first page needs the window's start. Later pages continue after `pass.after`, which
+    // table.page() applies.
     const std::string& start = position.window.start;
     filter.compare(
         table.column(),
@@ -175,6 +203,8 @@ Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& pos
       table.page(filter, by_status || pass.in_nulls ? RowOrder::by_key : RowOrder::by_column,
                  pass.after, poll.done.empty() ? rows_max : std::min(rows_max, marked_rows_max)));
   pass.after = std::move(page.after);
+  // An empty `after` means that this was the last page. The end of the NULL rows only clears
+  // `in_nulls`, and the end of the other rows finishes the pass.
   if (pass.after.empty() && !std::exchange(pass.in_nulls, false)) {
     position.window = std::move(pass.next);
     position.pass.reset();
@@ -200,6 +230,7 @@ std::string Poller::unreadable() const {
   return reasons;
 }
 
+// Records the message in `delivered_`. Returns false if the same version was already delivered.
 bool Poller::is_news(const integration::RawMessage& message) {
   if (delivered_.size() >= delivered_rows_max) delivered_.clear();
   const Hash128 state = xxh3_128(message.version);
@@ -232,12 +263,14 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
     Watched header = std::move(watched.extract(watched.begin()).mapped());
     const auto row = std::ranges::find(found.rows, key, &PolledRow::key);
     const std::size_t lines = row != found.rows.end() ? row->lines : 0;
-    // The old line count is kept until a later fetch shows that the hub has stored this page.
+    // The old line count is kept, so the message is delivered again if the hub fails to store this
+    // page. Once the hub has stored it, is_news() returns false and the count is updated below.
     if (lines > header.lines && is_news(row->message)) {
       page.messages.push_back(row->message);
       watched.emplace(now, Watched{key, header.lines});
       continue;
     }
+    // The checks become rarer, and end when the pause exceeds `watch_pause_max`.
     header.lines = std::max(header.lines, lines);
     header.pause *= 4;
     const MonotonicTime due = now + header.pause;
@@ -277,6 +310,8 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
         TRY(skip(*poll, added.error()));
     next.read_type = poll->type;
     for (PolledRow& row : rows) {
+      // A row that will be marked as done is always delivered, because its pending status asks for
+      // that. Any other row is delivered only if it has changed.
       const bool is_marked = !poll->done.empty() && row.is_readable &&
                              !truncated_.contains(row.message.id, row.message.version);
       if (is_marked) watch(*poll, row);
@@ -284,6 +319,7 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
       if (is_marked) delivered_.erase(xxh3_128(row.message.id));
       if (is_marked || is_news(row.message)) page.messages.push_back(std::move(row.message));
     }
+    // The table keeps its turn until its pass ends or fails.
     if (table.pass && result) continue;
     page.more = poll != &polls_.back();
     next.turn = page.more ? std::next(poll)->type : "";

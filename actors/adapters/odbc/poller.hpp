@@ -1,6 +1,7 @@
-// The inbound side of the `odbc` adapter. It reads the polled tables in turn. Each pass over a
-// table reads either its pending rows or its window of recent versions or times (window.hpp). The
-// class is not thread-safe.
+// The inbound side of the `odbc` adapter. It reads the polled tables in turn. A pass is one
+// complete read of a table's candidate rows, and may span several pages. The candidates are either
+// the rows with a pending status, or the rows in the window, which is the range of recent versions
+// or times (window.hpp). The class is not thread-safe.
 #pragma once
 
 #include <map>
@@ -27,12 +28,16 @@ class Poller {
   Result<void> acknowledge(const std::string& position);
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
+  // Sets the messages whose dead letters hold only part of the body. Their rows are the only
+  // complete copy, so they are not marked as done.
   void keep_truncated(const integration::TruncatedMessages& messages) { truncated_ = messages; }
+  // Returns the reasons why tables cannot be read, or "".
   std::string unreadable() const;
 
  private:
-  // A header row that was read recently. It is checked again, because the external system may still
-  // be committing its lines.
+  // A header row (such as an order) that was read recently. It is checked again, because the
+  // external system may still be committing its line items. `lines` is the number seen so far, and
+  // `pause` is the growing interval between checks.
   struct Watched {
     std::vector<std::string> key;
     std::size_t lines = 0;
@@ -52,14 +57,17 @@ class Poller {
   const std::string name_;
   const std::vector<Poll>& polls_;
   Connection& connection_;
-  // A hash of the state in which each row was last delivered. It keeps the unchanged rows in the
-  // overlap away from the hub, which drops any remaining duplicates. The cache is valid only while
-  // each fetch continues at `returned_`.
+  // Maps the hash of each delivered message ID to the hash of its version. Consecutive passes
+  // overlap and read many rows again, and this cache keeps the unchanged ones from being delivered
+  // again. Losing it is harmless, because the hub drops duplicates too. It is valid only while each
+  // fetch continues at `returned_`.
   std::map<Hash128, Hash128> delivered_;
+  // The position that the last fetch returned.
   std::string returned_;
   // The watched headers by message type, sorted by the time of their next check.
   std::map<std::string, std::multimap<MonotonicTime, Watched>> watched_;
   integration::TruncatedMessages truncated_;  // The rows of these messages are not marked as done.
+  // The failure of the last acknowledge(), which the next fetch reports.
   std::optional<Error> mark_failure_;
   // The reason why a table cannot be read, by message type.
   std::map<std::string, std::string> unreadable_;

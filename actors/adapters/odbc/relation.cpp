@@ -40,6 +40,8 @@ const Column* find_column(const std::vector<Column>& columns, std::string_view n
   return nullptr;
 }
 
+// The four hours around the instant span less than four hours (14400 s) of local time only if the
+// clocks go back in between.
 Expression repeated_instant(const Dialect& dialect, const Column& column) {
   return {fmt::format("if(timestampdiff(second, from_unixtime({0} - 7200), from_unixtime({0} + "
                       "7200)) < 14400, {0}, null)",
@@ -54,7 +56,8 @@ std::vector<Expression> expressions_of(const Dialect& dialect, const std::vector
   return expressions;
 }
 
-// The order must agree with the comparisons of Filter::after(), or pages would skip rows.
+// The order must agree with the comparisons of Filter::after(), or pages would skip rows. MySQL
+// sorts an ENUM or SET by member number but compares it as text, so concat() turns it into text.
 std::string order_by(const Dialect& dialect, const std::vector<Column>& columns) {
   std::string sorted;
   for (const Column& column : columns) {
@@ -72,7 +75,9 @@ std::string Filter::bound(const Column& column, const std::string& value) {
   parameters_.push_back(parameter_of(column, widens ? widened_float(value) : value));
   if (dialect_->pads_parameters || !is_padded(column) || 2 * value.size() >= padded_length_max)
     return placeholder(*dialect_, column);
-  // Oracle ignores padding only if both sides have a fixed length, and it treats "" as NULL.
+  // The column is a space-padded CHAR in Oracle, which ignores padding only if both sides have a
+  // fixed length. The parameter is therefore cast to a CHAR that is long enough for it. Oracle
+  // treats "" as NULL, so an empty value is sent as a space.
   if (value.empty()) parameters_.back().value = " ";
   return fmt::format("cast(? as {}char({}))", column.narrow ? "" : "n", 2 * value.size() + 1);
 }
@@ -97,6 +102,8 @@ Filter& Filter::is_null_or_below(const Column& column, const std::string& value)
 
 Filter& Filter::among(const std::vector<Column>& columns,
                       const std::vector<std::vector<std::string>>& keys) {
+  // A key of one column gives "a in (?, ?)". A composite key gives "a = ? and b = ? or a = ? and b
+  // = ?".
   const bool is_simple = columns.size() == 1;
   std::vector<std::string> tests;
   for (const std::vector<std::string>& key : keys) {
@@ -115,7 +122,8 @@ Filter& Filter::one_of(const Column& column, const std::vector<std::string>& val
   for (const std::string& value : values) {
     const std::string name = qualified(*dialect_, column);
     if (value.empty()) tests.push_back(name + " is null");
-    // PostgreSQL rejects an empty string for an enum, and SQL Server for a UUID.
+    // The test for "" is added only for text columns. PostgreSQL rejects an empty string for an
+    // enum, and SQL Server for a UUID.
     if (!value.empty() || column.type.starts_with("character") || column.type == "text" ||
         column.type.ends_with("citext"))
       tests.push_back(name + " = " + bound(column, value));
@@ -134,7 +142,9 @@ Filter& Filter::after(const std::vector<Column>& columns, const std::vector<std:
     }
     return with(fmt::format("({}) > ({})", fmt::join(names, ", "), fmt::join(placeholders, ", ")));
   }
-  // A local time that occurs twice is compared as an instant, because it is sorted as one.
+  // A local time in the hour that repeats when daylight saving time ends is ambiguous. MySQL sorts
+  // it by the underlying instant, so it is compared by its Unix time from the second half of
+  // `values`.
   const auto has_instant = [&](std::size_t i) {
     return columns.size() + i < values.size() && !values[columns.size() + i].empty();
   };
@@ -144,8 +154,9 @@ Filter& Filter::after(const std::vector<Column>& columns, const std::vector<std:
     return "unix_timestamp(" + name + ")" + sign +
            bound(column_of("", "numeric"), values[columns.size() + i]);
   };
-  // Builds the condition a >= ? and (a > ? or (a = ? and (b > ?))). The first test lets the
-  // database seek in an index.
+  // Builds the condition a >= ? and (a > ? or (a = ? and (b > ?))). The first test is redundant,
+  // but lets the database seek in an index. For an ambiguous time, it starts two hours early to
+  // cover both occurrences.
   if (has_instant(0))
     with(fmt::format("{} >= cast({} as datetime) - interval 2 hour",
                      qualified(*dialect_, columns[0]), bound(columns[0], values[0])));
@@ -165,6 +176,9 @@ Result<Relation> Relation::open(Connection& connection, const std::string& sourc
                                 const std::vector<std::string>& needed) {
   TRY_ASSIGN(const Dialect* dialect, connection.open());
   Relation relation{connection, *dialect, source};
+  // The catalog (the database's system tables) supplies the exact spelling of the needed columns. A
+  // query that returns no rows then makes the driver describe them, and apply_catalog() refines
+  // these descriptions.
   TRY_ASSIGN(const Rows catalog, relation.read_catalog());
   for (const Row& row : catalog.rows) relation.columns_.push_back({row.at(0).value_or(""), ""});
   std::set<std::string> names;
@@ -189,15 +203,20 @@ Result<Rows> Relation::read_catalog() const {
   return connection_->run({std::string{dialect_->column_types}, {{source_}}});
 }
 
+// Refines the driver's column types with the catalog's rows, which start with a name and a type. On
+// MySQL (`declares`), the type is stored as Column::declared, and the last cell shows
+// AUTO_INCREMENT. Elsewhere, the type replaces the driver's.
 void Relation::apply_catalog(const Rows& catalog) {
   const bool declares = !dialect_->declared_types.empty();
   for (Column& column : columns_) {
-    // A query has no catalog entry, so any of its text columns may be an ENUM.
+    // A query has no catalog entry, so any of its text columns may be an ENUM. Marking them all as
+    // such makes order_by() sort them as text.
     if (declares && catalog.rows.empty() && column.type.starts_with("character"))
       column.declared = "enum()";
     for (const Row& row : catalog.rows) {
       if (row.size() < 2 || row[0] != column.name) continue;
-      // MySQL 8 returns the type as binary data, which parameter_of() decodes.
+      // MySQL 8 returns the type as binary data, which the driver wrapper gives as hexadecimal.
+      // parameter_of() converts that back to the original bytes.
       const std::string type = parameter_of(catalog.columns.at(1), row[1]).value.value_or("");
       if (declares) {
         column.declared = type;
@@ -304,6 +323,8 @@ Result<Inserted> Relation::insert(const std::vector<Column>& columns, const Row&
   if (!id_column.empty()) {
     TRY_ASSIGN(id, column(id_column));
   }
+  // The INSERT itself must return the generated ID, except for MySQL's AUTO_INCREMENT, whose value
+  // is queried afterwards.
   const bool returns = !id_column.empty() && !id.auto_increments;
   if (returns && dialect_->insert_returning.empty())
     return fail(Errc::invalid_argument,

@@ -16,23 +16,25 @@ class Filter {
   explicit Filter(const Dialect& dialect) : dialect_{&dialect} {}
 
   Filter& with(const std::string& condition);  // Adds an SQL condition, unless it is "".
+  // `sign` is an SQL comparison operator, such as "<=".
   Filter& compare(const Column& column, std::string_view sign, const std::string& value);
   Filter& is_null(const Column& column, bool null);
   Filter& is_null_or_below(const Column& column, const std::string& value);
   // Selects the rows that have one of these keys. REQUIRES: `keys` is not empty.
   Filter& among(const std::vector<Column>& columns,
                 const std::vector<std::vector<std::string>>& keys);
-  // The value "" also matches NULL.
+  // Selects the rows in which the column has one of the values. The value "" also matches NULL.
   Filter& one_of(const Column& column, const std::vector<std::string>& values);
   // Selects the rows that sort after `values` by these columns, or all rows if `values` is empty.
-  // `values` may have a second entry for each column at its end, which is the result of
-  // repeated_instant() or "".
+  // `values` has one entry per column. It may be followed by a second such list, which holds the
+  // result of repeated_instant() for each MySQL TIMESTAMP column, and "" for the other columns.
   Filter& after(const std::vector<Column>& columns, const std::vector<std::string>& values);
 
   std::string clause() const { return sql_.empty() ? "" : " where " + sql_; }
   const std::vector<Parameter>& parameters() const { return parameters_; }
 
  private:
+  // Adds the value as a parameter, and returns the SQL placeholder for it.
   std::string bound(const Column& column, const std::string& value);
 
   const Dialect* dialect_;
@@ -80,6 +82,7 @@ class Relation {
   Result<Column> column(std::string_view name) const;
   Filter filter() const { return Filter{*dialect_}; }
 
+  // Returns at most `rows_max` rows, sorted by `order`.
   Result<std::vector<Row>> first_rows(const std::vector<Column>& columns, const Filter& filter,
                                       const std::vector<Column>& order, std::size_t rows_max) const;
   // `before` is put before the relation in the FROM clause, and `rest` after it.
@@ -89,6 +92,7 @@ class Relation {
   // Locks the rows until the transaction ends.
   Result<std::vector<Row>> locked_rows(const std::vector<Column>& columns,
                                        const Filter& filter) const;
+  // Returns the single row of a query for aggregates, such as max() or count(*).
   Result<Row> aggregate(const std::vector<Expression>& expressions, const Filter& filter) const;
   // Returns the number of changed rows, or -1 if the driver does not report it.
   Result<std::int64_t> update(const std::vector<Column>& columns, const Row& values,

@@ -1,5 +1,7 @@
-// The part of Writer (writer.hpp) that implements the setting `replace`. It updates the header row
-// of a document's earlier revision and deletes its old lines.
+// The part of Writer (writer.hpp) that implements the setting `replace`. A document, such as an
+// order, is stored as one header row and its line items. When a later revision of the document
+// arrives, this code updates the header row and deletes the old lines. Writer then inserts the
+// revision's lines.
 #include <fmt/format.h>
 
 #include "actors/adapters/odbc/exact_cell.hpp"
@@ -23,15 +25,18 @@ Result<Filter> Writer::filter_for(const Relation& table, const Values& key) {
   return filter;
 }
 
-// Records in the marker table which document owns the header row, and fails if the row is gone or
-// belongs to another document. The external system may archive a finished order, and two documents
-// may have the same number.
+// Records in the marker table which document owns the header row with this key. `exists` says
+// whether that row exists. If an owner is already recorded, the function fails in two cases:
+//   - The row belongs to another document that has the same number.
+//   - The row is gone, for example because the external system has archived a finished order.
+//     The setting 'allow_no_rows' permits writing it again.
 Result<void> Writer::claim_header(const Values& key, bool exists) {
   std::string name = "(row) " + write_.table;
   for (const Cell& cell : key.cells) json::append_string(name, cell.value_or(""));
   const std::string marker = hex_of(xxh3_128(name));
+  // The owner is a hash of the operation's ordering key (`subject`), which all revisions share.
   // Without an ordering key, `subject` equals the operation's key and differs for each revision, so
-  // it cannot identify the owner.
+  // "" is used instead.
   const std::string owner = hex_of(xxh3_128(effect_.subject == effect_.key ? "" : effect_.subject));
   TRY_ASSIGN(const Relation markers, Relation::open(connection_, write_.marker_table));
   TRY_ASSIGN(const Column id, markers.column("operation_id"));
@@ -53,9 +58,10 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
                           write_.table, write_.marker_table, marker));
 }
 
-// Restricts the filter to rows that may be replaced. By default, these are rows that still have the
-// constant values. Otherwise, writing the constants again could reset a finished order to its
-// initial status.
+// Restricts the filter to rows that may be replaced. Without the setting 'replace_where', these are
+// the rows that still have the values of the setting 'constants', such as the initial status. A
+// replacement writes the constants again, so it could otherwise reset a finished order to that
+// status.
 Result<Filter> Writer::replaceable(const Relation& table, Filter filter) const {
   if (!write_.replace_where.empty()) return filter.with(write_.replace_where);
   for (const auto& [name, value] : write_.constants) {
@@ -102,6 +108,8 @@ Result<bool> Writer::replace_header() {
   return not_replaced(table);
 }
 
+// Deletes the lines of the earlier revision from one line table, and verifies that they are gone.
+// `has_header` is false for a document that had no row yet, for which no lines may exist.
 Result<void> Writer::delete_lines(const LineTable& lines, bool has_header) {
   TRY_ASSIGN(const Relation table, open_lines(lines));
   TRY_ASSIGN(const Values key, values_of(table, lines.header, nullptr));

@@ -39,9 +39,12 @@ inline bool always_leaves_row(std::string_view statement) {
   return has("on duplicate key") && !has("select") && !has("ignore");
 }
 
-// Returns true if a count of zero means that the table already had the desired state. That does not
-// hold if the statement takes its values from a table, where it may have found nothing.
+// Returns true if a count of zero means that the table already had the desired state. That holds
+// for a DELETE, and for an INSERT or MERGE that skips existing rows, such as "insert ... on
+// conflict do nothing". It does not hold if the statement takes its values from a table, where it
+// may have found nothing.
 inline bool is_idempotent(std::string_view statement) {
+  // Each run of whitespace and parentheses becomes one space, so that keywords are easy to find.
   std::string text;
   for (const char c : from_keyword(statement)) {
     if (std::string_view{" \t\r\n()"}.find(c) == std::string_view::npos)
@@ -52,6 +55,9 @@ inline bool is_idempotent(std::string_view statement) {
   if (text.find(';') != std::string::npos) return false;
   if (text.starts_with("delete")) return true;
   if (!text.starts_with("insert") && !text.starts_with("merge")) return false;
+  // `guard` is the clause that skips existing rows. A FROM before it means that the values come
+  // from a table, unless that table is the dummy `dual`. No FROM gives npos, which counts as after
+  // the guard.
   const std::size_t guard = std::min({text.find(" on conflict "), text.find(" where not exists "),
                                       text.find(" when not matched ")});
   const std::size_t source = text.find(" from ");

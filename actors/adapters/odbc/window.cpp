@@ -81,11 +81,14 @@ Window next_window(const Poll& poll, const Window& window, const Survey& survey)
     next.newest_since = survey.newest == window.newest ? window.newest_since : survey.now;
     if (has_settled(poll, next, survey.now)) start = shifted(survey.newest, one_second);
   }
+  // The start never passes a version that may still be committed.
   if (!survey.oldest_active.empty() && is_before(poll, survey.oldest_active, start))
     start = survey.oldest_active;
+  // Only the clock check below can move the start backwards.
   if (is_before(poll, next.start, start)) next.start = start;
   if (poll.mode != PollMode::timestamp) return next;
-  // The clock may have gone back, as it does at the end of daylight saving time.
+  // The start is never later than the database's time minus the overlap. This matters if the clock
+  // has gone back, as it does at the end of daylight saving time.
   const std::string latest = minus_overlap(poll, survey.now);
   if (is_before(poll, latest, next.start)) next.start = latest;
   return next;
@@ -97,6 +100,8 @@ std::string before_clock_change(const Poll& poll, const std::string& start) {
   if (!time) return start;
   const std::chrono::local_seconds shown{std::chrono::floor<seconds>(time->time_since_epoch())};
   const auto overlap = std::chrono::ceil<seconds>(Millis{poll.overlap});
+  // Reading starts an hour earlier if the start lies in an hour that repeats, or if the overlap
+  // after it includes a clock change.
   const bool is_affected = integration::clock_change_around(shown) ||
                            integration::clock_change_around(shown + overlap, overlap);
   return is_affected ? shifted(start, -std::chrono::hours{1}) : start;
@@ -108,6 +113,9 @@ Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   const RowsBeforeWindow& was = *window.behind;
   const RowsBeforeWindow& is = survey.behind;
   const bool by_version = poll.mode == PollMode::version;
+  // `below_all` means that a row has appeared below all earlier values. `has_grown` means that a
+  // row has appeared between the earlier rows and the window, or with the same value as the highest
+  // earlier row.
   const bool below_all = !was.lowest.empty() && is_before(poll, is.lowest, was.lowest);
   const bool has_grown = is_before(poll, was.highest, is.highest) ||
                          (was.highest == is.highest && is.at_highest > was.at_highest);
@@ -115,12 +123,16 @@ Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   const std::string why =
       fmt::format("a row has appeared with the value {} in column {}, below the read position {}",
                   below_all ? is.lowest : is.highest, poll.column, window.start);
+  // A version below all earlier ones means that the counter was reset. So does an added row while
+  // no row is left in the window.
   if (by_version && (below_all || (has_grown && window_is_empty))) return {Action::stop, "", why};
+  // A timestamp below all earlier ones causes a read from the beginning, unless it is a
+  // placeholder. Other added rows were committed late, so reading resumes shortly before them.
   if (below_all && !is_before(poll, is.lowest, lowest_real_value(poll)))
     return {Action::rewind, "", why};
   if (has_grown) return {Action::rewind, minus_overlap(poll, was.highest), why};
-  // Either the latest rows were deleted, or the table was restored. The version of the next row
-  // will show which.
+  // The highest version has fallen, so either the latest rows were deleted or the table was
+  // restored. Reading again from the beginning is safe in both cases.
   if (by_version && window_is_empty && is_before(poll, survey.newest, was.highest))
     return {
         Action::rewind, "",

@@ -1,6 +1,8 @@
-// The read window of a table that is polled by version or timestamp. Each pass reads all rows from
-// the window's start upwards. The start trails the latest value by the overlap, so that rows from a
-// transaction that commits late are still read. The functions have no side effects.
+// The read window of a table that is polled by version or timestamp. A pass is one complete read of
+// all rows from the window's start upwards. The start stays below the latest value by a configured
+// distance, the overlap, so that rows from a transaction that commits late are still read. For
+// example, with the latest version 5000 and an overlap of 1000, the next pass starts at 4000. The
+// functions have no side effects.
 #pragma once
 
 #include <cstdint>
@@ -22,16 +24,18 @@ struct RowsBeforeWindow {
 
 struct Window {
   std::string start;  // The first value to read, or "" to read all rows.
-  // This is nullopt if it was not measured, for example after an operator has set the start.
+  // The summary of the rows before `start`. It is nullopt if it was not measured, for example after
+  // an operator has set the start.
   std::optional<RowsBeforeWindow> behind;
   std::string newest;        // For timestamps, the latest value that was seen.
   std::string newest_since;  // The database's time when `newest` was first seen.
   // The number of rows with a placeholder, which is a value below lowest_real_value().
   std::uint64_t unset = 0;
-  // The latest version and the key of its row, used to detect a restore (see
-  // PolledTable::witness()).
+  // The latest version, followed by the key of its row. If that row later has a lower version, or
+  // another row has this version, the table was restored.
   std::vector<std::string> witness = {};
-  // If the lowest version is 0, these hold the next lowest version and its number of rows.
+  // If the lowest version is the placeholder 0, these hold the lowest positive version and its
+  // number of rows.
   std::string lowest_set = {};
   std::uint64_t at_lowest_set = 0;
 };
@@ -67,8 +71,9 @@ inline std::string lowest_real_value(const Poll& poll) {
 // invalid_argument.
 Result<std::string> checked_value(const Poll& poll, const std::string& text);
 
-// Returns the window for the pass after the current one, without `behind`. It depends only on data
-// that was visible before the current pass, so a long pass does not use up the overlap.
+// Returns the window for the pass after the current one, without `behind`. It depends only on the
+// survey from before the current pass. Rows that are written during a long pass therefore do not
+// move the start.
 Window next_window(const Poll& poll, const Window& window, const Survey& survey);
 
 // Returns the local time to read from, so that a daylight saving change hides no row that was

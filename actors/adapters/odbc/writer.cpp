@@ -25,8 +25,8 @@ using integration::Verdict;
 constexpr std::size_t marker_key_bytes_max = 400;
 // The most rows to examine whose keys the collation treats as equal.
 constexpr std::size_t similar_rows_max = 100;
-// The prefix of a marker's key if the operation changed no row. It preserves the warning across a
-// crash after the commit.
+// Prefixes for a marker's key column. The first says that the operation changed no row, so the
+// warning survives a crash after the commit. The second marks a procedure call that has started.
 constexpr std::string_view no_row_prefix = "(no row) ";
 constexpr std::string_view start_prefix = "(started) ";
 
@@ -120,9 +120,9 @@ Result<void> Writer::check_tables() {
   return check(write_.marker_table, {"operation_id", "operation_key", "content_hash"});
 }
 
-// Opens the session, and switches it to ISO dates if a parameter needs that. The database converts
-// parameters of unknown type by the session's date format. Other operations keep the login's
-// format, on which their statements and procedures may rely.
+// Opens the session, and switches it to ISO dates if a parameter of unknown type holds such a date.
+// The database converts these parameters by the session's date format. Other operations keep the
+// login's format, on which their statements and procedures may rely.
 Result<void> Writer::open_session() {
   TRY_ASSIGN(dialect_, connection_.open());
   std::vector<std::string> sources = write_.lookup_parameters;
@@ -311,12 +311,16 @@ Result<Cell> Writer::insert(const Relation& table, Values values, const json::Ob
   TRY(complete(table, values, constants));
   TRY_ASSIGN(const std::vector<Row> before, read_counter(write_counter_));
   TRY_ASSIGN(Inserted inserted, table.insert(values.columns, values.cells, id_column));
+  // A count of zero is acceptable for the table that holds the proof, because write() reads that
+  // row back anyway.
   const bool is_read_back =
       table.source() == (write_.key_column.empty() ? write_.marker_table : write_.table);
   if (inserted.rows != 0 || is_read_back || write_.allow_no_rows == true)
     return std::move(inserted.id);
   changed_no_row_ = true;
   TRY_ASSIGN(const std::vector<Row> after, read_counter(write_counter_));
+  // If the counter of written rows has changed, a trigger has stored the row in another table. That
+  // succeeds with a warning, unless 'allow_no_rows' is false.
   if (before != after && !write_.allow_no_rows.has_value()) return Cell{};
   return fail(Errc::invalid_argument,
               fmt::format("the database did not insert the row into table {}. Check the table's "
@@ -332,6 +336,8 @@ Result<void> Writer::insert_header() {
              insert(table, std::move(own), write_.constants, has_key ? "" : write_.id_column));
   if (write_.id_column.empty()) return {};
   TRY_ASSIGN(const Column column, table.column(write_.id_column));
+  // The generated ID is read from the inserted row, which is found by its key or by the returned
+  // ID.
   std::string id;
   if (has_key) {
     TRY_ASSIGN(const Proof row, find_row(write_.id_column));
@@ -396,6 +402,7 @@ Result<void> Writer::call() {
     const std::string type = i < types.rows.size() ? types.rows[i].at(0).value_or("") : "text";
     Column column = column_of("", type);
     if (!dialect_->declared_types.empty()) column.declared = type;
+    // SQL Server's smalldatetime is checked as a timestamp only if the value is an ISO date.
     if (type == "smalldatetime" &&
         starts_with_iso_date(sql::value_at(value_of(source, nullptr), "").value_or(""))) {
       column = column_of("", "timestamp(0)");
@@ -405,6 +412,8 @@ Result<void> Writer::call() {
                exact_cell(connection_, target, column, source, value_of(source, nullptr)));
     statement.parameters.push_back(parameter_of(column, cell));
     placeholders.push_back(placeholder(*dialect_, column));
+    // A non-Unicode parameter would silently lose characters, so the text is converted once as a
+    // test.
     if (!column.narrow || dialect_->stored_characters.empty() || is_ascii(cell.value_or("")))
       continue;
     TRY_ASSIGN(const Rows echo, connection_.run({"select cast(? as varchar(max))", {{cell}}}));
@@ -421,7 +430,11 @@ Result<void> Writer::call() {
   return check_row_count(result);
 }
 
+// Decides what it means if the configured statement changed no row. The result is success, success
+// with a warning (`changed_no_row_`), or an error.
 Result<void> Writer::check_row_count(const Rows& result) {
+  // The row count is used, except for a result set without a count, where any returned row
+  // suffices.
   const bool has_rows =
       result.columns.empty() || result.affected >= 0 ? result.affected != 0 : !result.rows.empty();
   if (has_rows || write_.allow_no_rows == true || !counts_rows(write_.statement) ||
@@ -445,16 +458,20 @@ Result<void> Writer::check_row_count(const Rows& result) {
               : ""));
 }
 
-// Returns true if the call needs one marker before it and one after it. A procedure with its own
-// transaction commits the earlier writes, and may then fail. Only a marker written after the call
-// proves that it finished. The first marker has the operation's own ID, so that release 0.6 does
-// not repeat the call either.
+// Returns true if the call needs one marker before it and one after it. A procedure that commits by
+// itself also commits the first marker, and may fail afterwards. Only the second marker proves that
+// it finished.
+//
+// The first marker has the operation's own ID, which is the only marker that release 0.6 checks. A
+// node on that release therefore does not repeat the call either.
 bool Writer::needs_two_markers() const {
   return dialect_->procedures_may_commit && write_.table.empty() && !write_.marker_table.empty() &&
          (!counts_rows(write_.statement) ||
           from_keyword(write_.statement).find(';') != std::string::npos);
 }
 
+// Writes the start marker and calls the procedure. The outcome is uncertain, and needs an operator,
+// if an earlier attempt left only a start marker, or if the procedure ran a ROLLBACK.
 Result<void> Writer::call_with_start_marker() {
   TRY_ASSIGN(const Proof earlier, find_marker(operation_id_));
   if (earlier.state == Proof::State::none) {
@@ -548,20 +565,23 @@ EffectResult Writer::apply(MonotonicTime deadline) {
   if (!written) {
     EffectResult result = failed(written.error());
     // PostgreSQL reports zero rows whether a trigger drops the row or stores it elsewhere.
-    // Distinguishing the two takes two more queries per row, so only a second attempt does it.
+    // Distinguishing the two takes two more queries per row (`write_counter_`). They are enabled
+    // only here, for one more attempt.
     if (std::exchange(changed_no_row_, false) && write_counter_ != dialect_->write_count) {
       write_counter_ = dialect_->write_count;
       return apply(deadline);
     }
-    // Without a lock, an earlier call may have won the race for a unique index.
+    // On Oracle, the user may lack the privilege to take the lock. The rejection may then come from
+    // a unique index in which an earlier attempt has just stored this operation. A retry finds its
+    // proof.
     if (dialect_->name == "oracle" && result.verdict == Verdict::refused &&
         lookup().value_or(std::nullopt))
       result.verdict = Verdict::transient;
     return result;
   }
   // A late COMMIT is normally safe, because another attempt waits for the lock or the marker and
-  // then finds the proof. On Oracle, the user may lack the privilege to take the lock, so the
-  // deadline is enforced.
+  // then finds the proof. On Oracle, the user may lack the privilege to take the lock. Without a
+  // marker table, the deadline is therefore enforced there.
   if (sys::monotonic_now() > deadline && dialect_->name == "oracle" && write_.marker_table.empty())
     return failed({Errc::deadline_exceeded,
                    "the adapter rolled the operation back, because it took longer than the setting "

@@ -1,9 +1,10 @@
-// Writes one outbound operation to the database exactly once. In one transaction, the Writer locks
-// the operation's key, checks for proof of an earlier attempt, writes, and verifies that the proof
-// exists.
+// Writes one outbound operation (Effect) to the database exactly once. In one transaction, the
+// Writer locks the operation's idempotency key, checks for proof of an earlier attempt, writes, and
+// verifies that the proof exists.
 //
-// The proof is a row with the operation's key, a result of the lookup query, or a marker. A marker
-// is a row in a separate table that records the operation. Use a Writer from one thread.
+// The proof is a row with the operation's key, a result of the configured lookup query, or a
+// marker. A marker is a row in a separate table that records the operation. A document may be
+// written as one header row, such as an order, and its line items. Use a Writer from one thread.
 #pragma once
 
 #include <optional>
@@ -23,7 +24,8 @@ class Writer {
   Writer(const std::string& adapter, const Write& write, const integration::Effect& effect,
          Connection& connection);
 
-  // After `deadline`, a COMMIT is sent only if the database makes other attempts wait for it.
+  // Performs the operation. After `deadline`, the hub may already have started another attempt. A
+  // late COMMIT is therefore sent only if a lock or a marker makes that attempt wait for it.
   integration::EffectResult apply(MonotonicTime deadline);
   Result<std::optional<json::Value>> lookup();
   Result<bool> has_key();
@@ -32,8 +34,12 @@ class Writer {
 
  private:
   struct Proof {
+    // `same` and `other_content` mean that the key was found, with this operation's content or with
+    // different content. `unrelated` means that the lookup query returned only rows without the
+    // searched values.
     enum class State : std::uint8_t { none, same, other_content, unrelated };
     State state = State::none;
+    // The external system's reference for the written row, which goes into the receipt.
     std::string reference = {};
     // The name of a column in which the database rounded the written number, or "".
     std::string rounded = {};
@@ -46,6 +52,8 @@ class Writer {
     Row cells;
   };
 
+  // `source` is "$key", "$subject", "$document", "$id", a JSON pointer, or the name of a field of
+  // the line item `item`. `item` is null for the header.
   json::Value value_of(const std::string& source, const json::Value* item) const;
   Result<Values> values_of(const Relation& table, const Sources& sources,
                            const json::Value* item) const;
@@ -58,10 +66,12 @@ class Writer {
   std::string unrelated_text() const;
 
   Result<Proof> find_proof();
+  // Finds the row with the operation's key. `reference` names the column for Proof::reference.
   Result<Proof> find_row(const std::string& reference);
   Result<Proof> find_marker(const std::string& marker);
   Result<Proof> find_by_lookup();
 
+  // Fails if the write needs a transaction and the table does not support transactions.
   Result<void> check_rollback(const std::string& table);
   Result<std::vector<Row>> read_counter(std::string_view query);
   Result<void> complete(const Relation& table, Values& values, const json::Object& constants) const;
@@ -70,11 +80,13 @@ class Writer {
   Result<void> insert_header();
   Result<void> insert_rows();
   Result<void> insert_marker(const std::string& marker, std::string_view prefix);
+  // Runs the configured procedure or statement.
   Result<void> call();
   Result<void> check_row_count(const Rows& result);
   bool needs_two_markers() const;
   Result<void> call_with_start_marker();
   Result<Proof> lock_and_find();
+  // Writes the rows and any marker, and verifies that the proof exists.
   Result<Proof> write();
   integration::EffectResult failed(const Error& error);
   integration::EffectResult commit(integration::EffectResult result);
@@ -94,7 +106,9 @@ class Writer {
   const std::string operation_id_;
   const std::string finished_id_;  // The ID of the marker that is written after a procedure call.
   const Dialect* dialect_ = nullptr;
+  // The ID that the database generated for the header row, for the source "$id".
   json::Value header_id_;
+  // The database reported that the write changed no row. The receipt then carries a warning.
   bool changed_no_row_ = false;
   // The query that counts written rows before and after each insert, or "".
   std::string_view write_counter_;

@@ -1,3 +1,6 @@
+// All calls use libpq's non-blocking interface with poll(), so that each has a deadline even if the
+// server or network is silent. If a host does not respond, connect() removes it from the host list
+// and starts again with the remaining hosts.
 #include "actors/adapters/postgres/connection.hpp"
 
 #include <algorithm>
@@ -34,6 +37,7 @@ struct FreeOptions {
 using ConnectionHandle = std::unique_ptr<PGconn, EndConnection>;
 using ResultHandle = std::unique_ptr<PGresult, ClearResult>;
 
+// The outcome of connecting. `silent` means that a host did not respond in time.
 enum class Attempt { connected, refused, silent };
 
 // Returns true if the socket became ready before the deadline.
@@ -152,8 +156,9 @@ void Connection::Impl::start(const Hosts& hosts) {
   const std::string names_left = hosts.names();
   const std::string addresses_left = hosts.addresses();
   const std::string ports_left = hosts.ports();
-  // The user's connection string (passed as "dbname") overrides the parameters before it. libpq
-  // ignores empty values.
+  // libpq expands "dbname" as the user's connection string, which overrides the defaults before it.
+  // The host lists after it override the string in turn, unless they are empty. `values` has the
+  // same order as `names`.
   const std::array names{"keepalives",
                          "keepalives_idle",
                          "keepalives_interval",
@@ -179,6 +184,7 @@ void Connection::Impl::start(const Hosts& hosts) {
                           ports_left.c_str(),
                           static_cast<const char*>(nullptr)};
   handle.reset(PQconnectStartParams(names.data(), values.data(), 1));
+  // Discards the server's notices, which libpq would print to stderr.
   if (handle)
     PQsetNoticeProcessor(
         handle.get(), [](void*, const char*) {}, nullptr);

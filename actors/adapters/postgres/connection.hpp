@@ -31,6 +31,8 @@ struct Table {
 using Answer = tl::expected<Table, SqlFailure>;
 
 struct ConnectionOptions {
+  // `conninfo` is a libpq connection string. `application` is the name that the server shows for
+  // the session.
   std::string conninfo;
   std::string application;
   std::string listen;        // The channel to LISTEN on, or "" for none.

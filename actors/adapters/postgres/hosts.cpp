@@ -39,9 +39,11 @@ bool Hosts::leave_out(std::string_view name, std::string_view port) {
   for (std::size_t i = 0; i < count; ++i) {
     const std::string& its_name = item_at(names_, i).empty() ? item_at(addresses_, i) : names_[i];
     const std::string& its_port = ports_.size() == 1 ? ports_[0] : item_at(ports_, i);
+    // A host without a port in the list uses the default port, and matches any `port`.
     if (its_name != name || (its_port != port && !its_port.empty())) continue;
     erase_at(names_, i);
     erase_at(addresses_, i);
+    // A single port that all hosts share stays in the list.
     if (ports_.size() == count) erase_at(ports_, i);
     return count > 1;
   }

@@ -1,9 +1,13 @@
-// The `postgres` adapter's read position, together with the identity of the database's history. The
-// identity is needed because transaction IDs are meaningless on another server or after a restore.
-// The text form is:
+// The `postgres` adapter's read position in the outbox tables, together with the identity of the
+// database's history. The identity is needed because the position contains a transaction ID, which
+// is meaningless on another server or after a restore.
 //
-//   transaction:id:table [extension: system timeline tables unacknowledged-after [row=…]
-//                         [read=…] [started=…] [stopped]]
+// The text form is the position "transaction:id:table", followed by an extension that holds the
+// other fields of ReadPosition:
+//
+//   system timeline tables unacknowledged_after [row=…] [read=…] [started=…] [stopped]
+//
+// "row=" is `last_row`, and "read=" is `recent_rows`.
 #pragma once
 
 #include <string>
@@ -24,9 +28,10 @@ struct History {
 };
 
 struct ReadPosition {
+  // The position of the last row that was read.
   OutboxPosition at;
-  // Only the rows after this position and up to `at` are known to have been read but not yet marked
-  // or deleted. No other row may be marked or deleted.
+  // The rows after this position and up to `at` have been read, but may not have been marked as
+  // consumed or deleted yet. The adapter marks or deletes no other rows.
   OutboxPosition unacknowledged_after;
   History history;       // This is empty if an operator or release 0.5 wrote the position.
   std::string tables;    // A checksum of the outbox tables that were read.
@@ -34,7 +39,7 @@ struct ReadPosition {
   // A hash of the row at `at`, or "". It is used to find that row again after a database failover.
   std::string last_row = {};
   // If the adapter keeps the outbox rows, this holds short hashes of the last rows that were read,
-  // each followed by a comma.
+  // each followed by a comma. After a restore, they show whether the newest remaining row was read.
   std::string recent_rows = {};
 
   bool has_history() const { return !history.system.empty(); }

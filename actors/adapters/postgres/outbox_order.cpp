@@ -19,6 +19,7 @@ std::string edit_count(const OutboxRow& row) {
   return all_digits(count) ? count : "";
 }
 
+// Compares the counters as decimal text, where a longer number is larger.
 bool has_more_edits(const OutboxRow& row, const OutboxRow& other) {
   const std::string count = edit_count(row);
   const std::string other_count = edit_count(other);
@@ -45,6 +46,7 @@ std::vector<OutboxRow> in_order_of_events(std::vector<OutboxRow> page,
     ordered.push_back(std::move(rows[i]));
     taken[i] = true;
   };
+  // Before each row of the page, takes the rows of its group that have a lower id.
   for (std::size_t i = 0; i < page_size; ++i) {
     if (taken[i]) continue;
     auto& group = waiting[{rows[i].at.table, rows[i].message.subject}];

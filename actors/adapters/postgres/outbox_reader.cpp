@@ -1,3 +1,10 @@
+// Rows are read in the order of their transaction IDs, and only below the horizon, which is the ID
+// of the oldest running transaction. No further row can appear below the horizon, so the read
+// position never skips a row.
+//
+// That guarantee ends if the database is restored or fails over, because it may then issue
+// transaction IDs again. Each fetch therefore compares the server's history (its system identifier,
+// timeline and start time) with the one in the position.
 #include "actors/adapters/postgres/outbox_reader.hpp"
 
 #include <algorithm>
@@ -63,6 +70,7 @@ std::string hash_of_row(const OutboxRow& row) {
   return hex_of(xxh3_128(identity_of(row).second));
 }
 
+// Returns a row's entry for ReadPosition::recent_rows.
 std::string recent_entry(const OutboxPosition& at, const std::string& hash) {
   return fmt::format("{:08x},", crc32c(to_string(at) + hash, 0));
 }
@@ -79,7 +87,8 @@ void remember(const std::vector<OutboxRow>& rows, std::string& recent) {
 
 // Converts a position across all tables into the last (transaction, id) that it covers in one
 // table. The table index breaks ties, so a table with a higher index has not yet been read at the
-// position's own id.
+// position's own id. For example, 734:12:0 covers table 0 up to id 12, but table 1 only up to id
+// 11.
 OutboxPosition in_table(OutboxPosition position, std::size_t table) {
   if (table > position.table) position.id -= 1;
   return position;
@@ -126,6 +135,7 @@ Result<OutboxReader::Server> OutboxReader::server() {
     return server();
   }
   const Table::Row& row = answer->rows.at(0);
+  // The position parser is used here only to parse the number.
   TRY_ASSIGN(const OutboxPosition horizon, parse_position(text_in(row, 0) + ":0:0"));
   return Server{horizon.transaction,
                 text_in(row, 1) == "t",
@@ -152,6 +162,9 @@ Result<void> OutboxReader::check_history(const ReadPosition& position, const Ser
     return history_changed("its transaction IDs went back below the adapter's read position " +
                            to_string(position.at));
   if (!position.has_history()) return {};
+  // A failover or a recovery changes the timeline. A changed start time alone is either a plain
+  // restart or a restore of the server's files. In all these cases, the rows decide whether reading
+  // can continue.
   const bool has_new_timeline = has_changed(saved.timeline, now.history.timeline);
   if (!has_new_timeline && !has_changed(saved.started, now.history.started)) return {};
   TRY_ASSIGN(const bool is_intact, skips_no_row(position));
@@ -214,6 +227,8 @@ Result<bool> OutboxReader::newest_row_was_read(const ReadPosition& position) {
 // The hashes of the rows that have exactly this position.
 Result<std::vector<std::string>> OutboxReader::hashes_at(const OutboxPosition& at) {
   const std::size_t tables = settings_.outboxes.size();
+  // `before` is the position just before (transaction, id) in all tables. The max() prevents an
+  // overflow.
   const OutboxPosition before{at.transaction, std::max(at.id, INT64_MIN + 1) - 1, tables};
   TRY_ASSIGN(const std::vector<OutboxRow> rows,
              rows_of(read_outboxes(settings_.outboxes, before, std::to_string(at.transaction + 1),
@@ -283,6 +298,7 @@ Result<std::vector<OutboxRow>> OutboxReader::rows_after(const std::vector<Outbox
   return later;
 }
 
+// Reads the next page, and advances `position` to its last row.
 Result<integration::Page> OutboxReader::read(ReadPosition& position, const Server& now,
                                              std::size_t messages_max) {
   TRY_ASSIGN(std::vector<OutboxRow> rows,
@@ -292,6 +308,7 @@ Result<integration::Page> OutboxReader::read(ReadPosition& position, const Serve
   if (rows.empty()) return page;
   TRY_ASSIGN(std::vector<OutboxRow> later, rows_after(rows));
   page.more = rows.size() >= messages_max;
+  // If all earlier rows are consumed, the range of unacknowledged rows starts with this page.
   if (acknowledged_ == position.at) position.unacknowledged_after = position.at;
   position.at = rows.back().at;
   position.last_row = hash_of_row(rows.back());
@@ -323,14 +340,19 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   }
   TRY(check_history(next, now));
   if (!next.has_history()) TRY(check_foreign_rows());
+  // A position without a history comes from an operator or an older release. It lacks the hash of
+  // its last row, so the hash is added.
   if (!next.has_history() && next.at != OutboxPosition{}) {
     TRY_ASSIGN(const std::vector<std::string> hashes, hashes_at(next.at));
     if (!hashes.empty()) next.last_row = hashes.back();
   }
+  // If the list of tables has changed, the earlier range of unacknowledged rows may cover rows that
+  // were never read, so it is dropped.
   if (next.tables != tables_) next.unacknowledged_after = next.at;
   next.tables = tables_;
   next.history.system = now.history.system;
   next.history.started = now.history.started;
+  // A standby does not reveal its timeline ("-"), so the saved timeline is kept.
   if (now.history.timeline != "-" || next.history.timeline.empty())
     next.history.timeline = now.history.timeline;
   TRY_ASSIGN(integration::Page page, read(next, now, messages_max));
@@ -400,6 +422,7 @@ Result<void> OutboxReader::acknowledge(const std::string& position) {
     const OutboxTable& outbox = settings_.outboxes[i];
     const OutboxPosition after = in_table(done.unacknowledged_after, i);
     const OutboxPosition last = in_table(done.at, i);
+    // Consumes the rows in batches until a batch is not full.
     for (std::uint64_t affected = consumed_rows_max; affected >= consumed_rows_max;) {
       TRY_ASSIGN(const Table consumed,
                  query(consume(outbox, settings_.consumed, after, last, consumed_rows_max, kept_)));
@@ -423,6 +446,8 @@ Result<integration::Page> OutboxReader::backfill(const integration::Range& range
                     range.type + "'");
   PastRange past{range.from, range.to, INT64_MIN};
   if (!position.empty()) {
+    // A backfill position is the id of the last row. The position parser is used only to parse that
+    // number.
     TRY_ASSIGN(const OutboxPosition last, parse_position("0:" + position + ":0"));
     past.after = last.id;
   }

@@ -1,5 +1,6 @@
-// The inbound half of the PostgreSQL adapter. It reads the outbox tables, and marks or deletes the
-// rows that the hub has acknowledged. It is not thread-safe.
+// The inbound half of the PostgreSQL adapter. It reads the outbox tables, into which the external
+// system writes its messages. It then consumes the rows that the hub has acknowledged, which means
+// that it marks or deletes them. It is not thread-safe.
 #pragma once
 
 #include <optional>
@@ -61,7 +62,7 @@ class OutboxReader {
   Connection& connection_;
   // A checksum of the outbox table names, as stored in ReadPosition::tables.
   const std::string tables_;
-  // The index of the first variant of the server identity query that the server has not rejected.
+  // The index in `history_columns` of the first query variant that the server has not rejected.
   std::size_t history_query_ = 0;
   bool held_back_ = false;
   std::set<std::string> kept_;

@@ -35,6 +35,7 @@ const std::string& cell(const Table::Row& row, std::size_t column) {
   return row[column] ? *row[column] : empty;
 }
 
+// `Box` is OutboxTable or InboxTable.
 template <class Box>
 Result<std::vector<SetupCheck>> check_tables(Connection& connection,
                                              const std::vector<Box>& boxes) {
@@ -108,6 +109,8 @@ class PostgresAdapter final : public Adapter,
 
   std::string name_;
   PostgresSettings settings_;
+  // `source_` reads the outbox tables and listens for notifications. `calls_` serves outbound
+  // operations and reconciliation.
   Connection source_;
   Connection calls_;
   OutboxReader reader_;
@@ -132,8 +135,8 @@ Result<bool> PostgresAdapter::wait_for_news(Millis longest) {
 
 // --- outbound operations ---
 
-// Queries the column types. They are not cached, because a column that has since been made narrower
-// would silently round values.
+// Queries the types of the table's columns for check_exact(). They are not cached, because with an
+// outdated type the check would miss that a narrowed column rounds the value.
 tl::expected<ColumnTypes, SqlFailure> PostgresAdapter::types_of(const InboxTable& inbox) {
   ColumnTypes types;
   if (inbox.columns.empty()) return types;
@@ -165,6 +168,8 @@ EffectResult PostgresAdapter::apply(const Effect& effect) {
 // no row was inserted and no committed row has the key.
 std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
                                                         const Effect& effect) {
+  // An open transaction can only be left over, for example from an unfinished observe(). Closing
+  // the connection ends it.
   if (calls_.in_transaction()) calls_.close();
   const auto before_commit = [this](const SqlFailure& failure) {
     calls_.close();
@@ -184,6 +189,7 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
     calls_.close();
     return EffectResult::failed(verdict_of(failure, Stage::commit_sent), to_string(failure));
   }
+  // PostgreSQL answers COMMIT with the tag "ROLLBACK" if the transaction has failed.
   if (committed->command != "COMMIT")
     return EffectResult::failed(Verdict::transient, "the database rolled back the transaction");
   return EffectResult::done(receipt_of(cell(inserted->rows.front(), 0), false));
@@ -191,7 +197,8 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
 
 // Handles an INSERT that found its key in use. If the existing row has the same content, the
 // operation is a duplicate and succeeds. Otherwise it is a conflict. Returns nothing if no
-// committed row has the key.
+// committed row has the key. The query's columns are the receipt and "same content", where "t" is
+// PostgreSQL's text for true.
 std::optional<EffectResult> PostgresAdapter::resolve_key_conflict(const InboxTable& inbox,
                                                                   const Effect& effect,
                                                                   const ColumnTypes& types) {
@@ -208,6 +215,7 @@ std::optional<EffectResult> PostgresAdapter::resolve_key_conflict(const InboxTab
   return sql::key_taken(inbox.table, cell(row, 0), effect.key);
 }
 
+// Returns the receipt if a committed row has the operation's key and content.
 Result<std::optional<json::Value>> PostgresAdapter::stored(const InboxTable& inbox,
                                                            const Effect& effect,
                                                            const ColumnTypes& types) {
@@ -241,6 +249,8 @@ Result<std::optional<json::Value>> PostgresAdapter::lookup(const Effect& effect)
   if (const Answer begun = calls_.run("begin"); !begun) return failed(begun.error());
   const Answer probe = calls_.run(insert(*inbox, effect, *types));
   if (const Answer ended = calls_.run("rollback"); !ended) calls_.close();
+  // An empty result means that the key is now in use, so the row is read again. If the trial INSERT
+  // succeeded, no earlier call has written the row, and the empty `found` is returned.
   if (probe) return probe->rows.empty() ? stored(*inbox, effect, *types) : std::move(found);
   // If the table rejects this row, no earlier call can have inserted it.
   if (verdict_of(probe.error(), Stage::before_commit) == Verdict::refused) return found;
@@ -289,6 +299,7 @@ Result<void> PostgresAdapter::open_cursor(const std::string& kind) {
 
 Result<ObservedPage> PostgresAdapter::observe(const std::string& kind, const std::string& after) {
   if (after.empty()) TRY(open_cursor(kind));
+  // `after` is the number of pages that the caller has received, which must match the cursor.
   if (!calls_.in_transaction() || (!after.empty() && after != std::to_string(observed_pages_)))
     return fail(Errc::unavailable,
                 "the database transaction that was reading rows for the reconciliation ended "

@@ -14,6 +14,7 @@ namespace {
 
 constexpr Millis second{1000};
 
+// PostgreSQL's identifiers have at most 63 bytes.
 bool is_identifier(std::string_view text) {
   const auto is_inner = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
   return !text.empty() && text.size() <= 63 &&
@@ -36,6 +37,7 @@ std::string table_name(Settings& from) {
   return name;
 }
 
+// Reads a setting that holds a column name. With `optional`, it may be "".
 std::string column(Settings& from, std::string_view setting, const char* fallback,
                    bool optional = false) {
   std::string name = from.text(setting, fallback);

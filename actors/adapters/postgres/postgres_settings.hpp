@@ -16,13 +16,16 @@ namespace mainstay::adapters::postgres {
 struct OutboxTable {
   std::string type;  // The message type of the table's rows.
   std::string table;
+  // The column with an increasing integer, which orders the rows.
   std::string id;
+  // The column with the ID of the transaction that last wrote the row.
   std::string transaction;
   std::string message;  // The column with the sender's own message ID.
   std::string version;  // The column that counts a row's edits. Empty if there is none.
   // The column with the ordering key. If empty, the message ID is the ordering key.
   std::string subject;
   std::string document;  // The column with the JSON body. "*" uses the entire row.
+  // The column with the row's creation time, which a backfill can select by.
   std::string created;
   std::string consumed;  // The column for the time of acknowledgement. Only Consumed::mark uses it.
 };
@@ -41,7 +44,8 @@ struct InboxTable {
   std::vector<std::pair<std::string, std::string>> columns;
 };
 
-// Selects how the adapter treats an outbox row after the hub has acknowledged it.
+// Selects how the adapter treats an outbox row after the hub has acknowledged it. It sets the row's
+// `consumed` column (`mark`), deletes the row (`erase`) or leaves it unchanged (`keep`).
 enum class Consumed { mark, erase, keep };
 
 struct PostgresSettings {

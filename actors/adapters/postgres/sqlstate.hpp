@@ -1,5 +1,6 @@
-// Keeps the released postgres:: names of the declarations in actors/adapters/sql/sqlstate.hpp
-// working. Both SQL adapters share those declarations.
+// Makes the declarations of actors/adapters/sql/sqlstate.hpp, which both SQL adapters share,
+// available in the namespace postgres. Earlier releases declared them here, and code that uses
+// those names must keep compiling.
 #pragma once
 
 #include "actors/adapters/sql/sqlstate.hpp"

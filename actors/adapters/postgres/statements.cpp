@@ -14,13 +14,15 @@ namespace {
 
 using sql::value_at;
 
-// The number of rows after a page that are searched for rows that must be delivered earlier.
+// The most rows after a page that read_overtaken() searches.
 constexpr std::size_t lookahead_rows_max = 50'000;
 
 // Returns the SQL expression for the JSON body of the row "o". The body is either one column, or
 // the entire row without its transaction, version and consumed columns.
 std::string body_of(const OutboxTable& outbox) {
   if (outbox.document != "*") return fmt::format("o.{}::text", quoted_name(outbox.document));
+  // The operator "-" removes the listed keys from the JSON object. Without a version column, the
+  // transaction column is simply listed twice.
   return fmt::format("(to_jsonb(o) - '{{{},{},{}}}'::text[])::text", outbox.transaction,
                      outbox.version.empty() ? outbox.transaction : outbox.version, outbox.consumed);
 }
@@ -117,6 +119,9 @@ std::string quoted_name(std::string_view name) {
 
 Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPosition& position,
                         const std::string& horizon, std::size_t rows_max) {
+  // Each table contributes its first rows, and the outer query merges them. `place` is the table's
+  // index, which breaks ties. A table with a higher index than the position's has not been read at
+  // the position's own (transaction, id) yet, so it is compared with ">=".
   std::string parts;
   for (std::size_t i = 0; i < outboxes.size(); ++i) {
     const OutboxTable& outbox = outboxes[i];
@@ -171,9 +176,11 @@ Statement consume(const OutboxTable& outbox, Consumed how, const OutboxPosition&
                   const OutboxPosition& last, std::size_t rows_max, const KeptMessages& kept) {
   const std::string table = quoted_name(outbox.table);
   auto values = range_values(after, last);
-  // A row that another transaction has locked is skipped. That row is either delivered again as an
-  // edit, or consumed next time. The outer statement repeats the subquery's conditions so that it
-  // can use an index too, and because rows in different partitions can have the same position.
+  // A row that another transaction has locked is skipped. It is either delivered again as an edit,
+  // or consumed next time.
+  //
+  // The outer statement repeats the subquery's conditions ({0}) for two reasons. They let it use an
+  // index too. They also exclude a row in another partition that has the same (transaction, id).
   const std::string rows = fmt::format(
       "{0} and ({1}, {2}) in (select {1}, {2} from {3} o where {0} order by {1}, {2} limit {4} for "
       "update skip locked)",
@@ -225,6 +232,7 @@ Statement read_past(const OutboxTable& outbox, const PastRange& range, std::size
 }
 
 Statement column_types(const InboxTable& inbox) {
+  // The recursion resolves a domain (typtype 'd') to its base type.
   return {
       "with recursive held as (select attname, atttypid as type, atttypmod as modifier from "
       "pg_catalog.pg_attribute where attrelid = to_regclass($1) and attnum > 0 and not "

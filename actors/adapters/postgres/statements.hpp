@@ -1,4 +1,9 @@
 // Builds the SQL statements of the PostgreSQL adapter from its settings. This code does no I/O.
+//
+// An outbox table holds messages from the external system, and an inbox table receives outbound
+// operations (Effect). Outbox rows are read in the order (transaction ID, id, table). The `horizon`
+// is the ID of the oldest running transaction, below which no further row can appear. To consume a
+// row means to mark or delete it after the hub has stored it.
 #pragma once
 
 #include <map>
@@ -36,8 +41,9 @@ Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPo
 // Tests whether any row has a transaction ID at or above `horizon`, and so cannot be read yet. The
 // result is one boolean column.
 Statement rows_wait(const std::vector<OutboxTable>& outboxes, const std::string& horizon);
-// Selects the rows after `after` that have an ordering key in `subjects` and an id below `below`.
-// The columns are the same as for read_outboxes().
+// Selects the rows that come after `after` in read order, but have an id below `below` and an
+// ordering key in `subjects`. Such rows may be earlier events that must be delivered first. The
+// columns are the same as for read_outboxes().
 Statement read_overtaken(const OutboxTable& outbox, std::size_t outbox_index,
                          const OutboxPosition& after, std::int64_t below,
                          const std::set<std::string>& subjects);
@@ -74,9 +80,9 @@ using ColumnTypes = std::map<std::string, std::string>;  // Maps a column name t
 Result<void> check_exact(const InboxTable& inbox, const integration::Effect& effect,
                          const ColumnTypes& types);
 
-// Inserts the operation's row. The statement returns the receipt column, or no row if the key is
-// already in use. With `types`, integers are sent without decimal places, because an integer column
-// rejects "12.000".
+// Inserts the operation's row. The statement returns the receipt column (the external system's ID
+// of the row), or no row if the idempotency key is already in use. With `types`, integers are sent
+// without decimal places, because an integer column rejects "12.000".
 Statement insert(const InboxTable& inbox, const integration::Effect& effect,
                  const ColumnTypes& types = {});
 // Selects the row that has the operation's key, if there is one. The columns are the receipt and a

@@ -6,8 +6,9 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
-// Returns two booleans. The first is true if no update trigger mentions the transaction column. The
-// second is true if the ID column's sequence caches values.
+// A query that returns two booleans, each of which is true for a fault. The first is true if no
+// enabled update trigger mentions the transaction column. The second is true if the ID column's
+// sequence caches values.
 //
 // $1 is the table, $2 its ID column, and $3 its transaction column. The trigger type 19 stands for
 // BEFORE UPDATE FOR EACH ROW. For a view, the query returns no row.
@@ -28,6 +29,7 @@ Result<integration::SetupCheck> check_table(Connection& connection, const Outbox
       {outbox_faults_query, {quoted_name(outbox.table), outbox.id, outbox.transaction}});
   if (!answer) return Failure{error_of(answer.error())};
   std::vector<std::string> problems;
+  // "t" is PostgreSQL's text for true.
   for (const Table::Row& row : answer->rows) {
     if (row.front() == "t")
       problems.push_back(fmt::format(

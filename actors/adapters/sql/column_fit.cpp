@@ -99,6 +99,8 @@ Failure rounds() {
   return fail(Errc::invalid_argument, "would round the value");
 }
 
+// Returns the amount without a fraction or exponent, such as "12" for "12.000". A number that is
+// too long for any integer type is returned as it is, for the server to reject.
 Result<std::string> whole_number(const Amount& amount, std::string_view value) {
   if (amount.exponent < 0) return fail(Errc::invalid_argument, "accepts only whole numbers");
   if (amount.digits.empty()) return std::string{"0"};
@@ -112,6 +114,7 @@ Result<std::string> exact_number(const ColumnType& type, std::string_view value)
   if (!amount) return std::string{value};
   if (type.name == "smallint" || type.name == "integer" || type.name == "bigint")
     return whole_number(*amount, value);
+  // The second limit of numeric(p,s) is the number of decimal places that the column stores.
   if (type.name == "numeric" && type.limits.size() == 2 && amount->exponent < -type.limits[1] &&
       !amount->digits.empty())
     return rounds();
@@ -141,6 +144,8 @@ struct MomentText {
   std::string_view offset;  // For example, "+02:00".
 };
 
+// Splits a date or time into its parts. The time of day starts at the digits before the first
+// colon. Any text before it, other than a single "T", is a date.
 MomentText moment_text(std::string_view text) {
   std::size_t begin = text.find(':');
   if (begin != std::string_view::npos) {
@@ -180,12 +185,16 @@ bool depends_on_date_style(std::string_view value) {
     if (i == 0 || !is_digit(value[i - 1])) runs.push_back(0);
     ++runs.back();
   }
+  // A first run of four or more digits starts with the year, as in 2026-01-31 or 20260131. Six
+  // digits, as in 260131, have only a two-digit year.
   if (runs.empty() || (runs[0] >= year_digits && runs[0] != short_date_digits)) return false;
   const std::string text = lower(value);
   const auto is_named = [&text](const char* month) { return text.find(month) != text.npos; };
   return std::ranges::none_of(months, is_named) || std::ranges::count(runs, year_digits) == 0;
 }
 
+// Checks a value for a date, time or timestamp column. The prefix "time " (with the space) matches
+// only the types for a time of day.
 Result<std::string> exact_moment(const ColumnType& type, std::string_view value) {
   if (!type.name.starts_with("time ") && depends_on_date_style(value))
     return fail(Errc::invalid_argument,
@@ -196,6 +205,7 @@ Result<std::string> exact_moment(const ColumnType& type, std::string_view value)
     return fail(Errc::invalid_argument, std::string{"cannot store the "} + what);
   };
   if (type.name == "date") {
+    // A time of day of all zeros is midnight, which a date column may drop.
     if (moment.clock.find_first_of("123456789") != std::string_view::npos)
       return lacks("time of day");
     return std::string{value};
@@ -205,6 +215,7 @@ Result<std::string> exact_moment(const ColumnType& type, std::string_view value)
     return lacks("offset from UTC");
   const auto point = moment.clock.find('.');
   if (point == std::string_view::npos) return std::string{value};
+  // The fraction's digits up to the last nonzero one must fit the column's precision.
   const auto last = static_cast<long>(moment.clock.find_last_not_of('0'));
   const long limit = type.limits.empty() ? second_digits : type.limits[0];
   if (last - static_cast<long>(point) > limit) return rounds();

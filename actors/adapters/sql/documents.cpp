@@ -49,6 +49,7 @@ json::Value receipt_of(const std::string& reference, bool repeated) {
 
 integration::EffectResult key_taken(const std::string& table, const std::string& row,
                                     const std::string& key) {
+  // known_otherwise() tells the hub that the external system has this key with different content.
   return known_otherwise(integration::EffectResult::failed(
       integration::Verdict::conflict,
       fmt::format("cannot insert the outbound operation into table {}: row {} already has the same "

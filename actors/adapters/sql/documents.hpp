@@ -25,8 +25,9 @@ Result<std::string> exact_value(std::string_view target, std::string_view type,
 // Parses the body of a message that was built from a row. The body is always one JSON document.
 Result<std::vector<json::Value>> decode_row(const integration::RawMessage& message);
 
-// Returns the receipt for an inserted row. `repeated` means that an earlier call had already
-// written the row.
+// Returns the receipt, which confirms an outbound operation to the hub, for an inserted row.
+// `reference` is the external system's ID of the row. `repeated` means that an earlier call had
+// already written the row.
 json::Value receipt_of(const std::string& reference, bool repeated);
 
 // Returns the conflict result for an outbound operation whose key belongs to an existing row with

@@ -10,7 +10,8 @@ namespace {
 using integration::Verdict;
 
 // `silent` means that the server did not respond, and `ended` means that it closed the session.
-// `busy` is any other temporary failure.
+// `busy` is any other temporary failure. `denied` is a lack of permission, `missing` an unknown
+// object, and `refused` invalid data.
 enum class Kind { silent, ended, busy, denied, missing, refused };
 
 bool begins(std::string_view text, std::string_view start) {
@@ -74,6 +75,7 @@ Verdict verdict_of(const SqlFailure& failure, Stage stage) {
       // transient, so that no operation becomes a dead letter because of it.
       return begins(failure.sqlstate, "28") ? Verdict::transient : Verdict::refused;
     case Kind::missing:
+      // A missing database (class 3D) also affects all operations, so it counts as transient too.
       return begins(failure.sqlstate, "3D") ? Verdict::transient : Verdict::refused;
     case Kind::refused:
       return Verdict::refused;

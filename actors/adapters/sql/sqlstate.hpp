@@ -26,6 +26,9 @@ enum class Stage {
   commit_sent,    // COMMIT was sent. Without a response, the outcome is unknown.
 };
 
+// Returns how the hub treats an outbound operation that failed in this way. It retries it
+// (`transient`), first looks up whether it happened (`unknown`), or makes it a dead letter
+// (`refused`).
 integration::Verdict verdict_of(const SqlFailure& failure, Stage stage);
 
 // Converts the failure of a read to an Error. The codes unavailable and deadline_exceeded mean that

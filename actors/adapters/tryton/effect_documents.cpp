@@ -84,8 +84,10 @@ void set_lot(Value& values, Id lot) {
 }
 
 std::set<std::string> readings_of(std::string written) {
+  // The compact form 20260131 becomes 2026-01-31.
   if (written.size() == 8 && written.find_first_of("-/.") == std::string::npos)
     written.insert(6, "-").insert(4, "-");
+  // `head` is the date without any time of day. It must have three parts with the same separator.
   const std::string head = written.substr(0, written.find_first_not_of("0123456789-/."));
   const auto first = head.find_first_of("-/."), last = head.find_last_of("-/.");
   if (first == last || head[first] != head[last]) return {};
@@ -99,6 +101,8 @@ std::set<std::string> readings_of(std::string written) {
   };
   const std::string a = head.substr(0, first), b = head.substr(first + 1, last - first - 1),
                     c = head.substr(last + 1);
+  // Year-month-day is tried for every separator, day-month-year for "." and "/", and month-day-year
+  // only for "/".
   add(a, b, c);
   if (head[first] != '-') add(c, b, a);
   if (slashes) add(c, a, b);
@@ -131,6 +135,7 @@ std::vector<integration::Effect> split_by_order(const integration::Effect& effec
     const std::string order = text_at(line, "/order");
     lines[order == own ? "" : order].push_back(line);
   }
+  // No split is needed if all lines belong to the document's own order.
   if (!is_by_order || lines.size() == lines.count("")) return {effect};
   std::vector<integration::Effect> parts;
   for (auto& [order, some] : lines) {

@@ -15,8 +15,11 @@
 
 namespace mainstay::adapters::tryton {
 
-// The most workflow transitions that one operation attempts. More would indicate a cycle.
+// The most workflow transitions (such as draft to waiting) that one operation attempts. More would
+// indicate a cycle.
 inline constexpr std::size_t steps_max = 12;
+// The names of Tryton models. The first three are shipments to a customer, from a supplier and
+// within the company. `inventory` is a stock count.
 inline constexpr std::string_view outgoing = "stock.shipment.out";
 inline constexpr std::string_view incoming = "stock.shipment.in";
 inline constexpr std::string_view internal = "stock.shipment.internal";
@@ -25,8 +28,8 @@ inline constexpr std::string_view move_model = "stock.move";
 inline constexpr std::string_view sale = "sale.sale";
 inline constexpr std::string_view note = "ir.note";
 
-// Returns the Tryton model of the record that an operation of this type creates. Returns "" if the
-// operation creates no record that can carry a reference.
+// Returns the Tryton model of the record that an operation of this type creates and labels with its
+// idempotency key. Returns "" for the other types, such as notes and production reports.
 std::string_view made_by(std::string_view type);
 // Returns whether the record that an operation of this type created has reached its target state.
 bool is_over(std::string_view type, std::string_view state);
@@ -35,6 +38,7 @@ bool is_over(std::string_view type, std::string_view state);
 // missing or, for amount(), is not a non-negative number.
 Result<std::string> required(const json::Value& document, std::string_view pointer);
 Result<Decimal> amount(const json::Value& document, std::string_view pointer);
+// Returns true if the document has the field `name` with the value true.
 bool flag(const json::Value& document, std::string_view name);
 // Returns the document's "lines" array. A document without that array counts as a single line.
 json::Array lines_in(const json::Value& document);
@@ -43,6 +47,7 @@ json::Array lines_in(const json::Value& document);
 // such a reference, or 0.
 json::Value reference_to(std::string_view model, Id id);
 Id referred(const std::string& reference);
+// Adds the field "lot" to `values`, unless `lot` is 0.
 void set_lot(json::Value& values, Id lot);
 // Returns every day that the date text could mean, as YYYY-MM-DD. For example, "01/02/2026" has two
 // readings. A timestamp gives the day in its own time zone.
@@ -50,13 +55,16 @@ std::set<std::string> readings_of(std::string written);
 
 // Returns the fields that the adapter reads from a stock.move record.
 const std::vector<std::string>& move_fields();
+// Returns true for a stock move that is neither done nor cancelled.
 bool is_open(const json::Value& move);
-// REQUIRES: round_quantities() has been applied to `row`.
+// Returns the row's field "quantity". REQUIRES: round_quantities() has been applied to `row`, which
+// removes floating-point noise.
 Result<Decimal> quantity_of(const json::Value& row);
 
-// Splits a receipt or shipment that covers several orders into one operation per order, because a
-// Tryton document belongs to a single party. The first part keeps the original key. Any other
-// operation is returned unchanged.
+// Splits a goods receipt or shipment that covers several orders into one operation per order,
+// because a Tryton document belongs to a single supplier or customer. The first part keeps the
+// original idempotency key, and the others get " #<order>" appended. Any other operation is
+// returned unchanged.
 std::vector<integration::Effect> split_by_order(const integration::Effect& effect);
 
 }  // namespace mainstay::adapters::tryton

@@ -1,3 +1,9 @@
+// This file holds the entry points and the helpers that all operations share. The operations
+// themselves are in the effects_*.cpp files.
+//
+// A line of an operation's document names an item and a quantity. The ERP may have planned several
+// moves for that item, in different units. spread() decides which move gets how much. A piece of a
+// line that belongs to one move is called a part.
 #include "actors/adapters/tryton/effects.hpp"
 
 #include <algorithm>
@@ -27,8 +33,9 @@ Number parsed(const std::string& digits) {
   return value;
 }
 
-// Returns the move of `product` to fill next, or null if there is none. A move has room while its
-// remaining quantity is not zero. The order of preference is:
+// Returns the move of `product` to fill next, or null if there is none. Here, a move's `quantity`
+// is the part that is not filled yet, and the move has room while that is not zero. The order of
+// preference is:
 //
 //   1. A move with room that has the given `origin`.
 //   2. With `by_unit`, a move in `unit`, even if it is full.
@@ -95,6 +102,8 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
     return fail(
         Errc::invalid_argument,
         "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
+  // The parts of a split operation are performed in order, so the last part shows whether all are
+  // done.
   TRY_ASSIGN(const auto found, find(model, split_by_order(effect).back()));
   if (!found) return std::optional<Value>{};
   TRY_ASSIGN(Value receipt, receipt_of(model, *found));
@@ -109,6 +118,7 @@ std::string Effects::reference(const Effect& effect) const {
 }
 
 Result<std::optional<Id>> Effects::find(std::string_view model, const Effect& effect) {
+  // An inventory count has no field "reference", so its number holds the reference.
   const std::string_view field = model == inventory ? "number" : "reference";
   TRY_ASSIGN(const Ids found,
              rpc_.search(model, list({clause(field, "=", text(reference(effect)))}), 2));
@@ -138,8 +148,9 @@ Effects::Receipt Effects::receipt_of(std::string_view model, Id id) {
   return receipt;
 }
 
-// Posts a document's moves in batches of `moves_max`, so that the call that completes the document
-// has no moves left to post. Does nothing if the moves fit in one batch.
+// Posts the moves in the record's list field `link`, in batches of `moves_max`. Completing the
+// record would otherwise post them all in one slow call. Does nothing if the moves fit in one
+// batch.
 Result<void> Effects::post(std::string_view model, Id id, std::string_view link) {
   TRY_ASSIGN(const json::Array rows, rpc_.read(model, {id}, {std::string{link}}));
   if (rows.empty()) return {};
@@ -202,6 +213,7 @@ Result<Effects::Line> Effects::line_of(const Value& given, std::string_view loca
       !code.empty()) {
     TRY_ASSIGN(line.location, location(code));
   }
+  // The lot "-" means that there is no lot.
   if (const std::string number = text_at(given, "/lot"); !number.empty() && number != "-") {
     TRY_ASSIGN(line.lot, lot(number, line.product));
   }
@@ -223,7 +235,10 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   const double exact = parsed<double>(line.quantity.to_string()) * ratio;
   const int places = parsed<std::uint8_t>(text_at(to, "/digits"));
   const std::string digits = fmt::format("{:.{}f}", exact, places);
-  // The hub rounds to six decimal places, so 7 pieces arrive as 0.583333 dozen.
+  // The conversion counts as exact if rounding to the target unit changes it by no more than
+  // floating-point error. A quantity with six decimal places gets half a unit of its last place as
+  // extra tolerance, because the hub rounds to six places. For example, 7 pieces arrive as 0.583333
+  // dozen.
   const double rounding = line.quantity.scale() == 6 ? ratio * 5e-7 : 0;
   if (id_at(from, "category") == id_at(to, "category") && std::isnormal(ratio) &&
       std::abs(parsed<double>(digits) - exact) <= exact * 1e-9 + rounding)
@@ -237,11 +252,12 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 
 // Divides the document's lines into parts that fill the planned moves in the order of their
 // origins. Each part is in the unit of its move. The last move of an item also takes any excess.
+// For example, a line of 15 with planned moves of 10 and 3 gives the parts 10 and 5.
 //
-// If a part cannot be converted, the function starts again with `by_unit` set. A line then stays in
-// its own unit, and a line without a unit prefers a move with exactly its quantity. The function
-// starts again instead of changing only that part, so that put_away() later derives the same parts
-// from the received quantities.
+// If a part cannot be converted to its move's unit, the function starts again with `by_unit` set. A
+// line then prefers moves in its own unit, and a line without a unit takes the unit of a move with
+// exactly its quantity. All lines are redone, not only the failed one. A goods receipt calls
+// spread() again in a later step (put_away()), and both calls must derive the same parts.
 Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& lines,
                                                    const std::vector<InventoryMove>& planned,
                                                    bool by_unit) {
@@ -250,6 +266,7 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
     return std::pair{move.origin, move.id};
   });
   std::vector<Line> parts, in_turn = lines;
+  // Lines that name their order line go first, so that other lines do not fill their moves.
   std::stable_partition(in_turn.begin(), in_turn.end(),
                         [](const Line& line) { return line.origin != 0; });
   for (Line rest : in_turn) {
@@ -266,7 +283,10 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
       const Decimal taken = std::min(rest.quantity, move->quantity);
       TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
       move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit, rest.origin);
+      // The line is used up, or no other move can take the excess. The remainder becomes the line's
+      // last part below.
       if (taken == rest.quantity || move->id == rest.move) break;
+      // A line without a unit cannot continue in a move with another unit.
       if (!rest.names_unit && move->unit != rest.unit) {
         if (!by_unit) return spread(lines, planned, true);
         return fail(Errc::invalid_argument, "the ERP plans item " + rest.item +
@@ -296,8 +316,9 @@ Result<void> Effects::report_inferred_units(const Effect& effect, const std::vec
                                         "quantities in the ERP, and send 'unit' in the mapping"}});
 }
 
-// Copies the document's date to `field`. If the document has no date, the ERP uses its current day.
-// An ambiguous date is accepted only if it can mean today.
+// Copies the document's date to `field`. If the document has no date, the field stays unset, and
+// the ERP uses its current day. An ambiguous date, such as 01/02/2026, is accepted only if one of
+// its readings is today. The field then stays unset too.
 Result<void> Effects::set_date(Value& values, const std::string& field, const Value& document) {
   const Value* given = json::find(document, "/date");
   if (given == nullptr || given->is(json::Type::null)) return {};

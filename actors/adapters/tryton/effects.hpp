@@ -6,6 +6,11 @@
 // the record. The record's state then determines the remaining steps. A single writer can therefore
 // restart any operation from the beginning at any time. Production reports carry running totals
 // instead of increments, and the adapter compares these totals with the quantity already posted.
+//
+// A move is Tryton's record of a quantity of one product that goes from one location to another. A
+// planned move is a move that the ERP has created for an order. To post a move means to set it to
+// "done", which changes the stock and cannot be undone. A move's origin is the record that caused
+// it, such as an order line. A bin is a storage location.
 #pragma once
 
 #include <optional>
@@ -25,7 +30,8 @@ struct EffectsOptions {
   // The most stock moves to post in one call. The ERP's run time grows faster than linearly with
   // their number.
   std::size_t moves_max = 20;
-  // Optional. It must outlive the Effects object.
+  // Receives notices, which are reports for an operator to check. It may be null, and must outlive
+  // the Effects object.
   const integration::ReportsNotices* notices = nullptr;
 };
 
@@ -35,16 +41,21 @@ class Effects {
   Effects(JsonRpc& rpc, EffectsOptions options);
 
   integration::EffectResult apply(const integration::Effect& effect);
+  // Returns the receipt if the operation has already been completed in the ERP.
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect);
 
  private:
+  // The confirmation of an operation for the hub. It is unrelated to the goods receipts below.
   using Receipt = Result<json::Value>;
   // One line of an operation's document, with its codes resolved to Tryton IDs.
   struct Line {
     std::string item;
     Id product = 0;
+    // The unit of `quantity`.
     Id unit = 0;
+    // The product's default unit.
     Id item_unit = 0;
+    // The document states the line's unit. Otherwise `unit` starts as the default unit.
     bool names_unit = false;
     Id location = 0;
     Id lot = 0;
@@ -60,7 +71,9 @@ class Effects {
   struct Production {
     json::Value order;
     json::Array outputs;  // The output moves of the order's own product, sorted by ID.
+    // The ordered quantity, the quantity posted so far, and the reported total of good parts.
     Decimal planned, posted, good;
+    // This is the order's last report, which completes the order.
     bool is_final = false;
     bool is_last_foreign = false;  // Another user has posted the latest output.
 
@@ -68,6 +81,7 @@ class Effects {
     bool has_report() const;
   };
 
+  // carry_out() dispatches to one of the next seven functions by the operation's type.
   Receipt carry_out(const integration::Effect& effect);
   Receipt ship(const integration::Effect& effect);
   Receipt transfer(const integration::Effect& effect);
@@ -84,10 +98,11 @@ class Effects {
                                      const std::vector<InventoryMove>& present);
   Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
                              const std::vector<InventoryMove>& present);
+  // Returns the moves in the shipment's list field `link`, without cancelled moves, sorted by ID.
   Result<std::vector<InventoryMove>> moves_of(std::string_view model, Id shipment,
                                               const std::string& link);
   Result<std::vector<InventoryMove>> read_moves(const Ids& which);
-  // --- receipts ---
+  // --- goods receipts ---
   Result<Id> make_receipt(const integration::Effect& effect);
   Result<void> set_received(Id receipt, const json::Value& document);
   Result<void> receive_into_bins(Id receipt, std::vector<InventoryMove> moves,
@@ -109,6 +124,7 @@ class Effects {
   Result<json::Value> note_target(const json::Value& document);
 
   // --- shared helpers ---
+  // Returns the text that identifies the operation in the ERP, which is the prefix and its key.
   std::string reference(const integration::Effect& effect) const;
   // Returns the ID of the record that carries the operation's reference, or nothing if there is
   // none. It is an error if several records carry it.
@@ -120,6 +136,8 @@ class Effects {
                                      std::string_view location_pointer);
   Result<Line> line_of(const json::Value& line, std::string_view location_pointer);
   Result<Decimal> quantity_in(Id unit, const Line& line);
+  // Distributes the lines over the planned moves, and splits a line that fills several moves. With
+  // `by_unit`, a line prefers moves in its own unit to the order of the moves.
   Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);
   Result<void> report_inferred_units(const integration::Effect& effect,

@@ -9,6 +9,9 @@ using integration::Effect;
 using json::Type;
 using json::Value;
 
+// Creates the order unless an earlier attempt has done so. It then advances the order's workflow
+// from its current state, through "draft" and "quotation", until it is confirmed. press() performs
+// one workflow transition.
 Effects::Receipt Effects::enter_order(const Effect& effect) {
   TRY_ASSIGN(auto order, find(sale, effect));
   if (!order) {
@@ -30,8 +33,9 @@ Effects::Receipt Effects::enter_order(const Effect& effect) {
               "the order is still not confirmed in the ERP after several attempts to confirm it");
 }
 
-// Returns the field values for creating the sales order. The ERP's on_change method derives the
-// addresses and the payment term from the customer.
+// Returns the field values for creating the sales order. Tryton's on_change method returns the
+// fields that a form would fill in after a change. Here it derives the addresses and the payment
+// term from the customer ("party").
 Result<Value> Effects::order_values(const Effect& effect) {
   const Value& document = effect.document;
   TRY_ASSIGN(const std::string customer, required(document, "/customer"));
@@ -49,6 +53,7 @@ Result<Value> Effects::order_values(const Effect& effect) {
   Value head = object(
       {{"party", integer(party)}, {"company", integer(company)}, {"currency", integer(currency)}});
   TRY_ASSIGN(const Value follows, rpc_.call(sale, "on_change", {head, list({text("party")})}));
+  // The response is either the object with the derived fields, or a list that starts with it.
   const Value* changed =
       follows.is(Type::array) && !follows.items().empty() ? &follows.items()[0] : &follows;
   for (const std::string_view name : {"invoice_address", "shipment_address", "payment_term"})
@@ -69,6 +74,8 @@ Result<Value> Effects::order_values(const Effect& effect) {
     rows.items().push_back(std::move(row));
   }
   head.set("reference", text(reference(effect)));
+  // The method "order" makes the ERP create the invoice and the shipment when it processes the
+  // order.
   head.set("invoice_method", text("order"));
   head.set("shipment_method", text("order"));
   if (const std::string words = text_at(document, "/customer_reference"); !words.empty())
@@ -90,6 +97,7 @@ Result<Value> Effects::order_line(const Value& head, const Line& line, const Val
     values.set("unit_price", money(exact));
     return values;
   }
+  // The "_parent_sale" fields stand in for the order, which does not exist yet.
   Value asked = values;
   asked.set("sale", Value{});
   asked.set("_parent_sale.party", integer(id_at(head, "party")));

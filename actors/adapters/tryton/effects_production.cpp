@@ -1,5 +1,12 @@
 // Implements the Tryton adapter's "production_report" operation, which posts the output of a
 // production order. An Effect is one outbound operation.
+//
+// A report states the total of good parts made so far. The ERP records output as stock moves, which
+// are open while they are only planned, and posted once they have changed the stock. The adapter
+// posts the difference between the reported total and the posted moves, so repeating a report
+// changes nothing. The final report also completes the order.
+//
+// A notice is a report for an operator to check. It does not stop the operation.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -23,6 +30,7 @@ bool Effects::Production::has_report() const {
   return posted >= good && (!is_final || text_at(order, "/state") == "done");
 }
 
+// Reads the production order that the report names, and totals its posted output.
 Result<Effects::Production> Effects::production(const Value& document) {
   TRY_ASSIGN(const Decimal good, amount(document, "/good"));
   TRY_ASSIGN(const std::string number, required(document, "/order"));
@@ -47,6 +55,7 @@ Result<Effects::Production> Effects::production(const Value& document) {
   std::sort(job.outputs.begin(), job.outputs.end(),
             [](const Value& a, const Value& b) { return id_of(a) < id_of(b); });
   const Value& first = job.outputs.empty() ? job.order : job.outputs.front();
+  // Converts a quantity from the unit of `row` to the unit of the first output move.
   const auto converted = [this, &first](const Decimal& stated, const Value& row) {
     Line line;
     line.item = text_at(first, "/product/code");
@@ -91,10 +100,13 @@ Effects::Receipt Effects::confirm_output(const Production& job) {
         job.posted.to_string(), number, job.good.to_string());
   if (job.is_final && !excess.empty())
     receipt.set(std::string{integration::receipt_warning}, text(excess));
+  // An empty text withdraws an earlier notice.
   TRY(report_notice({"excess_output", number, job.is_final ? "" : excess}));
   return receipt;
 }
 
+// Each iteration reads the order again and takes one step. The order goes through the states
+// "draft", "waiting", "assigned" and "running", and then its output is posted.
 Effects::Receipt Effects::report_production(const Effect& effect) {
   for (std::size_t step = 0; step < steps_max; ++step) {
     TRY_ASSIGN(const Production job, production(effect.document));
@@ -137,7 +149,8 @@ Effects::Receipt Effects::report_production(const Effect& effect) {
 
 // Posts the reported quantity that the ERP does not have yet. One transaction rewrites the open
 // output moves into one move for that quantity and one for the rest of the plan. A second call then
-// posts the first of these moves.
+// posts the first of these moves. For example, with 100 planned, 30 posted and 50 reported, it
+// posts a move of 20 and leaves an open move of 50.
 Result<void> Effects::post_output(const Production& job) {
   const Value& order = job.order;
   const Id product = id_at(order, "product");
@@ -154,6 +167,7 @@ Result<void> Effects::post_output(const Production& job) {
   TRY_ASSIGN(const Id company, rpc_.company());
 
   Value changes = Value::array();
+  // Gives the open move at `index` this quantity. If there is no such move, it is created.
   const auto want = [&](std::size_t index, const Decimal& amount) {
     if (index < open.size()) {
       changes.items().push_back(
@@ -200,7 +214,8 @@ Result<void> Effects::post_output(const Production& job) {
 }
 
 // Completes the production order. It deletes the product's remaining planned output and stops the
-// work steps. Tryton posts all other moves as planned, because a report has no quantities for them.
+// order's work steps (Tryton's "works"). Tryton then posts the moves of materials and by-products
+// with their planned quantities, because a report has no quantities for them.
 Result<void> Effects::finish_production(const Effect& effect, const Production& job) {
   const Id id = id_of(job.order);
   TRY_ASSIGN(const Decimal ordered, quantity_of(job.order));
@@ -221,6 +236,7 @@ Result<void> Effects::finish_production(const Effect& effect, const Production& 
     TRY(rpc_.write("production", {id},
                    object({{"outputs", list({list({text("delete"), ids(left)})})}})));
   TRY_ASSIGN(const Value fields, rpc_.call("production", "fields_get", {Value::array()}));
+  // Work steps exist only if Tryton's optional module for them is installed.
   if (fields.is(Type::object) && fields.find("works") != nullptr) {
     TRY_ASSIGN(const json::Array works,
                rpc_.search_read("production.work", list({clause("production", "=", integer(id))}),

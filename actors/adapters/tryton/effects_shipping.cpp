@@ -1,5 +1,15 @@
 // Implements the Tryton adapter's "shipment" operation, which picks, packs and completes a shipment
 // to a customer. An Effect is one outbound operation.
+//
+// A Tryton shipment has two kinds of stock moves:
+//   - Outgoing moves go from the warehouse's output zone to the customer. They state the ordered
+//     quantities.
+//   - Inventory moves go from storage locations (bins) to the output zone. They state where the
+//     goods are taken from. The origin of each is an outgoing move.
+//
+// A pick is a quantity that the warehouse has really taken, according to the operation's document.
+// The adapter rewrites the inventory moves to match the picks. To assign a move means to reserve
+// its stock, and to post it means to book it irreversibly.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -13,6 +23,8 @@ namespace mainstay::adapters::tryton {
 using integration::Effect;
 using json::Value;
 
+// Advances the shipment's workflow from its current state, so a retry continues where an earlier
+// attempt stopped.
 Effects::Receipt Effects::ship(const Effect& effect) {
   TRY_ASSIGN(const Id shipment, claim_shipment(effect));
   for (std::size_t step = 0; step < steps_max; ++step) {
@@ -50,6 +62,7 @@ Result<Id> Effects::claim_shipment(const Effect& effect) {
     TRY_ASSIGN(const Id id, find_exactly_one(sale, list({clause("number", "=", text(order))}),
                                              "order " + order));
     TRY_ASSIGN(const json::Array rows, rpc_.read(sale, {id}, {"shipments"}));
+    // Selects the order's open shipments that no other operation has claimed.
     domain = list({clause("id", "in", ids(rows.empty() ? Ids{} : ids_at(rows[0], "shipments"))),
                    clause("state", "in", list({text("draft"), text("waiting"), text("assigned")})),
                    list({text("OR"), clause("reference", "=", Value{}),
@@ -104,8 +117,12 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
   return moves;
 }
 
-// Converts the document's lines to picks, each in the unit of a planned move. Lines without a unit
-// may come in any order if their quantities add up to the moves of their item.
+// Converts the document's lines to picks, each in the unit of a planned move. `present` holds the
+// existing inventory moves. The difficulty is a line without a unit whose item is planned in
+// several units. Three methods are tried in turn:
+//   1. If an item's lines exactly fill its existing moves, they take the units of those moves.
+//   2. The other lines fill the outgoing moves in line order.
+//   3. If that fails, units are first inferred from matching quantities.
 Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
                                             const std::vector<InventoryMove>& present) {
   TRY_ASSIGN(std::vector<Line> lines, lines_of(effect.document, "/location"));
@@ -126,8 +143,10 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
   }
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
-    // The units could not be inferred in line order. First assign the lines that exactly match a
-    // move or the total of a unit, because that may leave only one unit for the other lines.
+    // The units could not be inferred in line order. Lines that add up to the planned total of a
+    // unit get that unit, and lines with exactly the quantity of a move go first. That may leave
+    // only one unit for the other lines. The argument `true` makes each line prefer moves in its
+    // own unit.
     std::vector<Pick> open(lines.size());
     std::ranges::transform(lines, open.begin(), pick_of);
     for (const auto& [at, unit] : units_by_total(open, ordered)) {
@@ -140,6 +159,7 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
     divided = spread(lines, ordered, true);
   }
   TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));
+  // A pick is tied to its outgoing move only if the document's line names an order line.
   for (const Line& part : parts)
     picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit,
                      part.origin == 0 ? 0 : part.move});
@@ -149,6 +169,7 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
 // Advances the shipment from the state "waiting" or "assigned" to "picked". Its moves are first
 // adjusted to match the picked quantities exactly.
 Result<void> Effects::pick(Id shipment, const Effect& effect) {
+  // A document without lines ships everything as the ERP has planned it.
   const bool as_planned = effect.document.find("lines") == nullptr;
   TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
   std::vector<Pick> picks;
@@ -186,7 +207,9 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
   TRY_ASSIGN(const json::Array rows,
              rpc_.read(outgoing, {shipment}, {"outgoing_moves", "warehouse_storage"}));
   if (rows.empty()) return fail(Errc::conflict, "the shipment no longer exists in the ERP");
-  // If an item is reserved in several bins and the first has too little, the ERP must search again.
+  // A pick without a bin normally uses the bin of the item's first move. If the item is reserved in
+  // several bins and that bin has too little, the pick gets the whole storage zone as its source
+  // instead. The ERP then chooses the bins when it assigns the move.
   std::map<Id, Id> first_bin;
   std::set<Id> scattered;
   // The quantity left in the first bin, by product and unit.
@@ -218,6 +241,8 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
     wanted.push_back({id_of(row), id_at(row, "product"), id_at(row, "uom"), quantity});
   }
   TRY_ASSIGN(const std::vector<InventoryMove> needed, allocate(picks, wanted, present));
+  // Assigned moves are reset to "draft" before they are changed. Moves that are not reused are
+  // deleted.
   Ids old, left;
   for (const InventoryMove& move : present) {
     if (move.state == "done")

@@ -1,5 +1,15 @@
 // Implements the Tryton adapter's "stock_move", "count" and "receipt" operations. An Effect is one
-// outbound operation.
+// outbound operation. Each operation creates its record unless an earlier attempt has done so, and
+// then advances the record's workflow from its current state.
+//
+// A goods receipt has two kinds of stock moves:
+//   - Incoming moves go from the supplier to the warehouse's input zone. The origin of each is a
+//     line of the purchase order.
+//   - Inventory moves go from the input zone to storage locations (bins). The ERP creates them
+//     when the goods are received. The origin of each is an incoming move.
+//
+// spread() divides the document's lines into parts, each of which belongs to one move. To assign a
+// move means to reserve its stock, and to post it means to book it irreversibly.
 #include <algorithm>
 #include <set>
 
@@ -13,6 +23,7 @@ using json::Value;
 
 // --- moves and counts ---
 
+// Moves stock between two locations with an internal shipment.
 Effects::Receipt Effects::transfer(const Effect& effect) {
   TRY_ASSIGN(auto shipment, find(internal, effect));
   if (!shipment) {
@@ -74,6 +85,7 @@ Effects::Receipt Effects::transfer(const Effect& effect) {
               "complete it");
 }
 
+// Records the counted quantities of one location, from which the ERP corrects its stock.
 Effects::Receipt Effects::count(const Effect& effect) {
   TRY_ASSIGN(auto counted, find(inventory, effect));
   if (!counted) {
@@ -89,7 +101,7 @@ Effects::Receipt Effects::count(const Effect& effect) {
       rows.items().push_back(std::move(values));
     }
     // The operation's reference is stored as the count's number. The ERP assigns its own number
-    // only if none is given.
+    // only if none is given. "keep" leaves the stock of uncounted items unchanged.
     Value values = object({{"number", text(reference(effect))},
                            {"location", integer(bin)},
                            {"empty_quantity", text("keep")},
@@ -209,6 +221,7 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
   Value changes = Value::array();
   for (InventoryMove& move : moves) {
     move.bin = move.to;  // fits() compares `bin`, which here must be the destination.
+    // The first part updates the existing move, and each further part becomes a copy of it.
     std::optional<Value> first;
     for (const Line& part : parts) {
       if (part.move != move.id || part.quantity.is_zero()) continue;
@@ -237,8 +250,9 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
 // inventory move for each part of a line.
 Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto present, moves_of(incoming, receipt, "inventory_moves"));
-  // Moves that the ERP created have an origin. An additional move without an origin shows that an
-  // earlier attempt has completed this step.
+  // The moves that the ERP created have an origin, but those that this function adds have none. A
+  // further move of the same product without an origin therefore shows that an earlier attempt has
+  // completed this step.
   std::set<Id> products;
   for (const InventoryMove& move : present)
     if (!products.insert(move.product).second && move.origin == 0) return {};
@@ -254,6 +268,7 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();
   for (const InventoryMove& move : present) {
+    // The first part updates the existing move, and each further part becomes an additional move.
     bool first = true;
     for (const Line& part : parts) {
       if (part.move != move.id || part.quantity.is_zero() || move.state == "done") continue;

@@ -74,6 +74,8 @@ Errc code_of_exception(std::string_view name, std::string_view words, std::strin
   return Errc::invalid_argument;
 }
 
+// Converts the "error" field of a response. Tryton's own exceptions arrive as [name, arguments].
+// Any other exception arrives as [message, traceback].
 Error error_of(const Value& error) {
   if (!error.is(Type::array) || error.items().empty() || !error.items()[0].is(Type::string))
     return {Errc::corrupt, "the ERP returned an error in an unknown format: " + words_of(error)};
@@ -129,6 +131,8 @@ Result<Url> parse_url(std::string_view url) {
     const auto slash = url.find('/');
     if (slash == std::string_view::npos) return wrong;
     std::string host{url.substr(0, slash)};
+    // Adds the default port if there is none. A host that ends in "]" is an IPv6 address without a
+    // port.
     if (host.rfind(':') == std::string::npos || host.back() == ']')
       host += parsed.tls ? ":443" : ":80";
     TRY_ASSIGN(parsed.endpoint, config::parse_endpoint(host));
@@ -184,6 +188,7 @@ Result<http::Reply> JsonRpc::post(std::string_view method, const json::Array& pa
     return reply;
   }
   Error error = std::move(reply).error();
+  // The transport returns unavailable only if the request was not sent.
   const bool sent = error.code != Errc::unavailable;
   error.code = sent && !reading ? Errc::outcome_unknown : Errc::unavailable;
   return Failure{std::move(error)};
@@ -191,10 +196,12 @@ Result<http::Reply> JsonRpc::post(std::string_view method, const json::Array& pa
 
 Result<Value> JsonRpc::attempt(std::string_view method, const json::Array& params, bool reading) {
   TRY_ASSIGN(http::Reply reply, post(method, params, reading));
+  // is_page() detects an HTML page, such as a proxy's error page.
   if (reply.status != 200 || is_page(reply.body)) return Failure{error_of_status(reply, reading)};
   const auto body = json::parse(reply.body);
   const Value* error = body && body->is(Type::object) ? body->find("error") : nullptr;
   if (error != nullptr && !error->is(Type::null)) {
+    // A warning has the form ["UserWarning", [name, ...]]. Its name is needed to confirm it.
     const bool warning = text_at(*error, "/0") == "UserWarning";
     warning_ = warning ? text_at(*error, "/1/0") : "";
     return Failure{error_of(*error)};
@@ -212,6 +219,7 @@ Result<void> JsonRpc::login() {
   const json::Array params{text(options_.user), object({{"password", text(options_.password)}}),
                            text(options_.language)};
   TRY_ASSIGN(const Value session, attempt("common.db.login", params, true));
+  // The response is [user ID, session key].
   const std::string key = text_at(session, "/1");
   const std::string user_id = text_at(session, "/0");
   if (key.empty() || user_id.empty())
@@ -253,6 +261,7 @@ Result<Value> JsonRpc::call(std::string_view model, std::string_view method, jso
   params.push_back(context_);
   for (const auto& [name, value] : context) params.back().set(name, value);
   auto result = attempt(full, params, reading);
+  // The existing session may have expired, so the client logs in again once.
   if (!result && result.error().code == Errc::unauthorized && !fresh) {
     TRY(login());
     result = attempt(full, params, reading);
@@ -270,6 +279,7 @@ Result<Value> JsonRpc::call(std::string_view model, std::string_view method, jso
 Result<json::Array> JsonRpc::search_read(std::string_view model, Value domain,
                                          const std::vector<std::string>& fields, std::size_t limit,
                                          const json::Object& context) {
+  // The parameters are the filter, the offset, the limit, the sort order and the fields.
   TRY_ASSIGN(Value rows, call(model, "search_read",
                               {std::move(domain), integer(0),
                                limit == 0 ? Value{} : integer(static_cast<std::int64_t>(limit)),
@@ -326,6 +336,8 @@ Result<std::string> JsonRpc::rights() {
   for (const char* name : {"company", "companies", "company_filter", "employee", "groups"})
     if (const Value* value = user.is(Type::object) ? user.find(name) : nullptr; value != nullptr)
       granted.set(name, *value);
+  // The access rules are summarized by a checksum of their IDs and modification times. They are
+  // left out if the user may not read them.
   for (const char* model : {"ir.rule.group", "ir.rule"}) {
     const auto rules = search_read(model, Value::array(), {"_timestamp"}, 0);
     if (!rules && rules.error().code != Errc::forbidden) return Failure{rules.error()};

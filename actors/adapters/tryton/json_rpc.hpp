@@ -3,7 +3,8 @@
 // session. It is not thread-safe. A call blocks for up to the call timeout, and a together() group
 // for up to twice that.
 //
-// The error code gives the outcome of a call. The matching Verdict is in parentheses.
+// The error code gives the outcome of a call. The word in parentheses is the result of
+// verdict_of(), by which the hub decides whether to retry an outbound operation.
 //
 //   unavailable       The call did not happen, and a retry may succeed (transient).
 //   outcome_unknown   A write got no response and may have happened (unknown).
@@ -61,8 +62,9 @@ class JsonRpc {
   // `clock` must outlive this.
   JsonRpc(RpcOptions options, const sys::Clock& clock);
 
-  // Calls a model's method and returns the result as plain JSON. The call carries the user's Tryton
-  // context, with the entries of `context` overriding it.
+  // Calls a method of a Tryton model (a record type, such as "sale.sale") and returns the result as
+  // plain JSON. Each call carries a context, which holds the user's preferences, such as the
+  // company. The entries of `context` override them.
   Result<json::Value> call(std::string_view model, std::string_view method, json::Array params,
                            const json::Object& context = {});
 
@@ -92,14 +94,16 @@ class JsonRpc {
   Result<Id> create(std::string_view model, json::Value values);
   Result<void> write(std::string_view model, const Ids& which, json::Value values,
                      const json::Object& context = {});
-  // Calls a workflow button on the records. This is safe to repeat, because Tryton skips records
-  // that are already in the target state.
+  // Performs a workflow transition on the records, like a user who presses the button `button`,
+  // such as "confirm". This is safe to repeat, because Tryton skips records that are already in the
+  // target state.
   Result<json::Value> press(std::string_view model, std::string_view button, const Ids& which);
 
   Result<void> ensure_session() { return session_.empty() ? login() : Result<void>{}; }
   // Returns the time in the Date header of the last response, or nothing before the first response.
   std::optional<WallTime> server_time() const { return server_time_; }
 
+  // Returns the ID of the user's current company.
   Result<Id> company();
   Id user() const { return user_id_; }  // Returns 0 before the first login.
   // Returns a text that summarizes the user's companies and groups and the ERP's access rules.
@@ -109,6 +113,8 @@ class JsonRpc {
 
  private:
   Result<void> login();
+  // post() sends one HTTP request, and attempt() also decodes its JSON-RPC response. `reading`
+  // means that the method changes nothing, so a lost response is harmless.
   Result<json::Value> attempt(std::string_view method, const json::Array& params, bool reading);
   Result<http::Reply> post(std::string_view method, const json::Array& params, bool reading);
   Result<json::Value> retry_after_warnings(std::string_view method, const json::Array& params,
@@ -123,6 +129,7 @@ class JsonRpc {
   // The user's preferences, as the server returned them at login.
   json::Value context_ = json::Value::object();
   std::string warning_;  // The name of the warning in the last error response, or empty.
+  // The JSON-RPC ID of the last request.
   std::uint64_t number_ = 0;
   std::optional<MonotonicTime> until_;  // Inside together(), the deadline for starting a request.
 };

@@ -30,6 +30,7 @@ const Fields stock_move_fields{"product.code",
                                "production_input",
                                "production_output"};
 
+// Describes embedded stock moves.
 ChildModel moves(std::string member, Fields links, std::string changed) {
   return {std::move(member), std::move(links), std::move(changed), "stock.move", stock_move_fields};
 }
@@ -38,6 +39,8 @@ const Fields sale_line_fields{"sequence",    "type",     "product.code", "produc
                               "description", "quantity", "unit.symbol",  "unit.digits",
                               "unit_price",  "amount"};
 
+// Each entry lists the Tryton model, the message type, the name in a reconciliation, the fields,
+// the child rows and the states to read. A field such as "party.code" is read from a linked row.
 std::vector<ReadModel> make_models() {
   return {
       {"sale.sale",

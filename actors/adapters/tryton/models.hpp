@@ -12,9 +12,11 @@ namespace mainstay::adapters::tryton {
 struct ChildModel {
   std::string member;  // The JSON field of the parent's document that holds the child rows.
   std::vector<std::string> links;  // The parent's fields that list the IDs of the child rows.
-  // The parent's relation field through which changed child rows are found. If empty, this entry
-  // adds no search condition.
+  // The parent's relation field through which a poll searches for changed child rows. For example,
+  // "lines" makes it test "lines.write_date". It is empty if the field of another ChildModel
+  // already covers these rows.
   std::string changed;
+  // The Tryton model of the child rows, and their fields to read.
   std::string model;
   std::vector<std::string> fields;
 };

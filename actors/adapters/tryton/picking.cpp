@@ -30,6 +30,8 @@ std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Dec
   if (const auto same = std::ranges::find(amounts, total);
       same != amounts.end() && !total.is_zero())
     return {static_cast<std::size_t>(same - amounts.begin())};
+  // Maps each remainder of `total` that has been reached to the indexes of the amounts that were
+  // subtracted. The remainder 0 is a solution.
   std::map<Decimal, std::vector<std::size_t>> by_rest{{total, {}}};
   for (std::size_t i = 0; i < amounts.size() && by_rest.size() < rests_max; ++i) {
     // Each inserted remainder is smaller than the current key, so this loop does not visit it and
@@ -77,8 +79,9 @@ std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
                                       const std::vector<InventoryMove>& present) {
   std::vector<Pick> sorted = picks, parts;
-  // Release 0.6.0 compared only an item's total if one of its picks had no bin. Moves that it
-  // posted cannot be changed, so the same looser comparison applies once a move is posted.
+  // Release 0.6.0 compared only an item's total quantity if one of its picks had no bin. A shipment
+  // that it began may have posted ("done") moves, which cannot be changed. Once a move is posted,
+  // the bins and lots of such an item's picks are therefore ignored here too.
   if (std::ranges::any_of(present, [](const InventoryMove& move) { return move.state == "done"; }))
     for (const Pick& anywhere : picks)
       for (Pick& pick : sorted)
@@ -87,6 +90,8 @@ std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
   std::ranges::sort(sorted, {}, [](const Pick& pick) {
     return std::tuple{pick.lot == 0, pick.bin == 0, pick.unit == 0};
   });
+  // Each pick is subtracted from the moves that match it. The moves fit if nothing remains on
+  // either side.
   std::vector<InventoryMove> left = present;
   for (Pick& pick : sorted) {
     for (InventoryMove& move : left) {

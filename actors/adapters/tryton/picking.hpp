@@ -1,6 +1,9 @@
 // Computes the stock moves that a Tryton shipment needs so that exactly the picked goods leave the
-// warehouse. The picks are distributed in sequence over the order lines with the same item and
-// unit. This code does no I/O.
+// warehouse. This code does no I/O.
+//
+// A shipment has one outgoing move per order line, which goes to the customer. Its inventory moves
+// bring the goods from storage locations (bins) to the output zone. The picks are distributed in
+// sequence over the outgoing moves with the same item and unit.
 #pragma once
 
 #include <map>
@@ -59,8 +62,9 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
 Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount);
 
 // Infers the units of picks by finding subsets that add up to an item's planned total in one unit.
-// Returns a map from the index of each such pick to that unit. The map is empty if a pick matches
-// two units.
+// For example, with 5 boxes and 12 pieces planned, the picks 2, 12 and 3 are boxes, pieces and
+// boxes. Returns a map from the index of each such pick to its unit. The map is empty if a pick
+// matches two units.
 std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
                                          const std::vector<InventoryMove>& planned);
 
@@ -72,7 +76,8 @@ std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
 
 // Works like fits() for the picks of a single item that is planned in several units. Returns
 // nothing if the item is planned in only one unit. If all picks share one bin and lot, the moves'
-// bins and lots are ignored, because every division then books the same stock.
+// bins and lots are ignored. The goods then leave the same stock, whichever move each pick is
+// matched with.
 std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
                                             std::vector<InventoryMove> present);
 

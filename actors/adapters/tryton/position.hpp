@@ -1,8 +1,10 @@
 // The read position of the Tryton adapter, which is stored as JSON text.
 //
-// For each model, it holds a watermark in the ERP's own time, and the versions of the rows that
-// were delivered in the overlap window before that watermark. It also holds the progress of the
-// sweep, a periodic scan of all rows that finds missed changes and deletions.
+// For each model (a Tryton record type), it holds a watermark, which is the modification time, by
+// the ERP's clock, up to which rows have been read. Each poll starts somewhat before the watermark,
+// so the position also holds the versions of the rows that were delivered in that overlap. Finally,
+// it holds the progress of the sweep, a periodic scan of all rows that finds missed changes and
+// deletions.
 #pragma once
 
 #include <cstdint>
@@ -30,17 +32,21 @@ struct SweptBlock {
 
 struct ModelPosition {
   std::string watermark;  // The modification time read up to. Empty if nothing has been read yet.
-  Id after = 0;  // The last ID read in a pass that spans several pages, or 0 outside such a pass.
-  std::string high;  // The watermark to adopt when that pass ends.
+  // A poll of one model may span several pages, which are sorted by ID. This is the last ID read,
+  // or 0 if no such poll is in progress.
+  Id after = 0;
+  std::string high;  // The watermark to adopt when that poll ends.
+  // The rows that were delivered within the overlap, by ID.
   std::map<Id, Seen> seen;
   std::map<Id, SweptBlock> swept;  // The key is the block number.
 };
 
 struct SweepPosition {
-  std::string model;         // The model being scanned. Empty if no sweep is running.
-  Id block = 0;              // The next block to scan.
-  std::size_t skip = 0;      // The number of that block's rows that were already delivered.
-  std::string hash;          // The hash that the block had when those rows were delivered.
+  std::string model;     // The model being scanned. Empty if no sweep is running.
+  Id block = 0;          // The next block to scan.
+  std::size_t skip = 0;  // The number of that block's rows that were already delivered.
+  // The block's hash when those rows were delivered. If it changes, the block starts again.
+  std::string hash;
   std::uint64_t due_ms = 0;  // The start of the next sweep, in milliseconds since the Unix epoch.
   std::string rights;        // The ERP user's access rights at the start of this sweep.
 };
@@ -49,8 +55,8 @@ struct Position {
   std::size_t turn = 0;  // The index of the model to read next.
   std::map<std::string, ModelPosition> models;
   SweepPosition sweep;
-  // The ERP user's access rights at the start of the last completed sweep. Empty if no sweep has
-  // completed.
+  // The ERP user's access rights at the start of the last completed sweep. If they have changed,
+  // missing rows may be hidden instead of deleted. Empty if no sweep has completed.
   std::string rights;
 };
 

@@ -1,3 +1,7 @@
+// A poll of one model has two steps. It first reads only the stamps (ID, version and modification
+// time) of the rows that changed since the watermark minus the overlap. It then reads the full
+// documents of the rows whose version is not yet in ModelPosition::seen. A poll that spans several
+// pages is called a pass.
 #include "actors/adapters/tryton/reader.hpp"
 
 #include <algorithm>
@@ -136,8 +140,9 @@ Result<Page> Reader::fetch(const std::string& text, std::size_t messages_max) {
 Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std::size_t room,
                                   Page& page) {
   TRY(rpc_.ensure_session());
-  // `now` is the ERP's time before this query, formatted like the times of its rows. One second is
-  // added, because the Date header has only whole seconds.
+  // `now` is the ERP's time before this query, from the Date header of its last response. One
+  // second is added, because that header has only whole seconds. The inserted zeros extend
+  // milliseconds to the microseconds of the rows' times, so that the texts can be compared.
   std::string now = time_text(rpc_.server_time().value_or(clock_.wall()) + Millis{1'000});
   now.insert(now.size() - 1, "000");
   rewind_if_future(model, at, now);
@@ -179,6 +184,8 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
     at.after = rows.back().id;
     return {};
   }
+  // A single page moves the watermark to its latest row, and a longer pass moves it to the time
+  // fixed at its start. The watermark never moves into the future.
   at.watermark = at.after == 0 ? modified : std::max(at.watermark, at.high);
   at.watermark = std::min(at.watermark, now);
   at.after = 0;
@@ -271,6 +278,7 @@ Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids&
   TRY_ASSIGN(const std::vector<std::string> more, supported_fields(child.model, child.fields));
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(child.model, which, fields, everything()));
+  // A shipment's inventory moves (its moves within the warehouse) get no field "related".
   if (child.member != "inventory_moves") TRY(add_related(child.model, rows));
   std::map<Id, Value> all;
   for (Value& row : rows) {
@@ -282,7 +290,9 @@ Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids&
 
 namespace {
 
-// The combined version of a row and its child rows. It changes whenever any of them changes.
+// The combined version of a row and its child rows. It changes whenever any of them changes. Its
+// text is the row's own `_timestamp`, followed by the number of child rows and their latest
+// `_timestamp` if there are any.
 struct Version {
   std::string own;
   std::size_t count = 0;
@@ -401,6 +411,7 @@ Result<Page> Reader::backfill(const Range& range, const std::string& position,
   Value domain = Value::array();
   add_states(*model, domain);
   TRY(add_bound(domain, range.from, ">="));
+  // An ID as the upper bound is inclusive, and a date is exclusive.
   TRY(add_bound(domain, range.to, is_whole_number(range.to) ? "<=" : "<"));
   if (!position.empty()) TRY(add_bound(domain, position, ">"));
   const std::size_t limit = std::min(messages_max, options_.page_rows);
@@ -452,6 +463,8 @@ Result<ObservedPage> Reader::observe_stock(const std::string& after) {
                               locations_in_page, everything()));
   ObservedPage page;
   for (const Value& bin : bins) {
+    // This context makes Tryton compute each product's "quantity" for this location alone, without
+    // its sub-locations, and without a date limit.
     const json::Object context{{"locations", ids({id_of(bin)})},
                                {"with_childs", Value::boolean(false)},
                                {"stock_date_end", date(end_of_time)}};

@@ -1,12 +1,14 @@
 // The inbound half of the Tryton adapter. It polls for changes, reads past rows for a backfill, and
 // lists current rows for reconciliation.
 //
-// Tryton has no change feed, and a row's `write_date` is the start time of its transaction, not the
-// commit time. Each poll therefore rereads all rows that changed after the watermark minus an
-// overlap, which must be longer than any transaction. Rows that were already delivered are
-// recognized by their version, which combines the `_timestamp` of the row and of its child rows.
-// The sweep, a slow periodic scan of all IDs and versions, finds deletions and any changes that
-// polling missed.
+// Tryton has no change feed, so the reader polls by modification time. The watermark is the time up
+// to which rows have been read. A row's `write_date` is the start time of its transaction, so the
+// row may become visible only after the watermark has passed it. Each poll therefore starts earlier
+// than the watermark by an overlap, which must be longer than any transaction.
+//
+// Rows that were already delivered are recognized by their version. It combines Tryton's
+// `_timestamp` of the row and of its child rows, such as the lines of an order. The sweep, a slow
+// periodic scan of all IDs and versions, finds deletions and any changes that polling missed.
 #pragma once
 
 #include <map>
@@ -28,14 +30,14 @@ struct ReaderOptions {
   Millis overlap{60'000};
   Millis sweep{600'000};  // The pause between two sweeps. Zero disables sweeps.
   std::size_t page_rows = 200;
-  // The most rows that may vanish at once from one block of IDs. More are treated as a loss of
-  // access rights instead of as deletions. Zero disables this check.
+  // The most rows that may vanish at once from one block of consecutive IDs in a sweep. More are
+  // treated as a loss of access rights instead of as deletions. Zero disables this check.
   std::size_t deletions_max = 20;
   // The most row versions per model that the read position remembers.
   std::size_t seen_max = 1'000;
   // The location types that observe("stock") covers.
   std::vector<std::string> stock_types = {"storage"};
-  bool related = false;  // Whether messages get the field "related".
+  bool related = false;  // Whether messages get the field "related", with data from linked rows.
   const integration::ReportsNotices* notices = nullptr;  // Optional. It must outlive the reader.
 };
 
@@ -63,12 +65,16 @@ class Reader {
   const ReadModel* model_of_type(std::string_view type) const;
   const ReadModel* model_of_kind(std::string_view kind) const;
 
+  // Adds one page of the model's changed rows to `page`, and advances `at`. Here and below, `room`
+  // is the number of messages that still fit in the page.
   Result<void> read_changes(const ReadModel& model, ModelPosition& at, std::size_t room,
                             integration::Page& page);
   Result<void> check_history(const ReadModel& model, ModelPosition& at,
                              const std::vector<Stamp>& rows, bool complete);
   void rewind_if_future(const ReadModel& model, ModelPosition& at, const std::string& now) const;
   Result<std::string> newest(const ReadModel& model);
+  // stamps() finds the rows that match the search filter `domain`, without their content.
+  // documents() reads complete rows, and children() reads their child rows.
   Result<std::vector<Stamp>> stamps(const ReadModel& model, json::Value domain, std::size_t limit);
   Result<std::vector<Document>> documents(const ReadModel& model, const Ids& which);
   Result<std::map<Id, json::Value>> children(const ChildModel& child, const Ids& which);

@@ -1,8 +1,9 @@
 // Adds the field "related" to the Tryton adapter's messages. The field holds data from linked rows,
 // such as the order number of a stock move.
 //
-// The field is added only if the setting `related` is true. A message's version covers its content,
-// so always adding the field would make an upgrade redeliver every known row.
+// The field is added only if the setting `related` is true. A message's version includes a checksum
+// of its content. If the field were always added, an upgrade from a release without it would change
+// every version, and all known rows would be delivered again.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -23,6 +24,9 @@ bool is_order_line(std::string_view model) {
   return model == "sale.line" || model == "purchase.line";
 }
 
+// Returns the linked fields to read for a model. A unit's "factor" is its size relative to the base
+// unit of its category. "moves_ignored" are an order line's cancelled stock moves that will not be
+// created again.
 std::vector<std::string> related_fields(std::string_view model) {
   if (model == "stock.move")
     return {"sale.number", "purchase.number", "shipment.number", "production_input.number",
@@ -45,7 +49,8 @@ double float_at(const Value& row, std::string_view pointer) {
 }
 
 // Returns the size of each other unit in the item's unit category, measured in the item's default
-// unit. A size without an exact decimal form, such as 1/12, is left out.
+// unit. For example, a dozen has the size 12 for an item in pieces. A size without an exact decimal
+// form, such as 1/12, is left out.
 Value sizes_of_units(const Value& item) {
   Value sizes = Value::array();
   const Value* category = json::find(item, "/default_uom/category");
@@ -64,8 +69,9 @@ Value sizes_of_units(const Value& item) {
   return sizes;
 }
 
-// Returns the total quantity of the line's moves in `state`, in the line's unit. Pass "" as `state`
-// for moves whose state was not read.
+// Returns the total quantity of the stock moves in the order line's list `list_name` that are in
+// `state`, in the line's unit. Returns null if the total is zero. Pass "" as `state` for moves
+// whose state was not read.
 Value quantity_of_moves(const Value& line, const char* list_name, std::string_view state) {
   double sum = 0;
   for (const Value& move : json::items_at(line, list_name))
@@ -88,8 +94,8 @@ Value related_of(std::string_view model, Value row) {
 
 }  // namespace
 
-// The related fields need a separate call. Requesting "shipment.number" in the main call would
-// change the JSON type of the field "shipment".
+// The related fields need a separate call. Requesting "shipment.number" in the main call would turn
+// the existing field "shipment" from a string into an object.
 Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   if (!options_.related) return {};
   TRY_ASSIGN(const auto fields, supported_fields(model, related_fields(model)));
@@ -103,14 +109,17 @@ Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   return {};
 }
 
-// Reports a notice for each open order that has a cancelled part which the ERP ignores. Without the
-// setting `related`, a mapping cannot detect that this part will never be delivered.
+// Reports a notice (a report for an operator to check) for each open order with a cancelled part
+// that the ERP will not deliver. Without the setting `related`, the message does not show this, so
+// the hub would keep counting that part as open.
 Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Document>& orders) {
   if (options_.notices == nullptr || orders.empty() || model.children.empty() ||
       !is_order_line(model.children[0].model))
     return {};
   const std::string& line_model = model.children[0].model;
   TRY_ASSIGN(const auto fields, supported_fields(line_model, {"moves_ignored"}));
+  // Every numbered order gets a notice. A notice whose detail stays empty withdraws an earlier one.
+  // `notice_of` maps the ID of each line in `open` to the index of its order's notice.
   std::vector<integration::Notice> notices;
   std::map<Id, std::size_t> notice_of;
   Ids open;

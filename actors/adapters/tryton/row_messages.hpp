@@ -14,9 +14,9 @@ json::Object everything();  // Returns a Tryton context that makes a call includ
 // Restricts the search filter `domain` to the model's configured states, if it has any.
 void add_states(const ReadModel& model, json::Value& domain);
 
-// Builds the message for a row, and appends a checksum of the content to its version. One version
-// must always mean the same content, but a document also contains data from other rows, such as the
-// customer's name.
+// Builds the message for a row, and appends a checksum of the content to its version. The hub
+// requires that messages with the same version have the same content. The row's own version cannot
+// ensure that, because a document also contains data from other rows, such as the customer's name.
 integration::RawMessage document_message(const ReadModel& model, Id id, const std::string& version,
                                          const json::Value& document);
 integration::RawMessage deletion_message(const ReadModel& model, Id id);

@@ -1,5 +1,11 @@
 // Implements the sweep of the Tryton reader. The sweep periodically scans the IDs and versions of
-// all rows, one block of IDs at a time, to find deletions and changes that polling missed.
+// all rows, one block of consecutive IDs at a time, to find deletions and changes that polling
+// missed.
+//
+// For each block, the read position stores the IDs and a hash of the rows' versions. If the hash
+// has changed since the last sweep, each missing ID becomes a deletion message, and all rows of the
+// block are delivered again. The hub drops the unchanged rows as duplicates. `room` is the number
+// of messages that still fit in the page.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -44,6 +50,7 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   const auto model =
       std::find_if(options_.models.begin(), options_.models.end(),
                    [&](const ReadModel& candidate) { return candidate.model == at.model; });
+  // The model was removed from the settings during the sweep, so the sweep ends.
   if (model == options_.models.end()) {
     at = SweepPosition{};
     at.due_ms = now + static_cast<std::uint64_t>(options_.sweep.count());
@@ -52,6 +59,7 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   TRY_ASSIGN(const bool is_block_done, sweep_block(*model, position, room, page));
   if (!is_block_done) return {};
   TRY(next_block(*model, position));
+  // The block -1 means that this model is finished, and the sweep moves on to the next model.
   if (at.block >= 0) return {};
   const auto next = std::next(model);
   at.block = 0;
@@ -62,8 +70,9 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   return {};
 }
 
-// Returns `present` plus the IDs in `known` that still exist in the ERP. A row that has merely left
-// the configured states must not be reported as deleted.
+// Returns `present` plus the IDs in `known` that still exist in the ERP. `known` holds the block's
+// IDs from the last sweep, and `present` the IDs of its rows that are in a state that the adapter
+// reads. A row that has merely changed to another state must not be reported as deleted.
 Result<Ids> Reader::still_there(const ReadModel& model, const Ids& known, const Ids& present) {
   Ids missing = without(known, present);
   if (missing.empty()) return present;
@@ -77,8 +86,9 @@ Result<Ids> Reader::still_there(const ReadModel& model, const Ids& known, const 
 }
 
 // Fails if vanished rows are more likely hidden than deleted. The ERP silently omits rows that the
-// user may not see. Rows therefore appear deleted after a change to the user's company or groups,
-// or to an access rule.
+// user may not see, so they look deleted after a change of access rights. The signs are that the
+// rights differ from the saved `rights`, that the model has no visible rows at all, or that too
+// many rows are gone.
 Result<void> Reader::check_loss(const ReadModel& model, const std::string& rights, std::size_t gone,
                                 std::size_t known) {
   if (gone == 0 || options_.deletions_max == 0) return {};
@@ -130,9 +140,13 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   const auto before = known.swept.find(at.block);
   const Ids known_ids = before == known.swept.end() ? Ids{} : from_ranges(before->second.ranges);
   TRY_ASSIGN(const Ids there, still_there(model, known_ids, present));
+  // Rows that exist in a state that is not read count for the hash too, so that their later
+  // deletion is noticed.
   if (there.size() > present.size()) all += to_ranges(there);
   const std::string hash = fmt::format("{:08x}", crc32c(all));
   if (before != known.swept.end() && before->second.hash == hash) return true;
+  // `skip` counts the rows that earlier pages have delivered. It is valid only while the block is
+  // unchanged.
   if (at.hash != hash) at.skip = 0;
 
   Ids gone = without(known_ids, there);

@@ -82,6 +82,7 @@ void take_reader(Settings& settings, TrytonOptions& options) {
     else
       options.reader.models.push_back(*known);
   }
+  // A [[settings.in]] table replaces an entry of 'models' for the same model.
   for (Settings& table : settings.tables("in")) {
     ReadModel model = take_model(std::move(table));
     const auto same = [&](const ReadModel& other) { return other.model == model.model; };

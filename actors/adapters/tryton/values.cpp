@@ -21,12 +21,14 @@ constexpr std::size_t day_size = 10;      // The length of "2026-11-28".
 constexpr std::size_t second_size = 19;   // The length of "2026-11-28T06:37:00".
 constexpr unsigned unit_digits_max = 12;  // A unit with more decimal places is considered invalid.
 
+// Parses the `size` characters at offset `at` as a number. Returns -1 if there is none.
 int number_in(std::string_view text, std::size_t at, std::size_t size) {
   int value = -1;
   if (at + size <= text.size()) std::from_chars(text.data() + at, text.data() + at + size, value);
   return value;
 }
 
+// Returns one numeric field of a Tryton date or time, such as "month", or 0.
 int part(const Value& value, std::string_view name) {
   const Value* found = value.find(name);
   return found == nullptr || !found->is(Type::number)
@@ -71,7 +73,8 @@ void decode_members(const Value& value, Value& plain) {
   for (const auto& [name, member] : value.members()) {
     const bool dotted = !name.empty() && name.back() == '.';
     const std::string plain_name = dotted ? name.substr(0, name.size() - 1) : name;
-    // If both "party" (an ID) and "party." (an object) are present, keep only the object.
+    // Tryton sends a linked record's ID as "party" and its fields as the object "party.". If both
+    // are present, only the object is kept.
     if (!dotted && value.find(name + ".") != nullptr) continue;
     Value decoded = decode(member);
     // Some responses omit the ID from the object and have it only in the field without the dot.
@@ -90,6 +93,8 @@ unsigned digits_at(const Value& row, std::string_view pointer, bool& known) {
   return known ? static_cast<unsigned>(value) : 0;
 }
 
+// Rounds the row's field `name` to the decimal places of its unit. The first of `digits_pointers`
+// that exists in the row supplies their number.
 Result<void> round_member(Value& row, std::string_view name,
                           std::initializer_list<std::string_view> digits_pointers) {
   Value* found = row.find(name);
@@ -163,6 +168,8 @@ Value moment(std::string_view time) {
 std::string earlier(std::string_view time, Millis by) {
   const auto moment = mainstay::time_of(time);
   if (!moment) return std::string{time};
+  // The arithmetic works in milliseconds, and its text has 23 characters before the "Z". The last
+  // three digits of the microseconds are copied from the input.
   const int micros = std::max(0, number_in(time, second_size + 4, 3));
   return fmt::format("{:.23}{:03}Z", mainstay::time_text(*moment - by), micros);
 }

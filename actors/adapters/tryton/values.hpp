@@ -31,11 +31,13 @@ json::Value list(std::initializer_list<json::Value> items);
 json::Value object(std::initializer_list<json::Member> members);
 // Builds one condition of a Tryton search filter: ["field", "operator", value].
 json::Value clause(std::string_view field, std::string_view comparison, json::Value value);
-json::Value money(const Decimal& value);  // Encodes an exact Tryton Decimal.
+// Encodes Tryton's exact Decimal type, which it uses for prices.
+json::Value money(const Decimal& value);
 // Encodes a plain number, because the ERP holds quantities as binary floating-point values.
 json::Value quantity(const Decimal& value);
 json::Value date(std::string_view day);  // REQUIRES: is_date(day).
-// REQUIRES: `time` has the format that decode() produces.
+// Encodes a Tryton datetime. REQUIRES: `time` has the format that decode() produces, or is a date,
+// which means midnight.
 json::Value moment(std::string_view time);
 bool is_date(std::string_view day);  // Tests for the form 2026-11-28.
 // Returns `time` minus `by`, in the same text format.

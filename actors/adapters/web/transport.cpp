@@ -44,6 +44,7 @@ std::size_t on_header(char* text, std::size_t size, std::size_t count, void* dat
     headers = {};
   else if (colon != std::string_view::npos)
     headers.add(line.substr(0, colon), trimmed(line.substr(colon + 1), " \t\r\n"));
+  // Returning 0 makes libcurl abort the transfer.
   return headers.size() > header_fields_max ? 0 : line.size();
 }
 
@@ -69,6 +70,7 @@ Failure transfer_failure(const remote::CurlHandle::Done& done, bool sent, const 
                 server + " cannot be reached" +
                     (options.proxy.empty() ? "" : " through the proxy " + options.proxy) + ": " +
                     done.why + advice_for(done.code, options));
+  // libcurl reports a write error when the response exceeds the limit set with receive().
   if (done.code == CURLE_WRITE_ERROR) return too_large(server);
   if (done.code == CURLE_OPERATION_TIMEDOUT)
     return fail(Errc::deadline_exceeded, server + " did not respond in time");
@@ -120,7 +122,8 @@ void HttpTransport::set_tls() const {
   curl_->set(CURLOPT_KEYPASSWD, "");  // Otherwise OpenSSL would prompt on the terminal.
 }
 
-// An adapter never takes its proxy from the environment, which the empty proxy prevents.
+// Setting the proxy to "" first keeps libcurl from taking a proxy from environment variables. The
+// configured proxy, if any, then replaces it.
 Result<void> HttpTransport::set_proxy() const {
   std::string password;
   if (!options_.proxy_user.empty()) {
@@ -140,6 +143,7 @@ Result<void> HttpTransport::set_request(const http::Call& call) {
       return fail(Errc::unavailable, "the request was not sent, because the value of the header " +
                                          name + " contains a line break");
     has_type = has_type || lower(name) == "content-type";
+    // libcurl's syntax for a header with an empty value is "Name;".
     curl_->add(std::string{name}.append(value.empty() ? ";" : ": ").append(value));
   }
   // A name without a value removes a header that libcurl would add.
@@ -183,6 +187,8 @@ Result<http::Reply> HttpTransport::send(bool tls, const config::Endpoint& server
   const int status = curl_->status();
   const int tunnel_status = curl_->tunnel_status();
   curl_->reset();  // The handle must not keep pointers to this call.
+  // With TLS, the proxy answers the CONNECT request for the tunnel. Without TLS, it answers the
+  // request itself.
   if (!options_.proxy.empty() && (tls ? tunnel_status : status) == proxy_login_required)
     return fail(Errc::unavailable, "the proxy " + options_.proxy +
                                        " requires a valid login. Check 'proxy_user' and "

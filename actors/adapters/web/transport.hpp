@@ -23,7 +23,8 @@ struct TransportOptions {
   std::string authority_setting = {};
   std::string client_certificate = {};
   std::string client_key = {};
-  std::string proxy = {};  // If empty, no proxy is used, even if an environment variable names one.
+  // The URL of the proxy. If empty, no proxy is used, even if an environment variable names one.
+  std::string proxy = {};
   std::string proxy_user = {};
   std::string proxy_password_file = {};
 };
