@@ -45,6 +45,7 @@ std::optional<LocalPeriod> clock_change_around(std::chrono::local_seconds shown,
     if (repeats_later(*zone, zone->moment_of(shown))) return LocalPeriod{hour, hour + shift};
   for (const ZonePtr& zone : changing_zones()) {
     const auto moment = zone->moment_of(shown);
+    // The offset has increased within the overlap, so the clocks were set forward.
     if (zone->offset_at(moment - overlap) < zone->offset_at(moment))
       return LocalPeriod{shown - shift, shown + overlap};
   }

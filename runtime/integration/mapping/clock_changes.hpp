@@ -12,9 +12,10 @@ struct LocalPeriod {
   std::chrono::local_seconds begin, end;
 };
 
-// Returns the period around the local time `shown` that a poll must read again, if there is one.
-// This applies if `shown` lies in an hour that repeats. It also applies if the clocks skipped an
-// hour less than `overlap` ago, because the skipped hour uses up the poll's overlap.
+// Returns the period of local time that a poll must read again, if the time `shown` is near a clock
+// change. A poll normally rereads the `overlap` before its last position. That is not enough in two
+// cases. `shown` may lie in an hour that repeats, or the clocks may have skipped an hour less than
+// `overlap` ago, which uses up the overlap.
 std::optional<LocalPeriod> clock_change_around(std::chrono::local_seconds shown,
                                                std::chrono::seconds overlap = {});
 

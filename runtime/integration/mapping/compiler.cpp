@@ -35,6 +35,7 @@ std::string known_options(const Operator& one) {
   return all;
 }
 
+// Returns whether the object has an operator, which is a field whose name starts with '$'.
 bool is_rule(const Value& text) {
   return std::any_of(text.members().begin(), text.members().end(), [](const json::Member& member) {
     return !member.first.empty() && member.first.front() == '$';
@@ -108,6 +109,7 @@ Result<RulePtr> Compiler::plain(const Value& text, const std::string& location) 
   if (!made) return made;
   Rule::Common common;
   common.location = location;
+  // A null from the document counts as missing, but a literal null in the mapping is kept.
   common.keep_null = text.is(Type::null);
   (*made)->set(std::move(common));
   return made;

@@ -57,14 +57,18 @@ class Compiler {
   // Returns null if there is no lookup table with this name.
   std::shared_ptr<const Table> table(std::string_view name) const;
 
-  // True if the mapping is compiled without an adapter definition. A lookup in a missing "symbols"
-  // table then returns the unit unchanged instead of failing.
+  // True if the mapping is compiled without an adapter definition, which normally supplies the
+  // table "symbols" (unit code to symbol). A lookup in that missing table then returns the unit
+  // code unchanged instead of failing.
   bool is_alone = false;
 
  private:
   Result<EachPath> list(const Value& text, const std::string& location);
+  // Compiles a rule with an operator, such as {"$text": …}.
   Result<RulePtr> operation(const Value& text, const std::string& location);
+  // Compiles a rule without an operator: an object, an array, a path or a constant.
   Result<RulePtr> plain(const Value& text, const std::string& location);
+  // Reads the options that every operator accepts.
   Result<Rule::Common> common(const Value& text, const std::string& location);
   Result<ConditionPtr> condition_parts(const Value& text, const std::string& location);
   Result<ConditionPtr> comparison(const Value& text, const std::string& location);

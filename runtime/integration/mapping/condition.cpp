@@ -1,7 +1,11 @@
 // Compiles and evaluates the conditions of the mapping language. A condition has one of these
 // forms:
+//
 //   {"value": rule, "equals" | "in" | "same" | "exists" | "above" | "below": …}
 //   {"all": […]}, {"any": […]}, {"not": …}
+//
+// "equals" and "in" compare with constants, and "same" compares with another rule's result. holds()
+// evaluates a condition. cover() collects the document values that it could read.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -22,6 +26,8 @@ class Group final : public Condition {
   Result<bool> holds(const Scope& scope) const override {
     for (const ConditionPtr& part : parts_) {
       TRY_ASSIGN(const bool good, part->holds(scope));
+      // The first false part decides an "all" group, and the first true part decides an "any"
+      // group.
       if (good != all_) return good;
     }
     return all_;

@@ -36,6 +36,7 @@ std::optional<std::uint64_t> take_digits(std::string_view& text, std::size_t low
 template <std::size_t count>
 std::optional<unsigned> take_word(std::string_view& text,
                                   const std::array<std::string_view, count>& words) {
+  // Setting bit 0x20 converts an ASCII letter to lower case.
   const auto same = [](char a, char b) { return (a | 0x20) == (b | 0x20); };
   for (unsigned i = 0; i < count; ++i) {
     const std::string_view front = text.substr(0, words[i].size());
@@ -113,6 +114,7 @@ class PatternParser {
     }
   }
 
+  // Returns the parsed fields, or nothing if some text is left over.
   std::optional<DateParts> all() {
     if (!rest_.empty()) return std::nullopt;
     if (afternoon_) parts_.hour = parts_.hour % 12 + (*afternoon_ ? 12 : 0);
@@ -134,6 +136,7 @@ class PatternParser {
     return !parts_.fraction.empty() && parts_.fraction.size() <= fraction_digits_max;
   }
 
+  // Handles the remaining specifiers: %b, %p, %E, %s and %Q.
   bool word(char sign) {
     if (sign == 'b') {
       const auto month = take_word(rest_, month_names);
@@ -161,6 +164,7 @@ class PatternParser {
     parts_.second = rest % 60;
   }
 
+  // Parses Unix time, in milliseconds (%Q) or seconds (%s).
   bool epoch(bool millis) {
     // A smaller nonzero value is rejected, because it is probably in seconds, not milliseconds.
     constexpr std::uint64_t millis_min = 100'000'000'000;
@@ -188,6 +192,7 @@ class PatternParser {
       const std::size_t before = rest_.size();
       const auto part = take_digits(rest_, 1, digits_most);
       if (!part) return false;
+      // The fraction of the day is `part` / `whole`. It is rounded to the nearest second.
       std::uint64_t whole = 1;
       for (std::size_t i = rest_.size(); i < before; ++i) whole *= 10;
       time = seconds{static_cast<std::int64_t>((*part * 86'400 + whole / 2) / whole)};
@@ -244,6 +249,7 @@ std::string sign_text(char sign, const DateParts& parts) {
       return offset_text(parts.offset.value_or(seconds{0}));
     case 's':
       return std::to_string(epoch_of(parts));
+    // %Q, which adds the first three digits of the fraction as milliseconds.
     default:
       return std::to_string(epoch_of(parts) * 1'000 + digits_at(parts.fraction + "000", 0, 3));
   }
@@ -310,8 +316,9 @@ Result<DateParts> DatePattern::read(std::string_view text) const {
 }
 
 std::string DatePattern::why_not(std::string_view text) const {
-  // The length of a matching text, if the pattern has only fixed-width numeric fields. Any other
-  // piece sets it to 1000, to suppress the hint about a lost zero.
+  // `digits` is the length of a matching text, if the pattern has only fixed-width numeric fields.
+  // Any other piece sets it to 1000, which no text matches. That suppresses the hint about a lost
+  // leading zero.
   std::size_t digits = 0;
   for (const Piece& piece : pieces_) {
     const bool fixed =

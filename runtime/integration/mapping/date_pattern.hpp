@@ -54,6 +54,7 @@ class DatePattern {
 
   // Returns whether the piece at index `at` is next to a digit or a numeric specifier.
   bool touches(std::size_t at) const;
+  // Returns the error message for a text that does not match, with a hint at the likely cause.
   std::string why_not(std::string_view text) const;
 
   std::string text_;

@@ -65,6 +65,7 @@ bool is_real(const DateParts& parts) {
   return date.ok() && (parts.hour < 24 || end_of_day) && parts.minute < 60 && parts.second < 60;
 }
 
+// Returns the local time that the fields denote, ignoring their offset.
 local_seconds shown_by(const DateParts& parts) {
   const std::chrono::local_days day{std::chrono::year{parts.year} /
                                     std::chrono::month{parts.month} / std::chrono::day{parts.day}};
@@ -98,9 +99,9 @@ std::optional<std::int64_t> take_signed(std::string_view& text) {
   return number;
 }
 
-// Interprets the number after the milliseconds in /Date(...)/ as a .NET offset (HHMM). Offsets with
-// a fraction of an hour are accepted only if a time zone uses them, because other such numbers are
-// common as OData minutes.
+// Interprets the number after the milliseconds in /Date(...)/ as a .NET offset (HHMM). An offset
+// that is not a whole hour is accepted only if a time zone uses it. For example, 0530 can be
+// India's offset, but 0120 is taken to be OData's 120 minutes.
 std::optional<seconds> dotnet_offset(std::int64_t number) {
   constexpr std::int64_t fractional[] = {-930, -430, -330, -230, 330,  430,  530,
                                          545,  630,  845,  930,  1030, 1245, 1345};
@@ -130,6 +131,7 @@ Result<std::optional<DateParts>> by_odata(std::string_view text, const ZonePtr& 
   text.remove_prefix(6);
   const auto count = take_signed(text);
   const bool has_offset = text.starts_with('+') || text.starts_with('-');
+  // A .NET offset is a sign and exactly four digits.
   const bool has_four_digits = text.find(')') == 5;
   const auto number = has_offset ? take_signed(text) : std::optional<std::int64_t>{0};
   if (!count || !number || (text != ")/" && text != ")\\/") || *count < year_0 ||
@@ -159,6 +161,7 @@ Result<std::optional<DateParts>> by_odata(std::string_view text, const ZonePtr& 
 Result<DateParts> parts_read(std::string_view text, const DateForm& form) {
   if (form.pattern) {
     auto parts = form.pattern->read(text);
+    // A pattern for Unix milliseconds (%Q) also accepts them as /Date(...)/.
     if (parts || !form.pattern->has("Q")) return parts;
     TRY_ASSIGN(auto odata, by_odata(text, form.zone, false));
     return odata ? Result<DateParts>{*std::move(odata)} : parts;
@@ -215,6 +218,8 @@ Result<std::string> date_text(std::string_view given, const DateForm& form, bool
   const std::chrono::sys_seconds moment =
       parts->offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts->offset}
                     : form.zone->moment_of(local);
+  // The result is a guess if the local time was skipped, so that the assumed offset does not apply.
+  // It is also a guess if the same local time occurs again with the offset after a clock change.
   if (is_guess != nullptr && !parts->offset && parts->has_time &&
       (!form.as || form.as->has_time())) {
     const seconds assumed = local.time_since_epoch() - moment.time_since_epoch();

@@ -13,6 +13,7 @@
 
 namespace mainstay::integration {
 
+// Describes one conversion: how the input is read, and how the output is written.
 struct DateForm {
   // The input pattern. By default, the input is RFC 3339 or a plain date.
   std::optional<DatePattern> pattern;

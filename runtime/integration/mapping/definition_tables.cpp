@@ -12,6 +12,7 @@ json::Value unit_symbols(const json::Value& units) {
   const auto add = [&symbols](std::string_view code, const std::string& symbol) {
     if (symbols.find(code) == nullptr) symbols.set(std::string{code}, json::Value::string(symbol));
   };
+  // Two units are equal if they measure the same quantity with the same factor and offset.
   const auto size = [](const Unit& one) {
     return std::tie(one.measures, one.above, one.below, one.offset);
   };

@@ -8,9 +8,10 @@
 
 namespace mainstay::integration {
 
-// Inverts a [units] table, which maps unit symbols to unit codes. If several symbols have the same
-// code, the first symbol is used. A code without a symbol gets the symbol of an equal unit, so EA
-// can get the symbol of C62. Returns null if `units` is null.
+// Inverts a [units] table, which maps an external system's unit symbols to standard unit codes. If
+// several symbols have the same code, the first symbol is used. A code without a symbol gets the
+// symbol of an equal unit. For example, EA (each) can get the symbol of C62 (one). Returns null if
+// `units` is null.
 json::Value unit_symbols(const json::Value& units);
 
 // Works like Mapping::parse, and adds the lookup tables "units" and "symbols" unless `units` is
@@ -18,7 +19,8 @@ json::Value unit_symbols(const json::Value& units);
 Result<std::shared_ptr<const Mapping>> parse_mapping(const json::Value& text,
                                                      const json::Value& units);
 
-// Returns whether the mapping declares "input": "instruction".
+// Returns whether the mapping declares "input": "instruction". It then receives a record together
+// with related data, such as its order and converted quantities, instead of the plain record.
 bool expects_instruction(const Mapping& mapping);
 
 }  // namespace mainstay::integration

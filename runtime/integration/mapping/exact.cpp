@@ -1,3 +1,6 @@
+// Each input is converted to an exact Fraction of big integers, and only the final result is
+// rounded, in written(). The "scale" of a number is its count of decimal places. A json::Number
+// holds the significant `digits` and the position of the decimal `point` relative to them.
 #include "runtime/integration/mapping/exact.hpp"
 
 #include <algorithm>
@@ -45,6 +48,7 @@ std::int64_t scale_of(std::string_view text) {
   const std::size_t behind = point == std::string_view::npos ? 0 : e - point - 1;
   const json::Number number = json::number_of(text);
   if (number.is_zero()) return static_cast<std::int64_t>(behind);
+  // How far the exponent moves the point to the right. For example, 1.250e2 has scale 3 - 2 = 1.
   const std::int64_t moved = number.point - json::number_of(text.substr(0, e)).point;
   return std::max<std::int64_t>(0, static_cast<std::int64_t>(behind) - moved);
 }
@@ -71,7 +75,7 @@ Result<Fraction> fraction_of(std::string_view text) {
   return fraction;
 }
 
-// Returns whether rounding increments the truncated absolute value `cut`. The truncated part is
+// Returns whether rounding increments the truncated absolute value `cut`. The discarded fraction is
 // `rest` / `below`.
 bool goes_up(const Integer& cut, const Integer& rest, const Integer& below, Rounding rounding) {
   switch (rounding) {
@@ -86,6 +90,7 @@ bool goes_up(const Integer& cut, const Integer& rest, const Integer& below, Roun
   }
 }
 
+// Formats `units` / 10^`scale`. For example, 1250 with scale 2 gives "12.50".
 std::string text_of(const Integer& units, unsigned scale) {
   std::string text = abs(units).str();
   if (text.size() <= scale) text.insert(0, scale + 1 - text.size(), '0');
@@ -137,6 +142,7 @@ Fraction plus(const Fraction& a, const Fraction& b) {
   return {a.above * b.below + b.above * a.below, a.below * b.below, std::max(a.scale, b.scale)};
 }
 
+// Converts a constant from the unit table, which is always valid.
 Fraction known(std::string_view text) {
   auto fraction = fraction_of(text);
   ASSERT(fraction.has_value());
@@ -295,6 +301,9 @@ Result<std::string> convert(std::string_view number, const Unit& from, const Uni
     return bad_number(std::string{from.code} + " measures " + std::string{from.measures} + " and " +
                       std::string{to.code} + " " + std::string{to.measures});
   if (from.code == to.code) return written(fraction, form, true);
+  // A unit equals `above` / `below` of its quantity's reference unit. The result is:
+  //
+  //   (number + from.offset) * (from.above / from.below) / (to.above / to.below) - to.offset
   fraction = plus(fraction, known(from.offset));
   const Fraction up = known(from.above);
   const Fraction down = known(to.above);

@@ -13,6 +13,7 @@ using json::Value;
 
 namespace {
 
+// Returns the item's identifying field as comparable text, or "" if it is missing.
 std::string name_of(const Value& item, const std::string& member) {
   const Value* found = item.is(Type::object) ? item.find(member) : nullptr;
   return found == nullptr ? std::string{} : json::canonical_text(*found);
@@ -29,12 +30,14 @@ std::string number_of_line(const Value& line) {
 
 void respell_lines(const Value& stored, MappedRecord& mapped) {
   for (const auto& [list, member] : mapped.lists) {
+    // `member` is the field that identifies the list's items.
     if (member != "line" || json::items_at(mapped.value, list).empty()) continue;
     std::map<std::string, std::vector<const Value*>> spellings;
     for (const Value& line : json::items_at(stored, list))
       if (const std::string number = number_of_line(line); !number.empty())
         spellings[number].push_back(line.find("line"));
     for (Value& change : mapped.value.find(list)->items())
+      // A number that is stored in several spellings is ambiguous, and stays unchanged.
       if (const auto known = spellings.find(number_of_line(change));
           known != spellings.end() && known->second.size() == 1)
         change.set("line", *known->second.front());

@@ -1,3 +1,7 @@
+// Reader compiles the mapping's JSON into a Content, which holds trees of rules (rule.hpp).
+// Compiled evaluates those rules for a document. It can also compute the "coverage", which is the
+// set of document values that any rule could read. Values outside the coverage are reported as
+// unmapped, unless the mapping lists them in "drop".
 #include "runtime/integration/mapping/mapping.hpp"
 
 #include <algorithm>
@@ -309,8 +313,8 @@ class Compiled final : public Mapping {
     if (content_.trace) {
       TRY_ASSIGN(mapped.trace, text(*content_.trace, scope, true));
     }
-    // An instruction document offers most values in several forms, and a mapping reads only one
-    // form. Its unread values are therefore not reported.
+    // An instruction (a record plus related data) offers most values in several forms, such as a
+    // quantity in several units. A mapping reads only one form, so unread values are not reported.
     if (!content_.expects_instruction) {
       TRY_ASSIGN(mapped.unmapped, unread(scope));
     }
@@ -334,6 +338,8 @@ class Compiled final : public Mapping {
     });
   }
 
+  // Evaluates only the trace ID and the records' keys and sequences, without their values. If any
+  // key fails, the result has no records.
   Mapped names(const Scope& scope) const {
     Mapped named;
     if (content_.trace) named.trace = text(*content_.trace, scope, true).value_or("");
@@ -372,6 +378,7 @@ class Compiled final : public Mapping {
     return names;
   }
 
+  // Calls `make` for each item of the output's `each` lists that satisfies its `when` condition.
   static Result<void> each(const Output& output, const Scope& scope, const rules::Visit& make) {
     return rules::go_through(output.each, scope, [&](const Scope& at) -> Result<void> {
       if (output.when) {
@@ -429,6 +436,7 @@ class Compiled final : public Mapping {
     if (depth_of(*value, json::depth_max + 1) > json::depth_max)
       return output.value->refuse(scope, "the rule produces a value that is nested more than " +
                                              std::to_string(json::depth_max) + " levels deep");
+    // The cheap size estimate avoids serializing values that are far below the limit.
     if (rules::bytes_of(*value) > limits::record_value_bytes_max / 8 &&
         json::to_text(*value).size() > limits::record_value_bytes_max)
       return output.value->refuse(scope,

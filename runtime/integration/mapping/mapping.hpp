@@ -23,8 +23,8 @@ struct MapContext {
   std::string message_id;  // The ID of the raw message or of the record change.
   std::string version;
   std::string time;  // The time of the message, in RFC 3339 and UTC.
-  // The revision number of an outbound operation that has `revisions` set. Empty if it is not known
-  // yet.
+  // For an outbound operation that is sent again whenever its content changes, the number of this
+  // revision (1, 2 and so on). Empty if it is not known yet.
   std::string revision = {};
   // The topic on which the message arrived. Empty if the adapter reports no topic.
   std::string topic = {};

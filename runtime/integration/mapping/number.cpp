@@ -1,4 +1,5 @@
-// The mapping language's exact numeric rules: $decimal, $sum, $product and $unit.
+// The mapping language's exact numeric rules: $decimal, $sum, $product and $unit. In each rule,
+// make() computes the value, and cover_parts() collects the document values that it could read.
 #include <algorithm>
 
 #include "runtime/base/decimal.hpp"
@@ -21,6 +22,7 @@ struct Form {
   bool negate = false;
   bool absolute = false;
 
+  // Applies the options to a number in JSON syntax. Zero is never negated.
   Value value(std::string text) const {
     const bool negative = text.front() == '-';
     if (absolute && negative) text.erase(0, 1);
@@ -65,6 +67,7 @@ class DecimalOf final : public Rule {
     if (coverage.points == nullptr) return;
     Coverage own;
     value_->cover(scope, own);
+    // Records the expected decimal mark for each document value that reaches this rule unchanged.
     const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
     for (const Value* read : own.all())
       if (input == *read) coverage.points->emplace(read, style_.point);
@@ -188,6 +191,8 @@ Result<Form> form_of(Compiler& compiler, const Value& text, const std::string& l
   return form;
 }
 
+// Reads an option that names a separator character. plain_signs() converts Unicode variants to
+// ASCII.
 Result<char> sign_of(Compiler& compiler, const Value& text, std::string_view option, char otherwise,
                      const std::string& location) {
   TRY_ASSIGN(const std::string word, compiler.word(text, option, location));

@@ -13,14 +13,15 @@ namespace {
 using json::Type;
 using json::Value;
 
-// One of some unit equals `above` / `below` of the item's base unit.
+// The size of a unit, as the fraction `above` / `below` of the item's base unit.
 struct Factor {
   std::string above, below;
 };
 
-// Derives the factor of `unit` from the standard unit `same`, which equals `quantity` base units.
-// For example, it derives grams for an item that lists kilograms. Returns nullopt for units with an
-// offset, such as degrees Celsius.
+// Derives the factor of `unit` from `same`, a standard unit that the item lists and that measures
+// the same physical quantity. One `same` equals `quantity` base units. For example, it derives
+// grams for an item that lists kilograms. Returns nullopt for units with an offset, such as degrees
+// Celsius.
 std::optional<Factor> factor_by(const Unit& unit, const Unit& same, const std::string& quantity) {
   if (unit.measures != same.measures || unit.offset != "0" || same.offset != "0")
     return std::nullopt;
@@ -79,6 +80,7 @@ Result<std::string> convert(std::string_view number, std::string_view from, std:
     return convert(number, *known_from, *known_to, form);
   const auto one = factor_of(from, own), other = factor_of(to, own);
   if (one && other)
+    // Builds two temporary Units with the same made-up quantity, "the item", so that they convert.
     return convert(number, {from, "", "the item", one->above, one->below},
                    {to, "", "the item", other->above, other->below}, form);
   const bool knows_from = own.empty() ? known_from != nullptr : one.has_value();
@@ -98,6 +100,7 @@ Result<Quotient> quotient_of(const std::string& number, std::string_view from, s
       return Quotient{{number, factor->above}, {factor->below}};
   const auto one = factor_of(from, own), other = factor_of(to, own);
   if (one && other) return Quotient{{number, one->above, other->below}, {one->below, other->above}};
+  // No factor applies. convert() then reports the error, or handles units with an offset.
   TRY_ASSIGN(const std::string converted, convert(number, from, to, own, {6, Rounding::half_even}));
   return Quotient{{converted}, {}};
 }

@@ -1,4 +1,4 @@
-// Finds the values of a document that a mapping uses. Pure.
+// Finds the values of a document that a mapping uses. All functions are pure.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,9 @@ namespace mainstay::integration {
 std::function<bool(const json::Value&)> values_read_by(const Mapping& mapping,
                                                        const json::Value& document);
 
-// Adds each path that the mapping copies to `found`. A path's entry becomes true once the path has
-// matched a value in any document.
+// For each path in the mapping that copies a value, such as "/order", adds an entry to `found`. The
+// entry becomes true if the path matches a value in `document`. After several documents, a false
+// entry is a path that has never matched.
 void note_paths(const Mapping& mapping, const json::Value& document,
                 std::map<std::string, bool>& found);
 
@@ -23,11 +24,13 @@ void note_paths(const Mapping& mapping, const json::Value& document,
 std::unordered_map<const json::Value*, char> decimal_points_of(const Mapping& mapping,
                                                                const json::Value& document);
 
-// Whether `drop` lists a field or one of its parents. In `field`, "*" stands for all items.
+// Returns whether the mapping's "drop" list, which names the fields that it ignores on purpose,
+// contains this field or one of its parents. In `field`, "*" stands for all items.
 bool is_dropped(const Mapping& mapping, std::string_view field);
 
-// Evaluates only the trace ID and the records' keys and sequences, so it also works for a document
-// whose values the mapping rejects. If any key cannot be read, the result has no records.
+// Evaluates only the trace ID and the records' keys and sequences (version order), so it also works
+// for a document whose values the mapping rejects. If any key cannot be read, the result has no
+// records.
 Mapped names_in(const Mapping& mapping, const json::Value& document, const MapContext& context);
 
 }  // namespace mainstay::integration

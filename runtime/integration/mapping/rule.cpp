@@ -66,6 +66,7 @@ std::vector<std::string> steps_of(std::string_view pointer) {
   for (std::size_t at = 0; at < pointer.size(); ++at) {
     if (pointer[at] == '/') {
       steps.emplace_back();
+      // In a JSON pointer, "~1" stands for '/' and "~0" for '~'.
     } else if (pointer[at] == '~') {
       ++at;
       steps.back() += pointer[at] == '1' ? '/' : '~';
@@ -141,6 +142,7 @@ Result<Path> Path::parse(std::string_view text) {
     const char* end = name.data() + name.size();
     std::size_t index = 0;
     const auto [rest, error] = std::from_chars(name.data(), end, index);
+    // A step can be an array index only if it is a number without leading zeros.
     const bool plain = name.size() == 1 || !name.starts_with('0');
     if (error == std::errc{} && rest == end && plain) step.index = index;
     step.name = std::move(name);

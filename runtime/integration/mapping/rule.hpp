@@ -29,7 +29,8 @@ using json::Value;
 struct Budget {
   std::size_t steps = limits::mapping_steps_max;
   std::size_t bytes = limits::mapping_output_bytes_max;
-  std::vector<std::string> guesses = {};  // Becomes Mapped::guesses.
+  // Notes about ambiguous values in the document. They become Mapped::guesses.
+  std::vector<std::string> guesses = {};
 
   void spend(std::size_t more) { steps -= std::min(steps, more); }
 };
@@ -51,7 +52,7 @@ class Coverage {
     if (value != nullptr) read_.insert(value);
   }
   bool has(const Value* value) const { return read_.count(value) != 0; }
-  // If set, it receives each copied path and whether the path matched a value. See note_paths().
+  // If set, it receives each path that a rule copies, and whether the path matched a value.
   std::map<std::string, bool>* paths = nullptr;
   // Counts one step of the traversal. Returns false when the step limit is reached.
   bool step() {
@@ -99,19 +100,23 @@ class Rule {
 
   // Returns the JSON pointer to the rule's input, for error messages.
   virtual std::string where(const Scope& scope) const;
+  // Returns an error that names the position in the document and the rule's place in the mapping.
   Failure refuse(const Scope& scope, std::string_view what) const;
 
   // The options that every rule accepts in addition to its own.
   struct Common {
     std::string location;  // The rule's location in the mapping.
     ConditionPtr when;
+    // The option "default", which applies if the rule has no value.
     RulePtr fallback;
     bool required = false;
+    // Whether null counts as a value. Otherwise it counts as missing.
     bool keep_null = false;
   };
   void set(Common common) { common_ = std::move(common); }
 
  protected:
+  // Subclasses implement these two. eval() and cover() call them, and apply the common options.
   virtual Outcome make(const Scope& scope) const = 0;
   virtual void cover_parts(const Scope& scope, Coverage& coverage) const = 0;
   bool has_default() const { return common_.fallback != nullptr; }
@@ -133,6 +138,7 @@ class Path {
 
  private:
   bool absolute_ = false;
+  // The number of "../" steps.
   unsigned up_ = 0;
   std::string text_, pointer_;
 

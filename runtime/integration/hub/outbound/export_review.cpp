@@ -1,4 +1,11 @@
-// The part of Exporter that re-examines records that have not changed.
+// The part of Exporter that re-examines records that have not changed. It does three things:
+//
+//   retry_waiting()     retries changes that were unsendable for lack of an order or an item
+//   compare_partners()  warns if two adapters sent the same record to different partners
+//   review()            checks old exports once, after an upgrade
+//
+// In the code, a `letter` is a dead letter, and an `action` is a planned write. In each Change
+// below, the two `false` values are `may_be_known` and `only_added`.
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
@@ -13,8 +20,9 @@ constexpr Millis review_pause{100};
 
 }  // namespace
 
-// Retries the dead letters that wait for an order or an item. Each round runs through all of them
-// before the next starts, so frequent changes cannot starve the last one.
+// Retries the dead letters that wait for an order or an item. A round is one pass over all of them,
+// which may take several calls. It starts only if a possible cause has changed. Each round finishes
+// before the next starts, so frequent changes cannot starve the last dead letter.
 void Exporter::retry_waiting(const record::StateReader& view,
                              std::vector<record::Action>& actions) {
   if (waiting_.empty() ||
@@ -26,6 +34,7 @@ void Exporter::retry_waiting(const record::StateReader& view,
     if (++count > reviewed_per_step_max || actions.size() >= commit_actions_max / 2) break;
     retried_key_ = *at;
     const auto letter = find_letter(view, *at);
+    // In an export's dead letter, `type` and `subject` are the record's collection and key.
     const auto version = letter ? version_at(view, letter->type, letter->subject) : std::nullopt;
     // A version beyond the cursor is left to the change feed, which compares it with its
     // predecessor.
@@ -53,8 +62,9 @@ Result<Step> Exporter::compare_partners() {
   return write(std::move(actions), false);
 }
 
-// Checks, once, the records that were exported by a release without the export checks. It writes
-// only notices.
+// Checks the next batch of records that a release without the checks of record_export.cpp has
+// exported. It sends nothing, and writes only notices for the operator. After the last collection,
+// it marks the review as finished in the position row, so that the review runs only once.
 Result<Step> Exporter::review() {
   std::vector<record::Action> actions;
   std::size_t count = 0;
@@ -78,6 +88,7 @@ Result<Step> Exporter::review() {
   }
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
   if (written == Step::ended) return written;
+  // A batch that is not full has reached the end of the collection.
   review_key_ = count == reviewed_per_step_max ? reached : "";
   if (!review_key_.empty()) return Step::worked;
   next_review_ = {};

@@ -1,3 +1,7 @@
+// step() chooses the next task. Normally follow() reads the change feed, and catch_up() scans all
+// records if the feed is not sufficient. Both pass each change to take(). In the code, an `effect`
+// is an outbound operation, and a `letter` is a dead letter. `followers` are the records whose
+// derived fields need an update. A `path` is a heartbeat row, which shows that changes get through.
 #include "runtime/integration/hub/outbound/exporter.hpp"
 
 #include <algorithm>
@@ -56,15 +60,17 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   return once;
 }
 
-// Whether instructions depend on this collection.
+// Returns whether a change in this collection can make a waiting dead letter sendable.
 bool gives_context(std::string_view collection) {
   return collection == "orders" || collection == "purchase_orders" || collection == "items" ||
          collection == "shipments";
 }
 
-// Returns whether the operation must be looked up before it is sent. This can be needed even after
-// the verification that follows a restore, because a client can repeat a lost write at any time.
-// For an operation with revisions, number_revision() handles that case.
+// Returns whether the external system must be asked for the operation before it is sent, because a
+// restore or take-over may have lost the record of an earlier call. This always applies during the
+// verification that follows such a loss. It can also apply later, because a client can repeat a
+// lost write at any time. For an operation with revisions, number_revision() handles that later
+// case.
 bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
   if (verification_of(plan.view, plan.adapter)) return true;
   return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
@@ -157,6 +163,7 @@ void Exporter::see_letter(std::string_view key, const Value& value) {
 
 void Exporter::plan_replay(const record::StateReader& view, const std::string& key,
                            const LetterRow& letter, std::vector<Action>& actions) {
+  // A dead letter about an unstored result only needs that result to be stored.
   if (const auto result = replay_result(view, definition_, key, letter, port_.wall());
       !result.empty()) {
     actions.insert(actions.end(), result.begin(), result.end());
@@ -188,6 +195,7 @@ Result<Step> Exporter::try_again() {
           waiting_.clear();
         },
         [this](std::string_view key, const Value& value) { see_letter(key, value); });
+    // An adapter's source worker executes the replay command, if there is such a worker.
     if (!definition_.source) command = find_command(*view, epoch_, {"replay"});
     if (!command && return_watch_.is_due(*view, port_.monotonic()))
       actions = report_keys_of_both_regions(*view, epoch_.adapter, port_.wall());
@@ -220,6 +228,7 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
   std::uint64_t position = 0;
   for (MappedEffect effect : mapped.effects) {
     EffectRow row;
+    // An operator must first decide about an operation that a restore has undone.
     if (!settle_undone(plan, effect)) continue;
     if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
     const std::string key = effect_key(epoch_.adapter, effect.key);
@@ -281,9 +290,12 @@ void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& expor
   const auto send = [&](const ExportPlan& with, const Mapped& mapped) {
     plan_effects(with, mapped, change.may_be_known);
   };
+  // `one.file()` below stores the outcome as a dead letter or a notice.
   const ExportChange one{plan,         definition_,         exported, before,
                          change.cause, change.may_be_known, send};
   const bool is_review = change.cause == ExportCause::review;
+  // Skips a retry unless this export's own dead letter is waiting. A version that the export has
+  // already passed is only checked again, and instruction exports have no such checks.
   const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
   if (change.cause == ExportCause::retry ? !one.is_waiting()
                                          : is_passed && exported.takes_instruction)
@@ -337,7 +349,8 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   if (!source || source->revision >= seen.commit->revision) return;
   const RecordVersion current{effect->source_collection, effect->source_key, *source};
   const Change change{current, Change::After::same_version, true, false, ExportCause::replay};
-  // Searching the conflicts is slow, so it is done only if something would be sent.
+  // The current version is not sent if conflict resolution is about to replace it. That check is
+  // slow, so a trial plan first shows whether anything would be sent.
   std::vector<Action> tried;
   const ExporterCounts counts = counts_;
   plan(view, change, tried);
@@ -375,8 +388,8 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
                   "the integration hub cannot save its changes, because the record store rejected "
                   "the write: " +
                       outcome.detail);
-    // A previous worker's commit with an unknown outcome has succeeded in the meantime. The
-    // exporter reloads and plans again from the committed state.
+    // An operation already exists, because a previous worker's commit with an unknown outcome has
+    // succeeded in the meantime. The exporter reloads and plans again from the committed state.
     loaded_ = false;
     return Step::worked;
   }
@@ -414,8 +427,8 @@ Result<Step> Exporter::shrink() {
   next_shrink_ = port_.monotonic() + shrink_every;
   if (command.actions.empty()) return Step::idle;
   command.checks.insert(command.checks.begin(), check_of(epoch_));
-  // The commit fails if a repair has reopened one of the operations. The others are then shrunk in
-  // the next round.
+  // The commit fails if a repair has queued one of the operations for sending again. The others are
+  // then shrunk in a later call.
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
   if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
   next_shrink_ = port_.monotonic() + shrink_pause;
@@ -459,6 +472,8 @@ Result<Step> Exporter::follow() {
           beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
           if (std::find(read_.begin(), read_.end(), seen.change->collection) != read_.end())
             take(*view,
+                 // The third field is `may_be_known`. It is set if the other region was once the
+                 // primary.
                  {{seen.change->collection, seen.change->key, seen.record},
                   Change::After::previous_version,
                   role.moved_at != 0},
@@ -500,6 +515,7 @@ Result<Step> Exporter::follow() {
 }
 
 Result<Step> Exporter::catch_up() {
+  // After the last collection, a scan that replaces the feed also reports missed deletions.
   if (catch_up_at_ == read_.size() && added_.empty()) return report_expired_deletions();
   if (catch_up_at_ >= read_.size()) {
     catching_up_ = false;
@@ -526,6 +542,7 @@ Result<Step> Exporter::catch_up() {
           }
           ++examined;
           catch_up_key_ = key;
+          // The export has already processed a version at or before its stored position.
           const bool is_passed = record.revision <= committed_.revision;
           const bool only_added = !added_.empty();
           // An added export gets the later versions from the feed, and needs no old deletions.

@@ -1,7 +1,11 @@
 // Exporter is the worker that turns record changes into outbound operations (effects). It reads the
-// change feed after its stored position. It commits the operations, in the state `intent`, together
-// with that position, so each change is exported once. It has no thread of its own, and is not
-// thread-safe.
+// change feed after its stored position. It commits the operations, in the state `intent` (waiting
+// to be sent), together with that position, so each change is exported once. It has no thread of
+// its own, and is not thread-safe.
+//
+// To "plan" is to append writes to `actions` without committing them. The exporter also maintains
+// derived fields, which the hub computes from other records (facts). For example, an order's
+// shipped quantities are derived from its shipments.
 #pragma once
 
 #include <cstdint>
@@ -35,12 +39,15 @@ struct ExporterCounts {
 class Exporter {
  public:
   // All references must outlive the Exporter, and the definition must have exports. `is_idempotent`
-  // is the adapter's trait. `may_shrink` returns whether the cluster version allows old operations
-  // to be shrunk (purge/shrink.hpp).
+  // means that the external system ignores a second operation with the same key. `may_shrink`
+  // returns whether the cluster version allows the rows of old operations to be reduced in size
+  // (purge/shrink.hpp).
   Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
            bool is_idempotent = false, std::function<bool()> may_shrink = {});
 
-  // Does one piece of work. The errors are those of Source::step().
+  // Does one piece of work. Returns Step::idle if there is none, and Step::ended if the adapter's
+  // epoch has ended. After an error, such as an unreachable cluster or a commit with an unknown
+  // outcome, the caller must create another Exporter.
   Result<Step> step();
   const ExporterCounts& counts() const { return counts_; }
   // Returns the revision up to which all changes are exported.
@@ -70,15 +77,21 @@ class Exporter {
   // Scans all records instead of the change feed. This is needed if the feed no longer reaches back
   // to the position, or if an export was added.
   Result<Step> catch_up();
+  // Processes the dead letters that an operator has replayed, and other periodic checks.
   Result<Step> try_again();
   void plan_replay(const record::StateReader& view, const std::string& key, const LetterRow& letter,
                    std::vector<record::Action>& actions);
+  // Updates `asked_` and `waiting_` from the row of one dead letter.
   void see_letter(std::string_view key, const json::Value& value);
   void park(const ExportPlan& plan, const Error& why, bool may_be_known);
   void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);
+  // Reads the next changes from the feed, and commits their operations.
   Result<Step> follow();
   Result<Step> send_heartbeat();
+  // Reduces the size of a batch of old operation rows.
   Result<Step> shrink();
+  // These call each other in this order: plan() handles one change, plan_export() handles one
+  // export of that change, and plan_effects() creates the rows for the mapping's output.
   void plan(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions);
   void plan_export(const ExportPlan& plan, const ExportDefinition& exported, const Change& change,
@@ -89,6 +102,7 @@ class Exporter {
             std::vector<record::Action>& actions, Followers& followers);
   void check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
                          std::vector<record::Action>& actions);
+  // Commits the actions. If `with_position` is set, it also stores `cursor_`.
   Result<Step> write(std::vector<record::Action> actions, bool with_position);
 
   // These are in export_review.cpp.
@@ -96,7 +110,8 @@ class Exporter {
   Result<Step> compare_partners();
   Result<Step> review();
 
-  // These are in expired_deletions.cpp.
+  // These are in expired_deletions.cpp. They report deletions that left the change history before
+  // they were exported. An orphan is an operation whose source record no longer exists.
   Result<Step> report_expired_deletions();
   bool find_orphans(const record::StateReader& view);  // Returns whether the scan has ended.
   void report_orphan(const record::StateReader& view, const EffectRow& newest,
@@ -108,7 +123,8 @@ class Exporter {
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;
   cluster::Port& port_;
-  // Whether the adapter is idempotent but cannot compare content (see revisions.hpp).
+  // Whether the external system silently drops an operation with a known key, so that the adapter
+  // cannot notice different content under that key (see revisions.hpp).
   const bool is_blind_;
   const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
@@ -133,10 +149,12 @@ class Exporter {
   MonotonicTime next_shrink_{};
   std::string shrink_cursor_;
   std::set<std::string> waiting_;  // The dead letters that wait for an order or an item.
-  // Whether their causes may be resolved since the last round of retries began.
+  // Whether an order, an item or another possible cause of `waiting_` has changed since the last
+  // round of retries began.
   bool has_new_context_ = false;
   std::string retried_key_;  // The last key retried in the current round.
-  // The exports and record keys for compare_partners().
+  // The exports and record keys that compare_partners() must still check for delivery to two
+  // partners.
   std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;
   std::size_t review_at_ = 0;  // An index into `read_`. It equals the size if no review is due.
   std::string review_key_;

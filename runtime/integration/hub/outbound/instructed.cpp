@@ -1,3 +1,7 @@
+// An instruction can have unknown fields, such as a quantity that cannot be converted. They hold
+// placeholders (stand-ins). If the mapping needs such a field, that is an "obstacle", and nothing
+// is sent. Otherwise the placeholders are removed. A shipping order is a shipment or receipt that
+// asks a warehouse to move goods. moved_field() is non-null exactly for shipments and receipts.
 #include "runtime/integration/hub/outbound/instructed.hpp"
 
 #include <algorithm>
@@ -21,6 +25,7 @@ using json::Value;
 
 namespace {
 
+// The default mapping. It sends the instruction itself as one operation with revisions.
 class WholeInstruction final : public Mapping {
  public:
   WholeInstruction(std::string collection, const Value& units)
@@ -48,6 +53,7 @@ class WholeInstruction final : public Mapping {
     }
     Mapped mapped;
     mapped.trace = text_of(sent, "order");
+    // The fields are the type, the key, the ordering key, the document and `revisions`.
     mapped.effects.push_back({collection_, collection_ + "/" + key, key, std::move(sent), true});
     return mapped;
   }
@@ -58,8 +64,8 @@ class WholeInstruction final : public Mapping {
            collection_ == "production_orders";
   }
 
-  // Removes progress fields and translates units. Otherwise, each pick would send the order to the
-  // warehouse again.
+  // Removes internal fields, and replaces unit codes with the receiver's symbols. An order also
+  // loses its progress fields, because otherwise each pick would send it to the warehouse again.
   Result<void> tidy(Value& object) const {
     if (moved_field(collection_) != nullptr)
       for (const char* name : {"order_extension", "warehouse"}) object.erase(name);
@@ -90,9 +96,12 @@ class WholeInstruction final : public Mapping {
   const Value symbols_;
 };
 
+// Returns whether the mapping depends on the unknown field. `is_read` tells whether the mapping
+// reads a value of `document` as a whole.
 bool needs_field(const std::function<bool(const Value&)>& is_read, const Value& document,
                  const UnknownField& field) {
   using Need = UnknownField::Need;
+  // First checks whether the mapping copies the field's object, or an object that contains it.
   for (std::string_view at = field.object;; at = at.substr(0, at.rfind('/'))) {
     if (is_read(*json::find(document, at))) return field.need == Need::always;
     if (at.empty()) break;
@@ -100,11 +109,13 @@ bool needs_field(const std::function<bool(const Value&)>& is_read, const Value& 
   const auto reads = [&, object = json::find(document, field.object)](std::string_view name) {
     return object->find(name) != nullptr && is_read(*object->find(name));
   };
+  // A `without_unit` value is safe if the mapping also reads its unit or a converted quantity.
   return reads(field.name) &&
          !(field.need == Need::without_unit &&
            (reads("unit") || reads("order_quantity") || reads("base_quantity")));
 }
 
+// Returns why this mapping cannot send the instruction, or "".
 std::string obstacle_for(const Mapping& mapping, const Instruction& instruction) {
   if (!instruction.defect.empty() || instruction.unknown.empty()) return instruction.defect;
   const auto is_read = values_read_by(mapping, instruction.document);
@@ -119,8 +130,8 @@ void erase_stand_ins(Instruction& instruction) {
       const_cast<Value*>(json::find(instruction.document, field.object))->erase(field.name);
 }
 
-// Returns the name of both the status and the line field of goods that are announced but have not
-// moved.
+// Returns the word for goods that are announced but have not moved yet. A shipment or receipt uses
+// it both as its status and as the name of the quantity field in its lines.
 const char* announced_name(std::string_view collection) {
   return collection == "receipts" ? "expected" : "requested";
 }
@@ -129,8 +140,8 @@ bool selects_status(const ExportDefinition& exported, const std::string& status)
   return std::ranges::count(exported.where, Where::value_type{"/status", status}) != 0;
 }
 
-// Sets the action for a shipping order. Once the warehouse has started on a shipment, the order can
-// only be cancelled.
+// Sets what is due for a shipping order. The order is sent while the goods are only announced. Once
+// the warehouse has started on it, only a cancellation is sent.
 void make_shipping_order(Instruction& instruction, std::string_view collection) {
   instruction.defect.clear();
   instruction.due = is_called_off(instruction.document) ? Due::withdrawal : Due::nothing;
@@ -138,8 +149,9 @@ void make_shipping_order(Instruction& instruction, std::string_view collection) 
     instruction.due = Due::start;
 }
 
-// Returns whether the mapping reports a production order's output, judging by the fields that it
-// reads. The rules for dispatching production orders do not apply to such a mapping.
+// Returns whether the mapping reports a production order's output, as opposed to dispatching the
+// order. Such a mapping reads `finished` by name, and ignores `action`. It does not read the
+// ordered `quantity` unless it also reads `good`, the number of good parts made.
 bool confirms_output(const Mapping& mapping) {
   const Value job = Value::object({{"finished", Value::boolean(true)},
                                    {"action", Value::string("new")},
@@ -151,6 +163,7 @@ bool confirms_output(const Mapping& mapping) {
          !asks_for_all;
 }
 
+// Guesses the sample's collection from its characteristic fields. Returns "" if none matches.
 std::string collection_of_sample(const Value& sample) {
   if (const Value* about = sample.find("_record");
       about != nullptr && about->find("collection") != nullptr)
@@ -176,6 +189,7 @@ std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& coll
 bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported) {
   if (dynamic_cast<const WholeInstruction*>(exported.mapping.get()) == nullptr) return false;
   const std::string& kind = definition.kind;
+  // The name of the setting that lists the outbound tables, files or requests of this adapter.
   const char* tables = kind == "odbc" ? "write" : kind == "postgres" ? "inbox" : "out";
   for (const Value& table : items_at(definition.settings, tables)) {
     if (text_of(table, "type") != exported.collection) continue;
@@ -185,6 +199,7 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
     const auto names = [text = json::to_text(head)](const char* source) {
       return text.find(source) != std::string::npos;
     };
+    // The receiver can see a withdrawal if the table refers to the action or the whole document.
     if (names(kind == "http" ? "{/action" : "\"/action\"") || names("$document")) return false;
     // Replacing a document removes its lines.
     if (kind == "odbc") return !has("replace") || !has("lines");
@@ -205,7 +220,8 @@ bool sends_shipping_orders(const ExportDefinition& exported) {
 Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
                        const ExportDefinition& exported, const RecordVersion& version)
     : mapping_{exported.mapping.get()} {
-  // The filter records its findings in `judge`.
+  // Builds the instruction for one version. The filter stores its side results, such as
+  // `obstacle_`, in `judge`.
   const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
     if (one.record.tombstone) return Instruction{};
     Fact record{one.key, one.value()};
@@ -223,11 +239,13 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   if (sends_shipping_orders(exported)) {
     if (made.due != Due::start || !selects_status(exported, text_of(made.document, "status")))
       make_shipping_order(made, version.collection);
-    // When the hub posts a shipment to the ERP, the ERP's request becomes a copy of that shipment.
-    // This must not count as a withdrawal.
+    // When the hub posts a shipment to the ERP, the ERP's own shipping request is completed and
+    // becomes a copy of that shipment. The empty document keeps that change from being sent to the
+    // warehouse as a withdrawal.
     if (original_of(view, version.collection, version.key, version.value()))
       made.document = Value::object();
-    // The warehouse has dropped a withdrawn order, so it is sent with the action "new" again.
+    // If the previous version was filtered out or cancelled, the warehouse no longer has the order.
+    // It is therefore sent with the action "new" again.
     if (const auto before = version_before(view, version); before && made.due == Due::start) {
       Instructed ignored = *this;
       const Instruction earlier = instruct(*before, ignored);
@@ -252,6 +270,8 @@ bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
   std::string undecided;
   for (const UnknownField& field : unknown)
     if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
+  // A record without a party is rejected in the end. The other conditions are still evaluated, to
+  // learn whether the missing party is the only reason.
   const bool is_anonymous = offered.find("party") == nullptr && drop(where, "party") != 0;
   if (!takes_part(offered, where, except)) {
     if (flag_at(offered, "own_order") && drop(where, "party") != 0 &&
@@ -273,6 +293,7 @@ Instructed Instructed::with_action(const char* action) const {
 Result<Mapped> Instructed::apply(const Value& document, const MapContext& context) const {
   const bool is_first = context.revision == "1";
   const bool is_active = due() == Due::start || due() == Due::change;
+  // A receiver that never got the record needs no operation, unless the record is active.
   if (!is_selected() || (action_ == nullptr && is_first && !is_active)) return Mapped{};
   const char* by_revision = is_first || context.revision == "0" ? "new" : "change";
   Value input = instruction_->document;
@@ -308,6 +329,7 @@ Value sample_instruction(std::string collection, const Value& sample, const Mapp
   if (collection.empty()) collection = collection_of_sample(sample);
   Instruction made = instruction_for(record::MemoryState{}, collection, {"", sample},
                                      {"", {}, [](const auto&...) { return true; }});
+  // A mapping that reads the announced quantity of unshipped goods produces shipping orders.
   if (const Value* requested =
           json::find(made.document, fmt::format("/lines/0/{}", announced_name(collection)));
       moved_field(collection) != nullptr && requested != nullptr && !has_left(sample) &&
@@ -320,6 +342,7 @@ Value sample_instruction(std::string collection, const Value& sample, const Mapp
   made.document.set("action", Value::string(made.due == Due::start ? "new" : "change"));
   if (made.due == Due::withdrawal) {
     made.document.set("action", Value::string("withdraw"));
+    // A mapping that ignores `action` cannot express a withdrawal.
     const auto is_read = values_read_by(mapping, made.document);
     if (!is_read(made.document) && !is_read(*made.document.find("action"))) return {};
   }

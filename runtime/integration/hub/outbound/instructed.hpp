@@ -1,5 +1,7 @@
-// Applies an export's mapping to an instruction, which is the enriched form of a record that
-// canonical/instruction.hpp defines. Nothing here writes to the store.
+// Applies an export's mapping to an instruction. An instruction is a record plus the data that its
+// receiver needs, such as the party (customer or supplier), the order and converted quantities. Its
+// field `action` is "new", "change" or "withdraw". canonical/instruction.hpp builds it. Nothing
+// here writes to the store.
 #pragma once
 
 #include <memory>
@@ -16,18 +18,21 @@ namespace mainstay::integration {
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
                                                          const json::Value& units);
 
-// Returns whether an export with the default mapping writes only some fields of the instruction, so
-// that its receiver could not distinguish a withdrawal from a further posting.
+// Returns whether an export with the default mapping would hide withdrawals from its receiver. This
+// happens if the adapter's settings write only some fields of the instruction and omit `action`. A
+// withdrawal would then look like one more document to book.
 bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported);
 
 // Returns whether the export asks a warehouse to ship or expect goods, rather than reporting goods
 // that have moved.
 bool sends_shipping_orders(const ExportDefinition& exported);
 
-// An export's mapping, bound to the instruction for one record version. apply() uses only /_record
-// from its `document` argument. The field `action` is derived from the revision number, and is
-// "new" while that number is unknown. An operation's content therefore does not change merely
-// because it has been sent.
+// An export's mapping, bound to the instruction for one record version. apply() maps that
+// instruction, and uses only /_record from its `document` argument.
+//
+// The field `action` is "new" for revision 1 and "change" for later revisions. The exporter
+// compares content by mapping with revision 0, which also gives "new". An unchanged record
+// therefore does not appear changed merely because it was sent before.
 class Instructed final : public Mapping {
  public:
   // `exported` must outlive this object.
@@ -41,6 +46,7 @@ class Instructed final : public Mapping {
   // Returns a copy that uses this action regardless of the revision number.
   Instructed with_action(const char* action) const;
 
+  // Returns whether the record exists and the export's filter accepts it.
   bool is_selected() const { return !instruction_->document.is(json::Type::null); }
   // Returns whether the filter selects by party, and excluded the record only because it names no
   // party.
@@ -49,6 +55,7 @@ class Instructed final : public Mapping {
   bool skips_own_order() const { return skips_own_order_; }
   Due due() const { return instruction_->due; }
   const json::Value& document() const { return instruction_->document; }
+  // Returns a line whose assignment to an order line is uncertain, or "".
   const std::string& guessed_line() const { return instruction_->guessed_line; }
   // Returns why the operation cannot be built without guessing, or "".
   const std::string& obstacle() const { return obstacle_; }

@@ -1,7 +1,15 @@
-// Decides which operations an export with input = "instruction" sends for a record version. It maps
-// both that version and the previous one with the current mapping and compares the results, so
-// replacing the mapping does not resend anything. In this file, a job is a production order, and a
-// delivery is a shipment or a receipt.
+// Decides which outbound operations (effects) to send when a record changes, for an export with
+// input = "instruction". An instruction is the record plus the data that its receiver needs. Both
+// the new and the previous version are mapped with the current mapping, and the results are
+// compared. Replacing the mapping therefore does not resend anything. run() is the entry point.
+//
+//   job, delivery  a production order; a shipment or a receipt
+//   selected       accepted by the export's filter
+//   active         due to be sent as new or as a change
+//   withdrawal     an operation that cancels a record at the receiver
+//   posting        the operations (steps) that one version causes under one ordering key (subject)
+//   revisions      an operation with revisions can be amended, and any other is sent only once
+//   report         a dead letter or notice for the operator. `Kind::unchanged` keeps the last one
 #include <algorithm>
 #include <set>
 
@@ -104,11 +112,13 @@ class InstructionExport {
     Mapped withdrawal = map(withdrawing).value_or(Mapped{});
     if (hides_withdrawal(change_.definition, change_.exported)) withdrawal.effects.clear();
     std::erase_if(withdrawal.effects, [&](const MappedEffect& one) {
+      // Keeps only real withdrawals, which differ from both the "new" and the "change" output.
       if (has_effect_like(draft.mapped, one) || has_effect_like(changed, one)) return true;
       if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
       return !one.revisions || !has_effect_key(gone, one.key);
     });
     if (withdrawal.effects.empty() && has_operations(gone))
+      // The argument chooses a dead letter. Deleting other kinds of record only causes a notice.
       return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
                                        plan_.version.collection.ends_with("orders"));
     change_.send(plan_with(withdrawing), withdrawal);
@@ -134,7 +144,7 @@ class InstructionExport {
   }
 
   // Withdraws the record using its last version that was mapped for this receiver, so that the
-  // receiver sees no content that was meant for another.
+  // receiver sees no content that was meant for another. Unsendable (stuck) versions are skipped.
   std::optional<ExportReport> withdraw_earlier(const Mapped& kept = {}) const {
     const bool was_stuck = change_.is_waiting() ||
                            (previous_ && previous_->is_active() && !previous_->obstacle.empty());
@@ -188,6 +198,7 @@ class InstructionExport {
            Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
   }
 
+  // Reports changes to a finished job that are not sent: a higher quantity or the final output.
   ExportReport check_finished_job() const {
     const bool is_open = now_.status() == "dispatched" || now_.status() == "running";
     if (previous_ && is_open && previous_->mapping.is_selected() &&
@@ -206,14 +217,15 @@ class InstructionExport {
     return {stays ? Kind::unchanged : Kind::none};
   }
 
+  // Returns the job's earlier operations that went to a different MQTT topic.
   Mapped left_behind() const {
     if (!is_job() || !previous_ || !previous_->is_active()) return {};
     return change_.left_behind(previous_->mapped, now_.mapped);
   }
 
-  // Returns the operations, preceded by a withdrawal from the old topic if the job has moved to
-  // another MQTT topic. One record version yields only one revision, so the withdrawal's key is
-  // derived from the revision that it ends.
+  // Returns the operations to send. If a job has moved to another MQTT topic, a withdrawal from the
+  // old topic comes first. One record version yields only one revision, so the withdrawal cannot
+  // have its own number. Its key is "<key of the last sent revision>/withdrawal".
   Mapped with_withdrawals() const {
     Mapped all = now_.mapped;
     for (const MappedEffect& old : left_behind().effects) {
@@ -266,6 +278,7 @@ class InstructionExport {
     return has_begun() && (was_reported || !verification_of(plan_.view, plan_.adapter));
   }
 
+  // Returns the report for a record that must_hold_back() keeps from being sent.
   ExportReport hold_back() const {
     if (now_.status() == "closed") {
       if (was_held_back() && !is_repetition()) return change_.unsent_change(false);
@@ -396,8 +409,8 @@ class InstructionExport {
     });
   }
 
-  // Returns whether an unsent step would follow later steps of the same posting that were already
-  // sent, such as an added line after the invoice.
+  // Returns whether a posting has an unsent step that belongs before a step that an earlier version
+  // has sent. An example is a line that is added after the invoice was posted.
   bool has_late_step() const {
     std::set<std::string> subjects;
     for (const MappedEffect& effect : now_.mapped.effects) {
@@ -425,9 +438,9 @@ class InstructionExport {
                                                            : order_of_line(value, lines.front());
   }
 
-  // Returns whether the operation keys have shifted. In a shipment with several orders, only the
-  // first order's key has no suffix. If another order becomes the first, an order that was already
-  // posted gets a different key.
+  // Returns whether the operation keys have shifted, which could post an order twice. In a shipment
+  // with several orders, only the first order's key has no suffix. If another order becomes the
+  // first, an order that was already posted gets a different key.
   bool has_shifted_keys() const {
     bool has_new_key = false, has_other_trace = false;
     for (const MappedEffect& effect : now_.mapped.effects) {
@@ -450,6 +463,7 @@ class InstructionExport {
   ExportReport repeat() const {
     Mapped again = now_.mapped;
     bool is_whole = true;
+    // Returning false keeps the operation for sending. The state `refused` means discarded.
     std::erase_if(again.effects, [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
       is_whole = is_whole && (sent || is_added_step(one));
@@ -469,6 +483,7 @@ class InstructionExport {
                         change_.record_name())};
   }
 
+  // Sends an active record, unless it is unchanged or sending it would be unsafe.
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
     if (is_repetition() && (is_known || now_.status() == "delivered")) return repeat();
@@ -506,6 +521,7 @@ class InstructionExport {
     return withdrawn && withdrawn->kind != Kind::none ? *withdrawn : check_lines();
   }
 
+  // Warns about a sent delivery with a guessed order line, unordered goods or omitted lots.
   ExportReport check_lines() const {
     if (const std::string& line = now_.mapping.guessed_line(); !line.empty())
       plan_.note(

@@ -1,3 +1,7 @@
+// This file manages the Lane's queue. Each step() updates the queue from the store, picks a batch
+// with at most one operation per ordering key, and passes it to work(). The individual calls are in
+// lane_calls.cpp. An operator replays a dead letter (`letter`) to request another attempt, and the
+// lane then "releases" it by queuing its operation again.
 #include "runtime/integration/hub/outbound/lane.hpp"
 
 #include <algorithm>
@@ -30,18 +34,20 @@ constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
 constexpr std::size_t released_max = 50;  // The most dead letters to release in one step.
 constexpr Millis idle_pause{500};
+// The pause while no call may start, because the region's lease was not renewed recently.
 constexpr Millis renewal_pause{250};
 
-// Finds a recently acknowledged operation of the same type, with which the adapter can test its
-// lookup. The external system may have archived old operations. Similar keys usually have a similar
-// age, so the search starts with the longest common prefix. A shrunk operation is the last resort,
-// because a lookup may need its document.
+// Finds a recently acknowledged operation of the same type. The adapter looks it up to test that
+// its lookup can find anything at all. The operation must be recent, because the external system
+// may have archived old ones. Similar keys usually have a similar age, so the search starts with
+// the longest common prefix. An old row that was reduced in size (shrunk) is the last resort,
+// because a lookup may need the removed document.
 std::optional<Effect> applied_near(const record::StateReader& view, const std::string& adapter,
                                    const Effect& effect) {
   constexpr std::size_t rows_max = 100;  // The limit for each prefix.
   std::optional<EffectRow> latest, shrunk;
-  // An operation that finished before this call is preferred, because only that can show whether
-  // objects were removed since.
+  // An operation that finished before the call for `effect` began is preferred. Only such an
+  // operation can show whether the external system has removed objects since that call.
   const std::string sent = text_of(
       find_value(view, hub::effects, effect_key(adapter, effect.key)).value_or(Value{}), "sent");
   const auto rank = [&sent](const EffectRow& row) {
@@ -70,7 +76,8 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
 }  // namespace
 
 bool is_parkable(const Value& document, std::size_t bytes) {
-  // Escaping JSON text as a JSON string at most doubles its size.
+  // The dead letter holds the document as a JSON string, and escaping at most doubles its size.
+  // Three times the row's size is therefore a safe upper bound.
   if (3 * bytes <= effect_bytes_max) return true;
   std::string text;
   json::append_string(text, json::to_text(document));
@@ -112,6 +119,8 @@ Millis Lane::oldest_age() const {
   return created && *created < now ? std::chrono::duration_cast<Millis>(now - *created) : Millis{0};
 }
 
+// Returns the longest time from the commit of `sent` until the call can no longer take effect. The
+// setting `settle` is the time that the external system may keep working after a call.
 Millis Lane::call_lasts_at_most() const {
   const int times = adapter_.traits().several_calls ? 2 : 1;
   return call_begins_within + times * definition_.effects.call_timeout + definition_.effects.settle;
@@ -121,7 +130,8 @@ Millis Lane::call_lasts_at_most() const {
 Millis Lane::left_of_call(const record::StateReader& view, const std::string& key,
                           const EffectRow& row) const {
   const Millis most = call_lasts_at_most();
-  // The other region's clock may be far from ours.
+  // If the other region wrote the row, its time of sending is not used, because that region's clock
+  // may be far from ours.
   if (role_.moved_at != 0)
     if (const auto stored = view.find_record(hub::effects, key))
       if (stored->origin_region != role_.number) return has_short_wait_ ? Millis{0} : most;
@@ -197,12 +207,13 @@ Result<void> Lane::load() {
   role_ = placement::region_role(*view);
   restored_ = restored_at(*view, role_);
   has_short_wait_ = false;
+  // After a take-over, the lane waits until the other region's calls can no longer take effect.
   if (role_.take_over && role_.take_over->at) {
     const Millis lasts = call_lasts_at_most() - call_begins_within;
     const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, epoch_.adapter));
     const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
-    // The short wait has no margin for an error in this node's wall clock, so it is counted from
-    // the current time.
+    // A short wait has no margin for an error in this node's wall clock. It is therefore counted
+    // from the current time, and not from the recorded time of the take-over.
     const auto wait = short_wait_for_peer(*view, definition_, lasts);
     has_short_wait_ = wait && *wait < most && left > Millis{0};
     quiet_at_ = port_.monotonic() + (has_short_wait_ ? *wait : std::clamp(left, Millis{0}, most));
@@ -278,6 +289,7 @@ Result<Step> Lane::pass_heartbeat() {
     return Step::idle;
   }
   const auto answered = adapter_.probe();
+  // `can_ask` is false if the adapter has no probe.
   const bool can_ask = answered || answered.error().code != Errc::unsupported;
   if (!answered && can_ask) {
     breaker_.failed(port_.monotonic());
@@ -333,9 +345,10 @@ std::vector<Lane::QueuePosition> Lane::ready() const {
 
 // Reduces `positions` to the next batch. Operations normally go oldest first, but old ones that
 // keep failing would then use up all calls. After a repeated failure, untried operations therefore
-// go first, and failing ones rotate. An operation that needs a lookup keeps its position. If its
-// lookup fails too, the whole external system may be down, and more calls would only add unknown
-// outcomes.
+// go first, and failing ones follow in the order of their retry times.
+//
+// An operation that needs a lookup keeps its position. If its lookup fails too, the whole external
+// system may be down, and more calls would only add unknown outcomes.
 void Lane::keep_next(std::vector<QueuePosition>& positions) const {
   const MonotonicTime now = port_.monotonic();
   const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
@@ -350,8 +363,9 @@ void Lane::keep_next(std::vector<QueuePosition>& positions) const {
   positions.resize(std::min(positions.size(), is_trial ? 1 : batch_));
 }
 
-// Maps a rejected operation and the later steps of its posting again. It adds the writes for the
-// later steps, and the caller writes `refused`.
+// Rebuilds the document of a rejected operation with the current mapping. It does the same for the
+// later operations (steps) that the same record version caused under the same ordering key. It adds
+// the writes for those steps to `groups`, and the caller writes `refused`.
 void Lane::map_posting_again(const record::StateReader& view, EffectRow& refused,
                              ActionGroups& groups) {
   std::vector<EffectRow> steps = later_steps(view, refused);
@@ -424,6 +438,7 @@ Result<Step> Lane::step() {
       pause_ = idle_pause;
       return Step::idle;
     }
+    // Tells the other region how long a call can last, so that it can wait after a take-over.
     announcement = announce_calls(*view, epoch_.adapter, call_lasts_at_most() - call_begins_within);
   }
   if (!announcement.empty()) return note_calls(std::move(announcement));
@@ -519,6 +534,7 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
     ++called;
     TRY(call_or_look_up(*waiting, after));
   }
+  // The batch size grows while all calls start in time, and otherwise drops to the number that did.
   if (called == chosen.size())
     batch_ = std::max(batch_, std::min(2 * called, batch_max));
   else
@@ -526,6 +542,7 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   if (counts_.acknowledged > finished && note_progress(path_, port_.wall()))
     after.push_back({put_path(path_)});
   pause_ = paced ? rate_.wait() : Millis{0};
+  // The deadline had passed from the start, so calls must wait for the region's next lease renewal.
   const bool awaits_renewal = until <= begun;
   if (awaits_renewal) pause_ = renewal_pause;
   const Step next = paced || awaits_renewal ? Step::idle : Step::worked;

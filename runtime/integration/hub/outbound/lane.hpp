@@ -8,7 +8,9 @@
 //                      unknown ──► once the call can no longer take effect, a lookup decides
 //                                  whether to acknowledge or to repeat it
 //
-// After a restore or a region take-over, operations start in the state `unknown` (doubt.hpp).
+// A lookup asks the external system whether it has the operation. After a restore or a region
+// take-over, operations start in the state `unknown` (doubt.hpp). The "lost period" is the time
+// whose records such an event has lost.
 //
 // Each state is committed before the action that follows from it, so a successor on another node
 // knows which calls may have happened. A call starts either soon after its commit or not at all, so
@@ -65,13 +67,17 @@ class Lane {
   Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
        Adapter& adapter, cluster::Port& port, Random& random);
 
-  // Does one piece of work. The errors are those of Source::step().
+  // Does one piece of work. Returns Step::idle if there is none, and Step::ended if the adapter's
+  // epoch has ended. After an error, such as an unreachable cluster or a commit with an unknown
+  // outcome, the caller must create another Lane.
   Result<Step> step();
+  // Returns how long the caller should wait after an idle step.
   Millis pause() const { return pause_; }
   const LaneCounts& counts() const { return counts_; }
   std::size_t waiting() const { return effects_.size(); }
   Millis oldest_age() const;  // Returns the age of the oldest pending operation, or 0.
   Breaker::State breaker() const { return breaker_.state(port_.monotonic()); }
+  // Returns the latest problem with the external system, or "".
   const std::string& trouble() const { return trouble_; }
 
  private:
@@ -92,7 +98,8 @@ class Lane {
     std::optional<EffectRow> result = {};
     std::uint32_t declined = 0;  // Calls that certainly had no effect.
   };
-  // A pending heartbeat. It is queued after the operations of earlier changes.
+  // A pending heartbeat. A heartbeat is a periodic marker from the exporter that shows that changes
+  // get through. It is queued after the operations of earlier changes.
   struct Heartbeat {
     std::string sent;
     SourceOrder source;
@@ -101,7 +108,9 @@ class Lane {
   };
 
   Result<void> load();
+  // Applies the rows that have changed since the last call to the queue in memory.
   Result<void> follow();
+  // Adds an unfinished operation to the queue, or removes a finished one.
   void take_in(const record::StateReader& view, const std::string& key, const json::Value& value);
   Millis call_lasts_at_most() const;
   Millis left_of_call(const record::StateReader& view, const std::string& key,
@@ -114,21 +123,26 @@ class Lane {
   std::vector<QueuePosition> ready() const;
   void keep_next(std::vector<QueuePosition>& positions) const;
   bool heartbeat_is_next(const std::vector<QueuePosition>& positions) const;
+  // Takes permission for one call from the rate limit. Returns false if the limit is reached.
   bool take_call(MonotonicTime now);
+  // Probes the external system, and records the pending heartbeat as arrived if that succeeds.
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
   void map_posting_again(const record::StateReader& view, EffectRow& refused, ActionGroups& groups);
   Result<Step> report_breaker(bool open);
   Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
+  // In these functions, `after` collects the writes that are committed after the calls.
   Result<void> call_or_look_up(Waiting& waiting, ActionGroups& after);
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
   void note_result(Waiting& waiting) const;
+  // Marks a batch of operations as sent, makes the calls or lookups, and commits the results.
   Result<Step> work(const std::vector<QueuePosition>& positions);
   void look_up_first(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
   void call_succeeded();
   bool fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const;
   bool strands_moved_job(const Waiting& waiting) const;
+  // Moves the operation to its next state according to the result of a call.
   void settle(Waiting& waiting, const EffectResult& result, std::vector<record::Action>& after);
   bool meets_other_document(Waiting& waiting, std::vector<record::Action>& after);
   bool is_overtaken(const Waiting& waiting);
@@ -159,7 +173,8 @@ class Lane {
   placement::RegionRole role_;  // The region's role when the operations were loaded.
   // After a take-over, calls of the other region can take effect until this time.
   MonotonicTime quiet_at_{};
-  // Whether `quiet_at_` also covers the calls that the other region recorded in rows.
+  // Whether the arbiter's short lease has shortened the wait until `quiet_at_` (call_window.hpp).
+  // An operation that the other region marked as `sent` then needs no additional wait.
   bool has_short_wait_ = false;
   std::map<QueuePosition, Waiting> effects_;  // This lane's unfinished operations.
   std::map<std::string, std::set<QueuePosition>>
@@ -175,7 +190,8 @@ class Lane {
   // How many operations one commit marks as `sent`. It adapts to the number of calls that start in
   // time, because each marked operation needs a lookup if this worker dies.
   std::size_t batch_ = 1;
-  // Until this time, failing operations are sent in rotation. See keep_next().
+  // Until this time, untried operations go first and failing ones rotate, so that a few failing
+  // operations cannot use up all calls.
   MonotonicTime take_turns_until_{};
   std::string trouble_;
 };

@@ -1,6 +1,11 @@
 // The part of Lane that calls the external system for one outbound operation (effect) and records
-// the result. A restore or a region take-over can lose the record of operations that were sent, so
-// much of this file checks for such operations.
+// the result. call_or_look_up() is the entry point, and settle() handles the result of a call.
+//
+// A restore or a region take-over can lose the record of operations that were sent. That time is
+// the "lost period", and much of this file checks for such operations. An operation that amends an
+// object is a revision. Its key is "<object>/<number>", and only revisions have a hash in
+// `row.content`. is_news() is true for a revision that cannot date from the lost period. If the
+// external system already has its number, that number was used for other content.
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -31,7 +36,8 @@ using record::Action;
 constexpr Millis conflict_pause{500};
 // After this many conflicts, the operation becomes a dead letter.
 constexpr std::uint32_t conflicts_max = 20;
-// The limit on unanswered calls to a production line from which a job has been moved.
+// The limit on unanswered calls to a production line whose production order (job) has been moved to
+// another line.
 constexpr std::uint32_t unanswered_max = 5;
 constexpr std::size_t receipt_bytes_max = 60 * limits::kib;
 constexpr std::size_t detail_bytes_max = 4 * limits::kib;
@@ -70,10 +76,10 @@ void note_operation(const record::StateReader& view, const EffectRow& row, const
     after.push_back(std::move(action));
 }
 
-// Returns whether a key that a lookup has found may have different content, which the lookup does
-// not show. For an operation without revisions, this applies to a fresh change, because a recovered
-// message gives the same content. For a revision, it applies if the change's origin is unknown,
-// because a poll may skip the states that the lost revisions had.
+// Returns whether the external system may hold other content under a key that a lookup has found. A
+// lookup does not show the content. Without revisions, the risk exists if the change was first made
+// after the loss, because a recovered message gives the same content again. For a revision, it
+// exists if the change's age is unknown, because polling may skip states that were sent before.
 bool may_hide_other_content(const record::StateReader& view, const EffectRow& row) {
   if (!has_lost_operations(view, row.adapter) || repeats_undone(view, row)) return false;
   return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
@@ -90,6 +96,7 @@ bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& 
     for (const char* name : {"lookup", "lookup_body", "lookup_match"})
       if (const json::Value* part = out.find(name)) json::append_text(asked, *part);
   }
+  // A lookup whose placeholders, such as {/revision}, yield the revision number is specific.
   for (auto at = asked.find("{/"); at != std::string::npos; at = asked.find("{/", at + 1)) {
     const json::Value* field =
         json::find(row.document, asked.substr(at + 1, asked.find('}', at) - at - 1));
@@ -135,6 +142,7 @@ std::set<std::string> other_types_of(const record::StateReader& view,
       const ExportPlan plan{view, none, row.adapter, mapping, *version, {}};
       const Mapped mapped = plan.map(*version).value_or(Mapped{});
       for (const MappedEffect& one : mapped.effects)
+        // Compares the keys without their revision numbers.
         if (one.key + "/0" == key_numbered(row, 0)) types.insert(one.type);
     }
   }
@@ -199,6 +207,7 @@ void Lane::note_result(Waiting& waiting) const {
 // Returns true, and records why, if the operation must not be sent yet after a restore or a
 // take-over.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
+  // An operator's replay overrides these checks.
   if ((restored_ == 0 && !role_.take_over) ||
       released_.contains(letter_key(epoch_.adapter, "out", effect.key)))
     return false;
@@ -210,7 +219,8 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
          after);
     return true;
   }
-  // A repeated interchange would get a new control number, so the partner could not recognize it.
+  // The partner may already have collected this EDI file. A second copy would get a new control
+  // number, so the partner could not recognize it as a duplicate.
   if (!renumbers_collected_files(definition_, effect.type)) return false;
   if (const auto view = port_.view(); view && !may_repeat_lost_operation(**view, waiting.row))
     return false;
@@ -247,6 +257,7 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
     if (may_be_earlier) waiting.row.attempt = 0;  // A replay must call instead of looking up again.
     if (was_called || (!is_replayed && is_repetition(waiting)))
       return park(waiting, LetterClass::conflict, found.error().message, after);
+    // An empty value means that the operation was not found, so it will be called.
     found = std::optional<Value>{};
   }
   if (!found && !was_called) {
@@ -278,6 +289,7 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
           after);
     return acknowledge(waiting, **found, after);
   }
+  // The external system already has a later revision, which the restore has undone here.
   if (const auto view = port_.view(); view && !was_called && precedes_undone(**view, waiting.row))
     return skip_revision_number(waiting, Value::object(), after);
   if (waiting.timed_out)
@@ -302,6 +314,7 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
                       waiting.row.attempt};
   if (holds_back(waiting, effect, after)) return;
   ++counts_.calls;
+  // A call that takes at least 90% of its timeout counts as timed out.
   const MonotonicTime deadline = port_.monotonic() + definition_.effects.call_timeout * 9 / 10;
   const EffectResult result = adapter_.apply(effect);
   waiting.timed_out = result.verdict == Verdict::unknown && port_.monotonic() >= deadline;
@@ -328,6 +341,7 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
                    to_value(letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max),
                                              port_.wall()))));
   const bool is_unconfirmed = json::flag_at(receipt, unconfirmed_operation);
+  // This field shows that the adapter made its own lookup, which counts towards the rate limit.
   if (receipt.find(unconfirmed_operation) != nullptr) {
     receipt.erase(unconfirmed_operation);
     ++owed_calls_;
@@ -352,8 +366,8 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   if (!released_.contains(letter)) return;
   after.push_back(patch_action(hub::letters, letter,
                                letter_patch(LetterState::resolved, waiting.row.finished)));
-  // The correction's dead letter is replayed, so that the exporter checks whether part of it is
-  // still unsent.
+  // If the replay has sent a corrected record version, a second dead letter was holding that
+  // correction. It is replayed too, so that the exporter checks whether anything is still unsent.
   const auto view = port_.view();
   if (const std::string correction = view ? used_correction(**view, waiting.row) : "";
       !correction.empty())
@@ -438,8 +452,9 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
   });
 }
 
-// Returns whether the external system also has the next revision. A fresh revision can equal the
-// lost one of the same number, although later ones were sent too.
+// Returns whether the external system also has the next revision, from the lost period. A call for
+// this revision can succeed because its content equals the lost one of the same number. The
+// external system would then still be left with the later, outdated revision.
 bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
   if (!waiting.must_look_up || !compares_content(definition_)) return false;
@@ -458,11 +473,13 @@ bool Lane::meets_other_document(Waiting& waiting, std::vector<Action>& after) {
   const std::string& source = row.source_collection;
   const bool is_document =
       source.ends_with("orders") || source == "stock_moves" || moved_field(source) != nullptr;
+  // The second condition requires that all earlier calls certainly had no effect.
   if (!is_document || row.attempt != waiting.declined + 1 || adapter_.traits().idempotent ||
       !looks_up_only_object(definition_, row))
     return false;
   ++counts_.lookups;
   const auto found = adapter_.lookup({row.key, row.type, row.subject, row.document, row.attempt});
+  // Leaves the conflict to the caller if the lookup found nothing, or cannot decide.
   if (found ? !*found : found.error().code == Errc::outcome_unknown) return false;
   if (!found) {
     settle(waiting, EffectResult::failed(Verdict::transient, found.error().message), after);
@@ -502,6 +519,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
   }
   const bool is_done = result.verdict == Verdict::done;
   const bool has_lost_time = restored_ != 0 || role_.take_over;
+  // is_known_otherwise() means that the external system has other content under this key.
   if (has_lost_time && !waiting.row.content.empty() &&
       (is_known_otherwise(result) || (is_done && is_overtaken(waiting))))
     return skip_revision_number(waiting, result.receipt, after);

@@ -13,8 +13,8 @@ namespace {
 
 // The limit on retries after conflicts with other workers that use the same series.
 constexpr std::size_t tries_max = 100;
-// At least this many numbers are skipped after a restore or a take-over, because an unknown amount
-// was used during the lost period.
+// At least this many numbers are skipped after a restore or a take-over. Such an event loses the
+// latest writes (the lost period), so it is unknown how many numbers were used.
 constexpr std::uint64_t lost_numbers_max = 100'000;
 // The jump also grows by one number per this interval. Two restores of the same backup share no
 // state, so only the time keeps their numbers apart.
@@ -22,13 +22,17 @@ constexpr Millis time_per_number{250};
 // The assumed start of a series that may have begun during the lost period.
 constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};
 
+// Returns the value at which a series continues after a loss. `by_time` is 100,000 plus four for
+// each second since the series began. It is used by itself if it is at least 100,000 above `last`.
+// Otherwise, it is added to `last`.
 std::uint64_t number_after_loss(std::uint64_t last, WallTime since, WallTime now) {
   const std::uint64_t by_time =
       lost_numbers_max + static_cast<std::uint64_t>((now - std::min(since, now)) / time_per_number);
   return last + lost_numbers_max <= by_time ? by_time : last + by_time;
 }
 
-// The stored state of a series. `version` is 0 if it has no row yet.
+// The stored state of a series. `last` is the last number used, and `since` is the time at which
+// the series began. `version` is the version of its row, or 0 if it has no row yet.
 struct Series {
   std::string key;
   std::uint64_t last = 0;
@@ -36,6 +40,8 @@ struct Series {
   record::Version version = 0;
 };
 
+// Reads a series, and applies the jump if its row predates a restore or a take-over. A missing row
+// also causes a jump while the adapter is verifying a loss, because the row may have been lost.
 Series series_of(const record::StateReader& view, const std::string& adapter, std::string key,
                  WallTime now) {
   Series series{std::move(key), 0, time_text(now)};
@@ -56,6 +62,7 @@ Series series_of(const record::StateReader& view, const std::string& adapter, st
   return series;
 }
 
+// Adds the write that stores the series. The commit fails if the row has changed since it was read.
 void add(const Series& series, record::Command& command) {
   record::RecordCheck check{hub::numbers, series.key, {}};
   if (series.version == 0)

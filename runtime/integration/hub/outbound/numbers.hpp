@@ -1,6 +1,6 @@
-// Allocates sequential numbers, such as the control numbers of EDI interchanges. The counters are
-// replicated records, so they continue on whichever node runs the adapter next. A document keeps
-// its number however often it is sent.
+// Allocates sequential numbers, such as the control numbers of EDI interchanges. A series is one
+// named counter. The counters are replicated records, so they continue on whichever node runs the
+// adapter next. A document keeps its number however often it is sent.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,8 @@ class Numbers {
 
   // Returns the number for `name`, which is the key of an outbound operation or the name of another
   // document. The first call allocates the series' next number, and later calls return the same
-  // one. Returns nothing if the document may have been sent before the series was started, and must
-  // keep the number that it had then. Errors: those of the port.
+  // one. Returns nothing if the document may have been sent by a release without counters, and must
+  // keep the number that it had then. Fails if the store cannot be read or written.
   virtual Result<std::optional<std::uint64_t>> number_of(const std::string& series,
                                                          const std::string& name) = 0;
 

@@ -1,3 +1,5 @@
+// A step is an EffectRow (an outbound operation). Its `mapping` is a label "<name>@<version>". Its
+// `content` is non-empty only if it is a revision, whose key ends in "/<revision number>".
 #include "runtime/integration/hub/outbound/postings.hpp"
 
 #include <algorithm>
@@ -25,6 +27,8 @@ std::string correction_key(const EffectRow& step) {
                            mapping_name_of(step));
 }
 
+// Returns the open dead letter that reports an unsent correction of the step's record, or an empty
+// object. Its field `keys` lists the affected operations, and `version` is the record version.
 json::Value open_correction(const record::StateReader& view, const EffectRow& step) {
   const auto letter = find_value(view, hub::letters, correction_key(step));
   return letter && is_open(letter_state_of(*letter).value_or(LetterState::resolved))
@@ -62,6 +66,8 @@ Remapped map_source(const record::StateReader& view, const AdapterDefinition& de
   return {};
 }
 
+// Gives the step the document of the matching operation in `made`. The step stays unchanged if
+// there is no match, or if the result would be too large for a dead letter.
 void take_document(EffectRow& step, const Remapped& made) {
   const bool is_revision = !step.content.empty();
   const std::string key = is_revision ? step.key.substr(0, step.key.rfind('/')) : step.key;
@@ -113,8 +119,9 @@ LetterRow letter_of_step(const EffectRow& step, LetterClass kind, const std::str
   return letter;
 }
 
-// Other kinds of adapter may have applied part of the operation. For example, the Tryton adapter
-// would finish the draft that it has already created.
+// Only an HTTP adapter, or an adapter that compares content, is known to have changed nothing when
+// an operation is rejected. Other kinds may have applied a part of it. For example, the Tryton
+// adapter would finish the draft that it has already created with the old content.
 bool may_map_again(const record::StateReader& view, const AdapterDefinition& definition,
                    const LetterRow& letter, const EffectRow& step) {
   return (definition.kind == "http" || compares_content(definition)) &&
@@ -128,6 +135,7 @@ void map_again(const record::StateReader& view, const AdapterDefinition& definit
                std::vector<EffectRow>& steps) {
   const json::Value letter = open_correction(view, steps.front());
   const json::Value* unsent = letter.find("keys");
+  // Caches the mapping's output by record version and revision number.
   std::map<std::pair<std::string, std::uint64_t>, Remapped> made;
   for (EffectRow& step : steps) {
     const bool is_corrected = unsent != nullptr && unsent->find(step.key) != nullptr;

@@ -23,9 +23,12 @@ LetterRow letter_of_step(const EffectRow& step, LetterClass kind, const std::str
 bool may_map_again(const record::StateReader& view, const AdapterDefinition& definition,
                    const LetterRow& letter, const EffectRow& step);
 
-// Rebuilds the documents of a posting's steps with the current mapping. If a later version of the
-// record is held back by a dead letter, that correction is mapped. Otherwise the original version
-// is. A step that the mapping no longer produces stays unchanged.
+// Rebuilds the documents of a posting's steps with the current mapping. Normally it maps the record
+// version that caused the step.
+//
+// The record may have been corrected since. The exporter cannot send such a correction, because the
+// operation keys are already used, so it reports it in a dead letter. In that case, the corrected
+// version is mapped. A step that the mapping no longer produces stays unchanged.
 void map_again(const record::StateReader& view, const AdapterDefinition& definition,
                std::vector<EffectRow>& steps);
 

@@ -1,6 +1,11 @@
-// Handles an export whose mapping receives the plain record instead of an instruction. Such a
-// mapping cannot look up orders or items, so the hub checks its output. To find out whether a
-// mapping uses a field, a check changes that field and maps the record again.
+// Exports one record change through a mapping that receives the plain record. Such a mapping cannot
+// look up orders or items, so the hub checks its output. To find out whether a mapping uses a
+// field, a check changes that field and maps the record again.
+//
+// RecordExport::run() is the entry point. It plans the outbound operations (effects), and returns a
+// report for the operator: a dead letter (`letter`), a notice, or `unchanged`, which keeps the last
+// report. An operation with `revisions` can be amended later, and any other is sent only once.
+// moved_field() names the quantity field of shipments and receipts, and is null for other records.
 #include <algorithm>
 #include <map>
 
@@ -33,6 +38,7 @@ RecordVersion version_with(RecordVersion version, const Value& value) {
   return version;
 }
 
+// Maps the record as if it had this value. A mapping error yields no operations.
 Mapped map_variant(const ExportPlan& plan, const Value& value) {
   return plan.map(version_with(plan.version, value)).value_or(Mapped{});
 }
@@ -61,7 +67,8 @@ bool is_package(std::string_view unit) {
          std::ranges::find(codes, unit) != std::end(codes);
 }
 
-// Compares the lines of a shipment or receipt with their orders.
+// Compares the lines of a shipment or receipt with their orders. It finds lines that the receiver
+// would misread, for example because the mapping sends a quantity without its unit.
 class LineCheck {
  public:
   LineCheck(const ExportPlan& plan, const Mapped& mapped)
@@ -73,6 +80,7 @@ class LineCheck {
         units_{plan.view, record_.key} {
     record_.at = fact_time(record_.value, plan.version.record);
     const json::Array& lines = items_at(record_.value, "lines");
+    // A mapping that copies whole lines omits nothing, so those lines need no check.
     if (lines.empty() || is_read_(record_.value) || reads(record_.value, "lines")) return;
     for (std::size_t i = 0; i < lines.size(); ++i)
       if (!is_read_(lines[i]) && reads(lines[i], moved_)) check(i, lines[i]);
@@ -83,6 +91,7 @@ class LineCheck {
     return effect_of(quantities_).value_or(effect_of(numbers_).value_or(""));
   }
 
+  // Returns whether the mapping reads the order line number of any line.
   bool posts_to_order_lines() const { return posts_to_order_lines_; }
 
   // Returns why the receiver might book something wrong, or "".
@@ -108,6 +117,7 @@ class LineCheck {
     return object.find(name) != nullptr && is_read_(*object.find(name));
   }
 
+  // Returns the copy for the caller to alter. The first call creates it, and its reason is kept.
   Value& correct(Correction& correction, std::string reason) const {
     if (correction.reason.empty()) correction = {record_.value, std::move(reason)};
     return correction.value;
@@ -116,6 +126,7 @@ class LineCheck {
     return correct(correction, std::move(reason)).find("lines")->items()[index];
   }
 
+  // Returns the correction's reason if the altered copy changes the mapping's output.
   std::optional<std::string> effect_of(const Correction& correction) const {
     if (correction.reason.empty() ||
         std::ranges::equal(map_variant(plan_, correction.value).effects, mapped_.effects, {},
@@ -136,6 +147,7 @@ class LineCheck {
     units_.use_view(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
     if (reads(line, "order_line")) posts_to_order_lines_ = true;
     if (!reads(line, "unit")) check_unit(index, line, *quantity, ordered);
+    // The mapping sends only the order line number, but that line is not for this item.
     if (related.order() != nullptr && reads(line, "order_line") && !reads(line, "item") &&
         text_of(related.order()->value, "order") == number &&
         (ordered == nullptr ||
@@ -144,6 +156,7 @@ class LineCheck {
                    fmt::format("line '{}' of the order is not for the item '{}'",
                                text_of(line, "order_line"), text_of(line, "item")))
           .set("order_line", Value::string("0"));
+    // The line belongs to another order than the header, and the mapping does not send its order.
     if (number != text_of(record_.value, "order") && !reads(line, "order") && orders_.size() > 1)
       for (const char* name : {"order", "customer_reference"})
         correct(header_, "the mapping sends the lines of several orders under one number")
@@ -168,6 +181,7 @@ class LineCheck {
     const std::string expected = ordered != nullptr
                                      ? text_of(*ordered, "unit")
                                      : first_units_.try_emplace(item, unit).first->second;
+    // `meant` is the quantity converted to the expected unit, if a conversion is known.
     const auto meant = units_.total(item, {{quantity, unit, record_.at}}, expected);
     if (meant && *meant == quantity) {
       const std::string base = units_.base_unit(item);
@@ -202,6 +216,8 @@ class LineCheck {
   ItemUnits units_;
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
+  // These hold certain faults (`quantities_`, `numbers_`) and mere doubts: a possibly wrong unit,
+  // several orders under one header, and missing custom fields.
   Correction quantities_, numbers_, unproven_, header_, extensions_;
   bool uses_only_line_numbers_ = false, posts_to_order_lines_ = false;
 };
@@ -232,6 +248,7 @@ class RecordExport {
     if (moved_field(collection_) != nullptr && !mapped.effects.empty())
       return send_lines(plan_, mapped);
     send(plan_, mapped);
+    // The mapping may skip a partly shipped order that was never sent. The operator is notified.
     if (collection_ == "orders" && status == "partial") {
       const Mapped whole = map_sendable(value_);
       if (!whole.effects.empty() && !has_operations(whole) && !has_operations(mapped))
@@ -260,6 +277,7 @@ class RecordExport {
                            : plan_.effect(one.key).has_value();
     });
   }
+  // Returns whether an operation was sent for this value, in its own or in the sendable status.
   bool was_sent(const Value& value) const {
     const auto is_sent = [this](const MappedEffect& one) { return change_.was_sent(one); };
     return value.is(Type::object) &&
@@ -275,6 +293,7 @@ class RecordExport {
     });
   }
 
+  // Returns whether a sent production order (job) now maps to a different MQTT topic.
   bool has_moved_job() const {
     return change_.definition.kind == "mqtt" && change_.follows_before() &&
            due_of(collection_, earlier_value()) != Due::withdrawal &&
@@ -282,8 +301,8 @@ class RecordExport {
                 .effects.empty();
   }
 
-  // Returns whether an update of derived fields would send an order for the first time, although
-  // the setting `since` or an earlier filter had skipped it.
+  // Returns whether an update of derived fields, such as the shipped quantity, would send an order
+  // for the first time. This can happen if the setting `since` or an earlier filter had skipped it.
   bool starts_by_progress(const Mapped& mapped) const {
     const ExportDefinition& exported = change_.exported;
     if ((exported.since <= WallTime{} && exported.where.empty() && exported.except.empty()) ||
@@ -303,6 +322,7 @@ class RecordExport {
   // Returns whether the mapping would use the content of a record that is an array or a scalar. A
   // mapping receives such a record as an empty object.
   bool needs_content(const Mapped& mapped) const {
+    // `shown` offers the value under the key "", and array items under "0", "1" and so on.
     Value shown = Value::object({{"", value_}});
     if (value_.is(Type::array))
       for (const Value& item : value_.items())
@@ -311,6 +331,7 @@ class RecordExport {
                                &MappedEffect::document, &MappedEffect::document);
   }
 
+  // Reports a record that is not sent because it is not a JSON object.
   ExportReport hold_value(const Mapped& mapped) const {
     const bool is_same = change_.before && earlier_value() == value_ && is_old(mapped);
     return {
@@ -320,6 +341,7 @@ class RecordExport {
                     change_.record_name())};
   }
 
+  // Sends a shipment or receipt, unless LineCheck finds a certain fault in its lines.
   ExportReport send_lines(const ExportPlan& plan, const Mapped& mapped) const {
     const LineCheck check{plan, mapped};
     const std::string fault = check.fault();
@@ -346,6 +368,8 @@ class RecordExport {
            text_of(value_, "status") == "requested" &&
            text_of(earlier_value(), "status") == "requested" && change_.was_sent(effect) &&
            !is_old(mapped) &&
+           // The test maps the record as revision 2, and checks whether the document stays the
+           // same.
            has_effect_like(plan_.map(plan_.version, 2).value_or(Mapped{}), effect);
   }
 
@@ -356,6 +380,8 @@ class RecordExport {
                                       change_.record_name(), doubt)};
   }
 
+  // Handles a delivered shipment that the mapping skips. If the mapping would send it in the status
+  // "shipped", the receiver may have missed it. It is then reported, and a replay sends it.
   ExportReport check_arrival() const {
     const RecordVersion shipped =
         version_with(plan_.version, in_sendable_status(collection_, value_));
@@ -382,24 +408,29 @@ class RecordExport {
                                &MappedEffect::document, &MappedEffect::document);
   }
 
+  // Returns whether a shipment or receipt that had moved goods has been reversed.
   bool is_taken_back() const {
     return moved_field(collection_) != nullptr && due_of(collection_, value_) == Due::withdrawal &&
            (due_of(collection_, earlier_value()) == Due::start || change_.has_open_letter());
   }
 
+  // Returns whether the change came from the external system that this export sends to.
   bool is_from_receiver() const {
     const Value* system = json::find(value_, "/origin/system");
     return system != nullptr && *system == Value::string(plan_.adapter) &&
            (!change_.follows_before() || author_of(plan_.view, plan_.version) != Author::client);
   }
 
+  // Sends the mapping's output for a cancelled record. Returns a report if the receiver got the
+  // record earlier, and none of the operations tells it about the cancellation.
   ExportReport cancel(const Mapped& mapped) const {
     const Value earlier = earlier_value();
     const bool is_known = was_sent(earlier) || was_sent(value_);
     if (send(plan_, mapped)) return {};
     const Value sendable = in_sendable_status(collection_, value_);
     const Mapped active = map_variant(plan_, sendable);
-    // `active` shows the mapping's output for an uncancelled record only if this holds.
+    // `active` is the mapping's output for the record without its cancellation. That is valid only
+    // if replacing the status has made the record sendable.
     const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
     const auto informs_counterpart = [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
@@ -418,6 +449,7 @@ class RecordExport {
   // cases as a deletion.
   Result<ExportReport> leave() const {
     const bool is_deleted = plan_.version.record.tombstone;
+    // `last` is the latest earlier version that the filter accepted.
     const auto last =
         change_.last_version([this](const RecordVersion& one) { return is_selected(one.value()); });
     const bool has_filter = !change_.exported.where.empty() || !change_.exported.except.empty();
@@ -425,7 +457,8 @@ class RecordExport {
       return other.collection == collection_ && other.mapping->name() == plan_.mapping.name() &&
              takes_part(earlier_value(), other.where, other.except);
     };
-    // The cancelled record was sent under an earlier filter.
+    // The record was just cancelled. The current filter never accepted it, but the receiver got it
+    // under an earlier filter, so an operator must withdraw it.
     if (has_filter && !last && is_called_off(value_) && change_.follows_before() &&
         !is_called_off(earlier_value()) &&
         std::ranges::none_of(change_.definition.exports, has_sent_it) &&
@@ -440,6 +473,7 @@ class RecordExport {
     deletion.record.tombstone = true;
     const ExportPlan plan = plan_for(deletion);
     const auto mapped = plan.map(deletion);
+    // `is_ignored` means that the mapping treats a deletion like any empty record.
     const bool is_ignored = plan.is_ignored_deletion();
     if (!mapped && !is_ignored && is_deleted) return Failure{mapped.error()};
     if (mapped && !mapped->effects.empty() && (is_deleted || !is_ignored)) {
@@ -469,6 +503,7 @@ Result<ExportReport> export_record(const ExportChange& change) {
 }
 
 bool may_reach_other_partners(const ExportDefinition& exported) {
+  // The single condition is the one on the status, so the filter names no partner.
   if (sends_shipping_orders(exported)) return exported.where.size() == 1;
   const std::string& name = exported.collection;
   return !exported.takes_instruction && exported.where.empty() &&
@@ -477,8 +512,9 @@ bool may_reach_other_partners(const ExportDefinition& exported) {
 }
 
 // Adds a notice if another adapter has sent the same record to its partner. Adapters that were set
-// up from the same example share the mapping's name and the operation's key. For EDI, only the
-// name's first word is compared, because the X12 and EDIFACT examples differ after it.
+// up from the same example share the mapping's name and the operation's key. `family` is the start
+// of the mapping's label "<name>@<version>". For EDI, it ends at the first hyphen, because the X12
+// and EDIFACT examples differ after that.
 void note_other_partners(const ExportChange& change) {
   const ExportPlan& plan = change.plan;
   Mapped mapped = map_variant(plan, plan.version.value());

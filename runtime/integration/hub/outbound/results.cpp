@@ -21,8 +21,9 @@ std::string result_letter_key(const LetterRow& letter) {
 
 Value result_value(const record::StateReader& view, const EffectRow& effect, bool is_looked_up) {
   std::string state{to_string(effect.state)};
-  // The state "superseded" keeps applications from compensating for an operation whose correction
-  // is about to be sent.
+  // The operation's state `refused` means that an operator has discarded it. If a later revision
+  // exists, the result says "superseded" instead. That keeps applications from compensating for an
+  // operation whose correction is about to be sent.
   if (effect.state == EffectState::refused)
     state = has_later_revision(view, effect) ? "superseded" : "discarded";
   Value result = Value::object({{"adapter", Value::string(effect.adapter)},
@@ -39,8 +40,8 @@ Value result_value(const record::StateReader& view, const EffectRow& effect, boo
   return result;
 }
 
-// Returns why the write would fail, or "". The home region is checked separately, because a dry run
-// ignores it.
+// Returns why the write would fail, or "". A dry run ignores a collection's home region, which is
+// the region that may write it, so that is checked separately.
 std::string obstacle_to_result(const record::StateReader& view, const Action& put) {
   if (put.collection.empty()) return "the export has no setting 'results'";
   const record::Outcome outcome = record::dry_run(view, record::single(put));
@@ -49,6 +50,7 @@ std::string obstacle_to_result(const record::StateReader& view, const Action& pu
   if (record::home_of(homes, put.collection).holder ==
       record::home_of(homes, record::default_home).holder)
     return "";
+  // The collection's home differs from the hub's. That matters only under the rule `home_region`.
   const auto declared = find_value(view, record::system_collection::collections, put.collection);
   if (declared && text_of(*declared, "conflict") != to_string(record::ConflictRule::home_region))
     return "";
@@ -94,11 +96,13 @@ std::vector<Action> result_changes(const record::StateReader& view, const Effect
   if (effect.results.empty()) return {};
   const Value result = result_value(view, effect, is_looked_up);
   const Action put = put_action(effect.results, effect_key(effect.adapter, effect.key), result);
-  // A repair sends an acknowledged operation again, which must not produce a second result.
+  // A repair during reconciliation can send an acknowledged operation again. That must not replace
+  // the stored result.
   if (const auto known = find_value(view, put.collection, put.key);
       known &&
       (*known == result || text_of(*known, "state") == to_string(EffectState::acknowledged)))
     return {};
+  // The result travels as the body of a dead letter, which is stored only if the write would fail.
   LetterRow letter = letter_about_key(effect, "", {});
   letter.kind = to_string(LetterClass::refused);
   letter.first = letter.last = now;

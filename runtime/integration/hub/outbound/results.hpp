@@ -20,11 +20,12 @@ std::string results_collection(const AdapterDefinition& definition, const std::s
 
 // Returns the writes that store the result of an operation that was acknowledged, discarded or
 // turned into a dead letter. If the collection `effect.results` would reject the result, it is kept
-// in a dead letter instead.
+// in a dead letter instead. `is_looked_up` means that the receipt came from a lookup, not a call.
 std::vector<record::Action> result_changes(const record::StateReader& view, const EffectRow& effect,
                                            const std::string& now, bool is_looked_up = false);
 
-// Returns the writes for the replay of such a dead letter, or no writes for any other dead letter.
+// Returns the writes that try again to store a result that was kept in a dead letter. Returns no
+// writes for any other dead letter.
 std::vector<record::Action> replay_result(const record::StateReader& view,
                                           const AdapterDefinition& definition,
                                           const std::string& key, LetterRow letter, WallTime now);

@@ -1,3 +1,7 @@
+// For each operation (effect) that the mapping produces, this file compares the document with the
+// one that was already sent under the same key. In an EffectRow, a non-empty `content` marks an
+// operation with revisions, and the state `refused` means that an operator has discarded it.
+// covers() is true if an operation was created from this record version or a later one.
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 
 #include <algorithm>
@@ -26,7 +30,9 @@ const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
   return found == mapped.effects.end() ? nullptr : &*found;
 }
 
-// Compares `sent` with `now`, ignoring the values in which `now` differs from `later`.
+// Returns whether `sent` equals `now` in all stable values. `later` is the same record mapped with
+// a later write time, so a value in which it differs from `now` depends on that time and is
+// ignored.
 bool agrees_where_stable(const Value& sent, const Value& now, const Value& later) {
   if (now == later || now.type() != later.type()) return sent == now;
   if (sent.type() != now.type()) return false;
@@ -65,14 +71,16 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   return later != nullptr && agrees_where_stable(sent.document, effect.document, later->document);
 }
 
+// Returns whether the operation comes from the same record and mapping as the plan.
 bool is_of_export(const ExportPlan& plan, const EffectRow& effect) {
   return effect.source_collection == plan.version.collection &&
          effect.source_key == plan.version.key &&
          (effect.mapping.empty() || effect.mapping.starts_with(plan.mapping.name() + "@"));
 }
 
-// Returns whether the key was used by another stock move whose message had the same ID, as can
-// happen with files. Two ledger entries are separate moves even if their contents are equal.
+// Returns whether another stock move has used the key. This happens if the key is built from the
+// message ID and two messages, such as files, have the same ID. The two moves are separate even if
+// their contents are equal.
 bool is_of_other_move(const ExportPlan& plan, const EffectRow& sent) {
   if (sent.source_collection != "stock_moves" || sent.source_key == plan.version.key) return false;
   const Value move = plan.version.value();
@@ -80,8 +88,9 @@ bool is_of_other_move(const ExportPlan& plan, const EffectRow& sent) {
   return id != nullptr && id->is(Type::string) && sent.key.ends_with(id->text());
 }
 
-// A record can return to the content of an earlier operation. Returns the key of a later operation
-// that has sent different content in the meantime, or "".
+// Detects a record that changes from A to B and back to A, where each value has its own operation
+// key. The key for A is already used, but the external system last received B. Returns the key of
+// such a later operation, or "". `candidates` are keys to check first.
 std::string overriding_key(const ExportPlan& plan, const Mapped& mapped, const EffectRow& sent,
                            const std::vector<std::string>& candidates) {
   SourceOrder newest;
@@ -114,8 +123,9 @@ Mapped map_earlier(const ExportPlan& plan, const std::optional<RecordVersion>& b
   return plan.map(earlier).value_or(Mapped{});
 }
 
-// Returns a JSON object of the keys that cannot be sent, each with its overriding_key() or "".
-// `reported` is the previous result.
+// Returns a JSON object whose field names are the operation keys that cannot be sent. Each value is
+// the key of a later operation that has overridden it, or "". `reported` is the object from the
+// open dead letter, if there is one.
 Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
                   const std::function<Mapped()>& map_before, const Value& reported) {
   Value unsent = Value::object();
@@ -129,6 +139,7 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
       continue;
     if (!earlier) earlier = map_before();
     const MappedEffect* last = effect_named(*earlier, effect.key);
+    // This change did not alter the operation, so it counts only if it was already reported.
     if (last != nullptr && last->type == effect.type && last->document == effect.document &&
         reported.find(effect.key) == nullptr)
       continue;
@@ -162,6 +173,8 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
   const std::string key =
       unsent_letter_key(plan.adapter, version.collection, version.key, plan.mapping.name());
   Value row = plan.row(hub::letters, key).value_or(Value{});
+  // The version's write time, as sortable text. The dead letter stores it, so that a version that
+  // the other region has already handled is not reported twice.
   const std::string stamp =
       fmt::format("{:016}.{:010}", version.record.stamp.millis, version.record.stamp.counter);
   if (may_be_known && text_of(row, "stamp") >= stamp) return false;
@@ -210,8 +223,8 @@ std::string outdated_operation(const ExportPlan& plan) {
   const Mapped mapped = plan.map(plan.version).value_or(Mapped{});
   for (const MappedEffect& effect : mapped.effects) {
     const auto sent = effect.revisions ? std::nullopt : plan.effect(effect.key);
-    // A shrunk operation is skipped, because its digest cannot distinguish a changed timestamp from
-    // changed content.
+    // An old row that keeps only a digest of its document is skipped. A digest cannot distinguish a
+    // changed timestamp from changed content.
     if (!sent || sent->document.is(Type::null) || sent->mapping != plan.mapping.label() ||
         covers(plan.view, *sent, plan.version.record) || has_same_content(plan, effect, *sent))
       continue;
@@ -231,6 +244,8 @@ std::vector<record::Action> report_keys_of_both_regions(const record::StateReade
         effect_row(json::parse(record::losing_value(view, conflict.id).view()).value_or(Value{}));
     const Value row = find_value(view, hub::effects, conflict.key).value_or(Value{});
     const auto kept = effect_row(row);
+    // Reports only an operation without revisions that both regions called with different
+    // documents. A change that merely repeats the other region's change is not reported.
     if (!lost || !kept || lost->attempt == 0 || !lost->content.empty() ||
         has_document(row, lost->document) || kept->source_collection.empty() ||
         kept->state != EffectState::acknowledged || novelty_of(view, *kept) == Novelty::repeated)

@@ -13,13 +13,14 @@
 
 namespace mainstay::integration {
 
+// Returns the key of the dead letter for this record and mapping.
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,
                               const std::string& key, const std::string& mapping);
 
-// Creates, updates or resolves that dead letter, and returns whether it has written an open one.
-// Only operations that differ from those of `before` count, so neither a changed mapping nor an old
-// difference causes a dead letter. `may_be_known` means that the other region may have handled this
-// version already.
+// Creates, updates or resolves the record's dead letter, and returns whether it has written an open
+// one. Only operations that differ from those of the version `before` count, so neither a changed
+// mapping nor an old difference causes a dead letter. `may_be_known` means that the other region
+// may have handled this version already.
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known);
 // Does the same, with a function that returns the operations of the earlier version.

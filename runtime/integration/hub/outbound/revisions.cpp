@@ -1,3 +1,7 @@
+// number_revision() is the main function. It skips content that is already delivered, and otherwise
+// picks the next number. In this file, "the loss" is the last restore or take-over. An "undone"
+// revision was sent after the restore point, and is known from the archived log (undone.hpp). A
+// revision's `content` field holds the hash of its content.
 #include "runtime/integration/hub/outbound/revisions.hpp"
 
 #include <algorithm>
@@ -39,6 +43,8 @@ std::string revision_series_key(const ExportPlan& plan, const std::string& key) 
 // scanned, because "10" sorts before "2" and long keys end in a hash.
 std::uint64_t highest_number(const record::StateReader& view, const std::string& adapter,
                              const std::string& key) {
+  // The common prefix of a short and a very long key covers all numbers. "%~" starts the hash that
+  // ends a truncated key.
   const std::string low = effect_key(adapter, key + "/2");
   const std::string high = effect_key(adapter, key + "/" + std::to_string(UINT64_MAX));
   const auto same = std::mismatch(low.begin(), low.end(), high.begin(), high.end()).first;
@@ -58,9 +64,11 @@ std::uint64_t highest_number(const record::StateReader& view, const std::string&
 }
 
 // Returns the number of the newest planned or committed revision, or 0. A series has no gaps and
-// its rows are never deleted, so a binary search finds its end. Operations that were numbered
-// differently, such as by the record's version, have no `content`. The revisions then start above
-// their highest number.
+// its rows are never deleted, so a binary search from `start` finds its end.
+//
+// If the operation at `start` is missing or has no `content`, the existing keys may have been
+// numbered differently, such as by the record's version. The search then starts from the highest
+// number in use.
 std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, std::uint64_t start) {
   const auto first = plan.effect(revision_key(key, start));
   const std::uint64_t base =
@@ -79,6 +87,7 @@ std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, st
   return base + there;
 }
 
+// Maps the record again with this revision number, and appends the number to the key.
 MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect) {
   if (const auto again = plan.map(plan.version, number))
     for (const MappedEffect& one : again->effects)
@@ -126,8 +135,8 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
   return (same && !given_up) || covers(plan.view, newest, plan.version.record);
 }
 
-// Removes `content` from revision 1, because releases before 0.7.0 search beyond a gap in the
-// numbers only if that field is missing.
+// Makes a jump in the numbers visible to releases before 0.7.0. They search beyond a gap only if
+// revision 1 has no `content`, so this function removes that field.
 void show_gap(const ExportPlan& plan, const std::string& key) {
   const auto first = plan.effect(revision_key(key, 1));
   if (first && !first->content.empty() && !is_open(first->state) &&
@@ -142,8 +151,9 @@ bool is_written_since_loss(const ExportPlan& plan, const char* collection, const
   return stored && !precedes_loss(plan.view, *stored);
 }
 
-// Returns whether the object may have revisions that were lost. After the verification, all objects
-// that lost messages had created are known again, so only a client's object can still be unknown.
+// Returns whether the object may have revisions that were lost. `newest` is its last known number,
+// or 0. An object without any revision is safe once the verification has ended, because all lost
+// messages have then been read again. The exception is an object that a client wrote.
 bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
   return newest != 0 || verification_of(plan.view, plan.adapter) ||
          author_of(plan.view, plan.version) == Author::client;
@@ -161,8 +171,9 @@ bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
   return may_reuse_earlier_number(plan.view, planned);
 }
 
-// Adds a notice when a lost revision is sent again. A restored cluster cannot tell whether the
-// numbers jumped during the lost period because of another restore.
+// Adds a notice when a lost revision is sent again under its usual number. An earlier restore may
+// have made the numbers jump during the lost period, and the restored cluster cannot detect that.
+// The external system would then have the revision under two numbers.
 void note_lost_jump(const ExportPlan& plan, const std::string& key) {
   if (restored_at(plan.view, placement::region_role(plan.view)) != 0 &&
       verification_of(plan.view, plan.adapter))
@@ -260,6 +271,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   const auto series = plan.row(hub::states, series_key);
   const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
   const std::uint64_t number = newest_revision(plan, effect.key, start);
+  // Nothing was sent, and the operation cannot be a first revision. It is dropped, unless the first
+  // revision may have been lost.
   if (number == 0 && !may_be_first(plan, effect) &&
       !(has_lost_operations(plan.view, plan.adapter) && may_have_lost_revisions(plan, number)))
     return false;
@@ -273,8 +286,9 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   // The series row may have been committed without its first operation.
   std::uint64_t next = std::max(number + 1, start);
   bool is_adopted = series && json::flag_at(*series, "adopted");
-  // A recovered message may have been corrected, so the undone revision with this number may have
-  // different content.
+  // The external system has an undone revision with different content. The numbering continues
+  // after it if `next` would reuse its number. It also does so for a lower `next` if the change is
+  // not a repetition of a lost one.
   if (auto undone = undone_operation(plan, effect.key);
       undone && !undone->content.empty() && undone->content != row.content) {
     const std::uint64_t last = revision_number(*undone);
@@ -288,6 +302,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   }
   if (has_lost_operations(plan.view, plan.adapter) &&
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
+    // A blind adapter jumps once after each loss, and again after adopting an undone revision.
     if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
       next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
     // The delivery workers look up each revision until one has actually been sent after the restore
@@ -298,6 +313,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   } else if (is_blind) {
     note_lost_jump(plan, effect.key);
   }
+  // A revision is being sent, so an empty text withdraws the notice about an unsent change.
   if (number != 0 &&
       (has_lost_operations(plan.view, plan.adapter) || verification_of(plan.view, plan.adapter)))
     plan.note({unsent_change_notice, effect.key, ""});

@@ -1,12 +1,14 @@
-// Numbers the revisions of an exported object. Their operation keys are "<key>/1", "<key>/2" and so
-// on.
+// Numbers the revisions of an exported object, which are the operations that create and amend it in
+// the external system. Their operation keys are "<key>/1", "<key>/2" and so on.
 //
 // After a restore or a take-over, the lost cluster or region may already have used the next
 // numbers. Most adapters detect that during delivery (lane.hpp). A "blind" adapter cannot, because
 // its external system silently drops a known key. For such an adapter, an object's next revision
 // number jumps to the number of seconds since 2020. Unlike a fixed step, this also separates two
-// restores of the same backup. The row hub-states/%revision/<adapter>/<key> holds the number at
-// which the current series begins. The functions only read the view and plan writes.
+// restores of the same backup.
+//
+// A series is a run of consecutive numbers. The row hub-states/%revision/<adapter>/<key> holds the
+// number at which the current series begins. The functions only read the view and plan writes.
 #pragma once
 
 #include "runtime/integration/hub/outbound/export_plan.hpp"
@@ -17,10 +19,11 @@ namespace mainstay::integration {
 // Returns false if the external system needs no further revision.
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row);
 
-// Must be called when a change is not sent because `newest` has the same content. During the
-// verification after a restore or take-over, it adds a notice, because the external system may have
-// a later, lost revision that the change was meant to correct. Sending the change as a precaution
-// would amend every object that an application rewrites.
+// Must be called when a change is not sent because the `newest` revision has the same content. The
+// external system may still have a later revision that a restore or take-over has lost, and the
+// change may be meant to correct it. During the verification that follows such a loss, this
+// function therefore adds a notice. The change is not sent as a precaution, because that would
+// amend every object that an application rewrites.
 void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
 
 // Returns whether the sent operation had this content, ignoring its revision number.

@@ -1,3 +1,10 @@
+// Two functions compare the listed (undone) operations with the restored cluster's own operations.
+// settle_undone() runs whenever the exporter is about to create an operation. report_undone() runs
+// once for each listed row, after the recovery. A difference becomes a notice (note_undone()) or a
+// dead letter (park_undone()).
+//
+// A revision is an operation that amends an object. Its key ends in "/<number>", and only revisions
+// have a hash in `content`. The state `refused` means that an operator discarded the operation.
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include "runtime/base/json_members.hpp"
@@ -37,6 +44,7 @@ std::string undone_letter_key(const std::string& adapter, const std::string& key
   return letter_key(adapter, "export", key + "@undone");
 }
 
+// Returns whether any adapter still has to read its lost messages again.
 bool is_any_recovering(const record::StateReader& view) {
   for (const std::string& adapter : placement::defined_in(view, placement::adapters))
     if (is_recovering(view, adapter)) return true;
@@ -67,13 +75,16 @@ void park_undone(const ExportPlan& plan, const std::string& key, EffectRow undon
   adopt_revision(plan, key, std::move(undone));
 }
 
+// Returns whether the hub itself wrote this version, and changed only derived fields.
 bool is_calculated_change(const ExportPlan& plan) {
   const auto writer = record::decode_author(plan.version.record.author.view());
   return author_of(plan.view, plan.version) == Author::derivation &&
          !(writer && writer->is_caller());
 }
 
-// Returns whether a revision may be sent although its content differs from the undone one.
+// Returns whether a revision may be sent although its content differs from the undone one. It
+// creates a dead letter instead in two cases. An actor may be reusing the number of a lost
+// document, or a calculated release of a lot may lift a quality hold that the restore has undone.
 bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, EffectRow undone) {
   const Author author = author_of(plan.view, plan.version);
   const auto writer = record::decode_author(plan.version.record.author.view());
@@ -82,6 +93,7 @@ bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, Effe
   const bool is_lot = plan.version.collection == "lot_status";
   // A status that blocks a lot is never delayed.
   if (is_lot && text_of(plan.version.value(), "status") != "released") return true;
+  // While the dead letter is open, automatic changes must wait for the operator.
   if (undone_letter_state(plan, effect.key) == LetterState::parked)
     return !is_derived && !is_by_actor;
   const auto own = newest_operation(plan, effect.key);
@@ -107,7 +119,10 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
   const std::string key = unnumbered_key(undone);
   if (is_open(undone_letter_state(plan, key))) return true;
   const auto own = undone.content.empty() ? plan.effect(key) : newest_operation(plan, key);
+  // The field "disputed" is the highest revision number that another cluster may have used.
   const bool is_disputed = own && revision_number(*own) <= json::number_at(row, "disputed");
+  // The branches handle: a recreated operation without revisions, a revision number that has caught
+  // up, and a lower revision that already has the same content.
   if (own && undone.content.empty()) {
     if (own->document.is(json::Type::null) || has_document(row, own->document)) return false;
   } else if (own && revision_number(*own) >= revision_number(undone)) {
@@ -121,8 +136,9 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
     note_undone(plan, key);
     return true;
   }
-  // The content is marked as different so that a repeated change is sent, because an application
-  // waits for its result.
+  // Marking the content as different forces the next change to be sent, even if it repeats the
+  // undone one. An export with a results collection needs that, because an application waits for
+  // the result. So does a disputed revision, which the external system may not have.
   if (is_disputed ||
       !results_collection(definition, undone.source_collection, undone.mapping).empty())
     undone.content = other_content;
@@ -171,6 +187,7 @@ void mark_disputed(const std::map<std::string, record::Action>& earlier,
 }
 
 std::optional<EffectRow> undone_operation(const ExportPlan& plan, const std::string& key) {
+  // Revisions reach this number only after a restore.
   if (plan.view.counters().revision < record::restored_revisions) return std::nullopt;
   const auto row = find_value(plan.view, hub::states, undone_key(plan.adapter, key));
   if (!row) return std::nullopt;
@@ -188,6 +205,8 @@ std::vector<record::Action> compare_undone(const record::StateReader& view,
         hub::states, name,
         json::Value::object({{"due", json::Value::string(time_text(now + undone_grace))}}))};
   const std::string after = text_of(*progress, "after");
+  // The first batch waits for the grace period, and until the exporter has processed all changes
+  // that precede its start.
   if (after.empty() && (time_text(now) < text_of(*progress, "due") ||
                         exported < view.find_record(hub::states, name)->revision))
     return {};
@@ -214,7 +233,8 @@ bool has_compared_undone(const ExportPlan& plan) {
 }
 
 bool precedes_undone(const record::StateReader& view, const EffectRow& row) {
-  // A jump in the numbers is too large to skip one by one.
+  // The delivery worker skips the used numbers one by one. A gap of this size or more comes from a
+  // jump in the numbering, and is not skipped.
   constexpr std::uint64_t skipped_max = 1'000;
   if (row.content.empty()) return false;
   const auto undone =
@@ -239,6 +259,7 @@ bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
   const auto undone = undone_operation(plan, effect.key);
   if (!undone) return true;
   const bool has_revisions = effect.revisions && !undone->content.empty();
+  // If the same content is sent again, an empty text withdraws the notice.
   if (has_revisions
           ? has_content_of(*undone, effect)
           : has_document(*find_value(plan.view, hub::states, undone_key(plan.adapter, effect.key)),
@@ -248,8 +269,8 @@ bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
     return false;
   else if (undone_letter_state(plan, effect.key) == LetterState::parked &&
            is_calculated_change(plan))
-    // A passed retest lifts the current block, but must not lift a hold that the restore has
-    // undone.
+    // The dead letter stays open. It may be about a manual hold on a lot that the restore has
+    // undone, and a calculated change, such as a passed retest, must not resolve it.
     return true;
   if (!is_open(undone_letter_state(plan, effect.key))) return true;
   // The dead letter may only be planned so far, and a patch would then find no row.

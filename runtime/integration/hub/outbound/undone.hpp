@@ -1,10 +1,11 @@
 // Reports outbound operations that a point-in-time restore has undone, but that the external
 // systems still have. The restore finds them in the archived log and lists them in `hub-states`.
-// After the resyncs, the exporter reports each listed operation that it has not created again.
-// Earlier releases ignore these rows. The functions only read the view and plan writes.
+// The adapters then read the lost messages again, which recreates most of the operations.
+// Afterwards, the exporter reports each listed operation that it has not created again. Earlier
+// releases ignore these rows. The functions only read the view and plan writes.
 //
 //   %undone/<adapter>         the progress of the comparison, until it has finished
-//   %undone/<adapter>/<key>   the shrunk row of an operation, or of an object's last revision
+//   %undone/<adapter>/<key>   an operation or an object's last revision, without its document
 //   %gaveup/<adapter>/<key>   marks an operation that an operator had discarded
 #pragma once
 
@@ -20,9 +21,10 @@ namespace mainstay::integration {
 void list_undone(const record::StateReader& restored, const std::string& row_key,
                  std::string_view row, std::map<std::string, record::Action>& list);
 
-// Marks the revisions of the list `earlier` that the log of a later cluster has replaced in `list`.
-// It is unclear which of them the external system has, because the later cluster may have been a
-// test with its own external systems.
+// Handles a backup that was restored before, so that two clusters' logs continue it. `earlier` is
+// the list from the first log, and `list` also includes the later cluster's log. Marks each
+// revision that the later log has replaced as disputed. It is unclear which one the external system
+// has, because the later cluster may have been a test with its own external systems.
 void mark_disputed(const std::map<std::string, record::Action>& earlier,
                    std::map<std::string, record::Action>& list);
 
@@ -35,6 +37,7 @@ std::vector<record::Action> compare_undone(const record::StateReader& view,
                                            const AdapterDefinition& definition,
                                            record::Revision exported, WallTime now);
 
+// Returns true if compare_undone() has finished, or had nothing to compare.
 bool has_compared_undone(const ExportPlan& plan);
 // Returns whether the operation is a revision after the first, and the external system has received
 // a later, undone one.

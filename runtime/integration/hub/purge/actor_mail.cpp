@@ -44,9 +44,11 @@ void ActorMail::read_queues() {
   for (const std::string& kind : mail::stored_kinds(view_)) {
     const auto note = [&](std::string_view, std::string_view name) {
       const auto row = mail::find(view_, kind, std::string{name});
+      // Names that start with 't' belong to timers, which remove() finds by their key.
       if (!row || name.starts_with('t')) return true;
       const std::string receiver{kind == kind_ ? mail::address_of(name).key : ""};
       if (!receiver.empty()) queued_[receiver].push_back({kind, row->name});
+      // A message that expects a reply is also listed under its sender.
       if (row->reply_to.empty() || !row->sender.starts_with(kind_ + "/")) return true;
       if (const std::string sender = row->sender.substr(kind_.size() + 1); sender != receiver)
         queued_[sender].push_back({kind, row->name});
@@ -57,11 +59,14 @@ void ActorMail::read_queues() {
   }
 }
 
-// docs/formats/actors.md describes the position row. A rule's ID has the form "COLLECTION METHOD
-// POINTER".
+// The position row tells how far the change feed has been turned into messages, and for which
+// follow rules (docs/formats/actors.md). The function reads the rest of the feed, and collects the
+// actors that it concerns. A rule's ID has the form "COLLECTION METHOD POINTER".
 bool ActorMail::read_feed() {
   const auto own = view_.find_record("hub-service-positions", kind_).value_or(record::Record{});
   const auto shared = view_.find_record("hub-follows", kind_).value_or(record::Record{});
+  // `own` stays in this region, and `shared` is replicated. If `shared` is newer, the other region
+  // has advanced the position, and this region's feed cannot be checked against it.
   const bool has_moved = shared.revision > own.revision;
   const json::Value row =
       json::parse((has_moved ? shared : own).value.view()).value_or(json::Value::object());
@@ -109,10 +114,13 @@ bool ActorMail::add(Removal& removal, const MailId& id, const std::string& key) 
     return removal.is_complete = false;
   removal.timers += row->is(mail::Lane::timer) ? 1 : 0;
   removal.affects_others = removal.affects_others || !row->reply_to.empty();
+  // The actor that is being removed must not receive a reply.
   if (key.empty() ? row->sender.starts_with(kind_ + "/") : row->sender == kind_ + "/" + key)
     row->reply_to.clear();
   record::Command command;
+  // Mail to the actor is discarded. Mail from it stays, and is rewritten without the reply address.
   if (id.kind == kind_ && (key.empty() || mail::address_of(id.name).key == key)) {
+    // Without a hash, discard() stores no receipt.
     if (key.empty()) row->hash.clear();
     row->error = Error{Errc::conflict, "an operator has deleted the actor"};
     command = mail::discard(view_, kind_, *row);

@@ -1,6 +1,7 @@
 // Removes the stored mail that would recreate a purged or deleted durable actor: its timers,
-// messages and dead letters, and the replies that it has requested. Receipts are kept, so that a
-// retried call does not run again. The class only reads the view and returns commands.
+// messages and dead letters, and the replies that it has requested. Receipts, which record finished
+// calls, are kept so that a retried call does not run again. A `kind` is a type of actor, and `key`
+// identifies one actor. The class only reads the view and returns commands.
 #pragma once
 
 #include <map>
@@ -18,6 +19,7 @@ class ActorMail {
   struct Removal {
     record::Command command;
     std::size_t bytes = 0, timers = 0;
+    // False if the command is full and mail remains.
     bool is_complete = true;
     bool drops_work = false;  // Whether it removes more than pending timers.
     // Whether it changes the mail of other actors. It then must not share a command with their
@@ -32,14 +34,15 @@ class ActorMail {
   Removal remove(const std::string& key);
   // Removes the mail of all actors of the kind, including their receipts.
   Removal remove_all();
-  // Returns whether a change to a record that the actor follows may not have been turned into a
-  // message yet.
+  // An actor can follow records, and then gets a message for each of their changes. Returns whether
+  // such a change may still be waiting to become a message for this actor.
   bool awaits_change(const std::string& key);
 
  private:
   struct MailId {
     std::string kind, name;
   };
+  // Fills `queued_` from the messages and dead letters of all kinds. It runs only once.
   void read_queues();
   // Fills `unrouted_`. Returns false if that set may be incomplete.
   bool read_feed();

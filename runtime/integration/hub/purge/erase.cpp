@@ -1,3 +1,7 @@
+// plan_erase() runs an Eraser over one page of all collections. The Eraser lists every match, but
+// rewrites only the system's own rows. Business records are reported and left unchanged. `wanted`
+// is the search text in the form that searchable() returns. A "copy" is the content of a business
+// document that is stored in an operation, a dead letter or a discrepancy.
 #include "runtime/integration/hub/purge/erase.hpp"
 
 #include <algorithm>
@@ -45,6 +49,7 @@ std::string searchable(std::string_view text) {
                std::from_chars(&text[at + 2], &text[at + 2] + 4, unit, 16).ptr ==
                    &text[at + 2] + 4) {
       at += 5;
+      // 0x36 and 0x37 are the top six bits of a UTF-16 high and low surrogate.
       if (unit >> 10 == 0x36)
         high = unit & 0x3ff;
       else
@@ -138,6 +143,7 @@ bool has_in_values(const Value& value, const std::string& wanted, bool with_name
   if (!value.is(json::Type::string) && !value.is(json::Type::number)) return false;
   if (!mentions(value.text(), wanted)) return false;
   const auto inner = json::parse(value.text());
+  // If the string holds JSON, the match must be in one of its values, not in its syntax.
   return !inner || inner->is(json::Type::number) || has(*inner);
 }
 
@@ -223,6 +229,8 @@ class Eraser {
     view_.scan_records(collection, "", after,
                        [&](std::string_view key, const record::Record& stored) {
                          key_ = key;
+                         // The history is searched only if the current version does not contain the
+                         // text.
                          if ((stored.tombstone || !erase_current(stored)) && keeps_history)
                            erase_history(stored);
                          bytes_ += stored.value.size();
@@ -242,7 +250,7 @@ class Eraser {
            has_in_values(json::parse(version.value.view()).value_or(Value{}), wanted_,
                          has_free_fields_);
   }
-  // put(), remove() and the functions that call them return whether the text is gone afterwards.
+  // put(), remove() and most functions that call them return whether the text is gone afterwards.
   bool put(const Value& row) {
     record::append(page.command, record::guarded_put(view_, collection_, key_, row));
     return !has(key_) && !has_in_values(row, wanted_);
@@ -259,6 +267,7 @@ class Eraser {
     if (!is_in_author && !has(key_) && !is_in_value(stored)) return false;
     const Value row = json::parse(stored.value.view()).value_or(Value{});
     const bool is_token = collection_ == record::system_collection::tokens;
+    // Of the tokens, only a person's session is considered. It has an OpenID Connect subject.
     if (is_token && (row.find("subject") == nullptr || !has(text_of(row, "name")))) return false;
     if ((is_token || collection_ == record::people_collection) &&
         is_longer_name(text_of(row, "name"), wanted_))
@@ -302,6 +311,8 @@ class Eraser {
     return source && !source->tombstone && is_in_value(*source);
   }
 
+  // Erases the text from an operation, a dead letter or a discrepancy, if the hub no longer needs
+  // it.
   bool erase_copy(Value row, bool is_in_author) {
     if (erase_operator(row) && !has_in_values(row, wanted_)) return put(row);
     if (has_in_copy(row, wanted_) && collection_ == hub::effects && is_in_source(row)) return false;
@@ -311,15 +322,16 @@ class Eraser {
     const bool is_erased = !has(key_) && !has_in_values(*rest, wanted_);
     if ((has(key_) || has_in_values(row, wanted_)) && (is_erased || has_in_copy(row, wanted_)))
       put(*rest);
-    // Rewriting the row replaces its author. An operation must be shrunk for that, or the write
-    // would count as a delivery.
+    // Rewriting the row replaces its author. An operation is rewritten in its shrunk form, which
+    // has no document or attempt count. Otherwise the write would count as a delivery after a
+    // restore.
     else if (is_in_author)
       put(collection_ == hub::effects ? *rest : row);
     return is_erased;
   }
 
-  // Returns whether the token is a person's session or was revoked. The audit log may be the only
-  // remaining evidence of either.
+  // Returns whether the name on this token may be erased, because the token is a person's session
+  // or was revoked. The audit log may be the only remaining evidence of either.
   bool has_erasable_name(const std::string& token) {
     if (view_.find_record(record::people_collection, token)) return true;
     if (!erasable_) {
@@ -360,18 +372,21 @@ class Eraser {
     return (is_caller || is_target) && put(row);
   }
 
-  // An unexpired receipt is only cleared, not deleted, because it must still keep its call from
+  // Erases the text from an actor's receipt, which records a finished call and its reply. An
+  // unexpired receipt is only cleared, not deleted, because it must still keep its call from
   // running again.
   bool erase_receipt(const record::Record& stored) {
     const cluster::mail::Row before = cluster::mail::row_of(key_, stored.value.view());
     if (!before.is(cluster::mail::Lane::receipt)) return false;
+    // A receipt that is older than the retained change history has expired.
     if (stored.revision <= view_.counters().floor) return remove();
     cluster::mail::Row row = before;
     if (has(row.body)) row.body = "null";
     if (has(row.caller)) row.caller.clear();
     if (row.error && has(row.error->message)) row.error->message = "the reason was erased";
     if (to_text(row) == to_text(before) && !has_in_author(stored.author, wanted_)) return false;
-    // Receipts expire in the order of their last change.
+    // Receipts expire in the order of their last change, so the rewritten row gets a current
+    // position in the expiry queue.
     row.queue = receipt_of(row, "", view_.counters().stamp.millis).queue;
     return put(json::parse(to_text(row)).value_or(Value{}));
   }
@@ -418,8 +433,9 @@ bool is_account(const record::StateReader& view, std::string_view text) {
   return is_found;
 }
 
-// Two people must differ in both name and subject. A changed name alone may be a marriage, and a
-// changed subject alone may be a person who was rehired.
+// Sign-ins count as two people only if both the name and the OpenID Connect subject differ. A
+// changed name alone may be a marriage, and a changed subject alone may be a person who was
+// rehired.
 std::vector<std::string> holders_of_account(const record::StateReader& view,
                                             std::string_view text) {
   std::set<std::string> seen;

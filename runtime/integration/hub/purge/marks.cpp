@@ -38,6 +38,7 @@ void add_lot_uses(std::string_view collection, const json::Value& value, json::V
     return;
   record::set_if_any(row, "lot", text_of(value, "lot"));
   const std::string status = text_of(value, "status");
+  // Planned or cancelled work has used no goods, so its lines add no `items`.
   const bool has_happened = is_plan ? status == "running" || status == "completed" ||
                                           status == "closed" || value.find("good") != nullptr
                                     : status != "requested" && status != "cancelled";
@@ -74,8 +75,8 @@ record::Action put_purge_mark(std::string_view collection, std::string_view key,
   auto row =
       json::Value::object({{"digest", json::Value::string(record_digest(collection, value))}});
   record::set_if_any(row, "sequence", sequence_of(value));
-  // The record may have kept this time from an earlier message. repeats_purged() needs it to match
-  // the digest.
+  // A "delivered" message may omit `shipped_at`, which the record then keeps from an earlier
+  // message. repeats_purged() adds the time to such a message, so that its digest matches.
   if (text_of(value, "status") == "delivered")
     record::set_if_any(row, "shipped_at", text_of(value, "shipped_at"));
   if (names_lots && collection == "orders")
@@ -89,8 +90,8 @@ bool is_purged_at(const record::StateReader& view, std::string_view collection,
   if (!view.find_collection(hub::purged)) return false;
   const auto mark = view.find_record(hub::purged, purge_mark_key(collection, key));
   if (!mark || mark->revision < revision) return false;
-  // The mark from a returning region also arrives if its deletion has lost a conflict against a
-  // later write.
+  // The purge's deletion may have lost a conflict against a write in the other region. Its mark is
+  // still replicated, so it counts only if the record has no version older than the mark.
   const auto current = view.find_record(collection, key);
   return !current || current->revision >= mark->revision;
 }

@@ -27,6 +27,8 @@ inline constexpr record::ClusterVersion purge_version = 4;
 // Earlier releases ignore these fields.
 inline constexpr record::ClusterVersion marked_lots_version = 5;
 
+// Returns the write for the mark of a record with this value. `names_lots` adds the lots and the
+// order date, and requires `marked_lots_version`.
 record::Action put_purge_mark(std::string_view collection, std::string_view key,
                               const json::Value& value, bool names_lots);
 
@@ -38,8 +40,10 @@ bool is_purged_at(const record::StateReader& view, std::string_view collection,
 std::optional<record::Record> purge_mark(const record::StateReader& view,
                                          std::string_view collection, std::string_view key);
 
-// Returns whether an update is older than the purged record or has the same content. If
-// `may_be_known` is set, any update without a higher sequence counts as a duplicate.
+// Returns whether an inbound update only repeats the purged record, because it is older or has the
+// same content. Age is judged by the sequence, which is the external system's version of the
+// record. `may_be_known` means that the message may have been read before. An update with an equal
+// sequence then also counts as a repetition.
 bool repeats_purged(const record::Record& mark, const MappedRecord& update, bool may_be_known);
 
 }  // namespace mainstay::integration

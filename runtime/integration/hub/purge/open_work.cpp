@@ -22,6 +22,7 @@ std::string OpenWork::held_by(const std::string& adapter, const char* what) cons
 
 void OpenWork::read_exports(const record::StateReader& view, const Definitions& definitions,
                             const std::string& adapter) {
+  // The exporter also reads the collection's facts, such as the shipments of orders.
   const auto note = [&](const std::string& collection, record::Revision revision) {
     exported_[{collection, adapter}] = revision;
     exported_[{std::string{facts_of(collection)}, adapter}] = revision;
@@ -31,10 +32,12 @@ void OpenWork::read_exports(const record::StateReader& view, const Definitions& 
     if (definition->name != adapter) continue;
     for (const ExportDefinition& exported : definition->exports)
       note(exported.collection, position);
+    // An added export has not processed any existing record yet.
     for (const ExportDefinition* added : added_exports(view, *definition))
       note(added->collection, 0);
     return;
   }
+  // This node lacks the definition, so the stored position row names the exported collections.
   const Value saved = find_value(view, hub::positions, adapter + "/feed").value_or(Value{});
   for (const Value& collection : json::items_at(saved, "exports"))
     note(collection.text(), position);
@@ -86,6 +89,8 @@ Result<OpenWork> OpenWork::read(const record::StateReader& view, const Definitio
   for (const std::string& kind : mail::stored_kinds(view))
     mail::scan(view, kind, queue_prefix(mail::Lane::dead),
                [&](std::string_view, std::string_view name) {
+                 // Only dead letters about a followed record matter. Their sender is
+                 // "<collection>/<key>".
                  if (mail::is_sent(name)) return true;
                  const std::string from =
                      mail::find(view, kind, std::string{name}).value_or(mail::Row{}).sender;

@@ -27,14 +27,17 @@ class OpenWork {
  private:
   void read_exports(const record::StateReader& view, const Definitions& definitions,
                     const std::string& adapter);
+  // Records the adapter's open operations, discrepancies and dead letters. Returns false if there
+  // are too many.
   bool read_queues(const record::StateReader& view, const std::string& adapter);
+  // Returns the reason "adapter X has <what>", with advice if no node defines that adapter.
   std::string held_by(const std::string& adapter, const char* what) const;
 
   std::set<std::string> undefined_;
   // The revision up to which each collection is exported, by collection and adapter.
   std::map<std::pair<std::string, std::string>, record::Revision> exported_;
-  // The reasons, by collection and key. An entry with the collection "" holds a name that may refer
-  // to a record in any collection.
+  // Why a record must stay, by collection and key. An entry with the collection "" holds a key or
+  // business number that may refer to a record in any collection.
   std::map<std::pair<std::string, std::string>, std::string> reasons_;
 };
 

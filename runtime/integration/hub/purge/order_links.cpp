@@ -8,19 +8,21 @@ namespace mainstay::integration {
 
 namespace {
 
-// Returns false if the document's only order number is in its header. This text search rules out
-// most documents without parsing them.
+// Returns whether the JSON text may name an order that is not in its header. This text search rules
+// out most documents without parsing them.
 bool may_list_other_orders(std::string_view stored) {
   constexpr std::string_view field = "\"order\"";
   const std::size_t first = stored.find(field);
   if (first == stored.npos) return false;
   const std::size_t end = stored.find('"', stored.find('"', first + field.size()) + 1);
+  // `named` is the first occurrence with its value, such as "order":"SO-1".
   const std::string_view named = stored.substr(first, end + 1 - first);
   std::size_t last = first;
   for (std::size_t at = first; at != stored.npos; at = stored.find(field, at + 1)) {
     if (!stored.substr(at).starts_with(named)) return true;
     last = at;
   }
+  // All occurrences are equal. If they all lie inside an array, the header may name no order.
   return stored.find('[') < first && last < stored.rfind(']');
 }
 
@@ -37,6 +39,7 @@ void OrderLinks::Links::add(const record::StateReader& view, const std::string& 
   }
   for (const std::string& name : texts_at(value, "/extension/copy_of")) {
     const auto original = original_of(view, collection, key, value);
+    // A copy whose `customer_reference` is the original's number is found without this index.
     if (!original || text_of(original->value, "order") != text_of(value, "customer_reference"))
       keys[original ? original->key : name].emplace(key);
   }
@@ -50,6 +53,7 @@ void OrderLinks::Links::catch_up(const record::StateReader& view, const std::str
     if (!stored.tombstone) add(view, collection, key, stored.value.view());
     return true;
   };
+  // Scans the collection if the change feed does not reach back to `seen`, or is too long to read.
   if (seen == 0 || seen < now.floor || seen > now.revision || now.revision - seen > followed_max) {
     keys.clear();
     view.scan_records(collection, "", "", take);

@@ -1,7 +1,10 @@
-// An in-memory index of the references to orders that no stored index covers. These come from the
-// lines of shipments and receipts, and from the ERP's copies of orders. Each collection is scanned
-// once and then followed through the change feed, so the pages of a purge need not scan it again.
-// The keys may be outdated, so the caller must check the records.
+// An in-memory index of the references to orders that no stored index covers. There are two kinds.
+// A line of a shipment or receipt can name another order than its header. An ERP's copy of an
+// order, such as a web shop's order, can name its original in `extension.copy_of`.
+//
+// Each collection is scanned once and then followed through the change feed, so the pages of a
+// purge need not scan it again. Entries are not removed when a record changes, so the caller must
+// check the records.
 #pragma once
 
 #include <map>
@@ -30,6 +33,7 @@ class OrderLinks {
     void add(const record::StateReader& view, const std::string& collection, std::string_view key,
              std::string_view stored);
 
+    // The revision up to which `keys` is complete.
     record::Revision seen = 0;
     std::map<std::string, std::set<std::string>> keys;  // Keyed by the order's number or key.
   };

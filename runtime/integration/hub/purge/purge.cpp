@@ -1,3 +1,10 @@
+// PurgePlanner::consider() decides about each scanned record. The record is purged with its Group,
+// and only if all parts are old, finished and free of open work. Terms:
+//
+//   number          the business number by which facts refer to a record, such as an order number
+//   original, copy  an order from one system, such as a web shop, and the ERP's order made from it
+//   rival           another record with the same number
+//   rest            the facts of a purged record that did not fit into its commit
 #include "runtime/integration/hub/purge/purge.hpp"
 
 #include <algorithm>
@@ -82,6 +89,7 @@ bool is_finished_document(const std::string& collection, const Value& value) {
     return has_status(part, {"closed", "cancelled"});
   };
   const json::Array& lines = json::items_at(value, "lines");
+  // The hub calculated these line statuses. If goods are still due, only the order's status counts.
   if (collection == "orders" && json::flag_at(value, "derived") && awaits_deliveries(value, value))
     return is_closed(value);
   return is_closed(value) || (!lines.empty() && std::ranges::all_of(lines, is_closed));
@@ -146,6 +154,7 @@ class PurgePlanner {
     return (selection_.key.empty() || selection_.key == version.key) && is_old(version) &&
            (!selection_.where || selection_.where(version.record.value.view()));
   }
+  // Returns whether the record is finished.
   bool is_done(const RecordVersion& version) const {
     // Master data stays in use however old it is, so its age alone does not select it.
     for (const char* master : {"items", "locations", "parties"})
@@ -227,7 +236,7 @@ class PurgePlanner {
     return "%rest/" + selection_.collection + "/" + key_part(number);
   }
 
-  // Returns the records with this number that this page does not purge, apart from `except`.
+  // Returns the records whose field `by` is `number`, without `except` and those already purged.
   Versions staying(const std::string& collection, const char* by, const std::string& number,
                    const std::set<std::string>& except = {}) const {
     Versions found;
@@ -326,9 +335,8 @@ class PurgePlanner {
     });
   }
 
-  // Builds the record's group. Facts that are left behind would be attributed to a rival. If the
-  // facts cannot be divided, all rivals are therefore purged together, when the scan reaches the
-  // first of them.
+  // Builds the record's group. If its facts cannot be told from a rival's, any that stayed would be
+  // attributed to the rival. All rivals are then purged together, when the scan reaches the first.
   Group group_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     const auto can_go = [&](const RecordVersion& fact) {
@@ -346,6 +354,7 @@ class PurgePlanner {
                          " has the same number, so their facts cannot be told apart";
       else
         add_to(group, same_number);
+      // A dry run deletes nothing, so it would count the group again for each later rival.
       if (selection_.only_counts && group.obstacle.empty() && same_number.key < version.key)
         return {};
     }
@@ -353,6 +362,7 @@ class PurgePlanner {
     group.numbers.insert(number);
     return group;
   }
+  // Returns whether the group fits into a commit that already has this many actions.
   static bool fits(const Group& group, std::size_t actions, bool with_facts = true) {
     return actions + 2 * (group.records.size() + (with_facts ? group.facts.size() : 0)) +
                group.numbers.size() <=
@@ -368,8 +378,8 @@ class PurgePlanner {
       if (const std::string open = work_.about(part, ""); group.obstacle.empty() && !open.empty())
         group.obstacle =
             fmt::format("{}/{} belongs to it, and {}", part.collection, part.key, open);
-      // A request keeps its status when another system's document fulfills it, so it counts as
-      // finished once its order is.
+      // A shipping request keeps its status if another system's document fulfills it. It therefore
+      // counts as finished once its order is closed or cancelled.
       return is_old(part) && (part.collection == selection_.collection || is_done(part) ||
                               (is_over && has_status(part.value(), {"requested", "expected"})));
     };
@@ -387,10 +397,12 @@ class PurgePlanner {
     return !net || *net > Decimal{} || units.has_several_factors(item);
   }
 
+  // Returns whether the lot of this `lot_status` record still has stock anywhere.
   bool is_in_stock(const RecordVersion& status) {
     if (!selection_.holds_stock || selection_.any_status) return false;
     const std::string lot = number_of(status);
     return std::ranges::any_of(ledger_.items_of(lot), [&](const std::string& item) {
+      // A balance's position is item, lot, location and unit, separated by NUL bytes.
       const std::string prefix = item + '\0' + lot + '\0';
       std::map<std::string, Amounts> locations;
       view_.scan_balances("stock_moves", prefix, "",
@@ -435,6 +447,7 @@ class PurgePlanner {
           "`mainstay actor show`, or purge it with --key";
     if (!mail.is_complete)
       group.obstacle = "it has too much mail for one commit. Use `mainstay actor delete`";
+    // The order's copy is still open, and the order has at least one fact.
     if (copy && !has_status(copy->value(), {"closed", "cancelled"}) &&
         !each_fact(group, [](const RecordVersion&) { return false; })) {
       if (selection_.key.empty()) return wait();
@@ -468,14 +481,15 @@ class PurgePlanner {
     });
   }
 
+  // Purges the facts that earlier pages had no room for, and removes the finished %rest rows.
   void continue_with_rest() {
     view_.scan_records(
         hub::purged, rest_key(""), "", [this](std::string_view key, const record::Record& row) {
           if (row.tombstone) return true;
           const Value rest = json::parse(row.value.view()).value_or(Value{});
           const std::string owner = text_of(rest, "key"), number = text_of(rest, "number");
-          // The archive from purging a single record may be discarded, so it must not include
-          // another record's facts.
+          // A caller that purges a single record may discard the archive. The page must therefore
+          // not include another record's facts, which would be lost.
           if (!selection_.key.empty() && selection_.key != owner) return true;
           if (!take_facts(number, row.revision)) return false;
           std::string reason;
@@ -507,7 +521,8 @@ class PurgePlanner {
     if (selection_.only_counts) return;
     std::string author;
     record::append_author(author, with_name(view_, version.record));
-    // Earlier releases import a line correctly only if it has these four fields.
+    // Earlier releases import a line correctly only if it has exactly the four fields below. The
+    // author and time are therefore nested inside "revision".
     std::string revision = std::to_string(version.record.revision);
     if (!author.empty())
       revision = fmt::format(R"({{"number":{}{},"time":"{}"}})", revision, author,
@@ -531,10 +546,12 @@ class PurgePlanner {
   const char* by_ = nullptr;  // Null if the collection has no facts.
   ActorMail mail_{view_, selection_.collection};
   LedgerLots ledger_{view_};
+  // Set once the page changes other actors' mail, after which no further record may be added.
   bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> purged_;
-  // Blocked leftover facts, which every page finds again.
+  // The facts from %rest rows that open work still blocks. Every page finds them again, so only the
+  // last page reports them, unless it is a dry run.
   std::vector<std::pair<std::string, std::string>> waiting_facts_;
   std::size_t read_ = 0, bytes_ = 0;
 };

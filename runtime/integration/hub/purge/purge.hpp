@@ -1,5 +1,5 @@
-// Selects the records to purge, one page and commit at a time. It only reads the view and returns
-// commands.
+// Selects the records to purge, one page and commit at a time. A purge deletes finished records and
+// returns their content for an archive. This file only reads the view and returns commands.
 //
 // An order is purged together with its facts, which are the records that refer to it, such as its
 // shipments. Facts are never purged first, because the hub would then recompute the order's
@@ -25,9 +25,12 @@ struct PurgeSelection {
   std::string key = {};               // If not empty, only this record is selected.
   // An optional filter on the record's value.
   std::function<bool(std::string_view value)> where = {};
+  // Whether unfinished records are purged too.
   bool any_status = false;
+  // A dry run, which counts the records but plans no writes.
   bool only_counts = false;
   std::string after = {};  // The `next` of the previous page.
+  // Whether the purge marks also store the record's lots (marks.hpp).
   bool marks_lots = false;
   // Returns whether goods at a location are still the plant's stock. The status of a lot that is in
   // stock is kept. If this function is unset, stock is ignored.
@@ -42,6 +45,8 @@ struct PurgePage {
   std::map<std::string, Part> parts;  // Keyed by collection.
   // The keys of records that cannot be purged, with the reasons.
   std::vector<std::pair<std::string, std::string>> refused;
+  // `unfinished` counts the selected records that stay because they or their facts are still in
+  // use.
   std::uint64_t scanned = 0, unfinished = 0;
   record::Command command;
   std::string next;

@@ -61,8 +61,8 @@ std::optional<Value> remade_document(const record::StateReader& view,
   return std::nullopt;
 }
 
-// The field "attempt" must be dropped. Otherwise this write would count as a delivery since the
-// last restore.
+// The field "attempt" must be dropped. After a restore, a newly written row with attempts counts as
+// proof that the operation was sent since the restore (revisions.cpp).
 Value shrunk_row(const record::StateReader& view, const Value& row, bool is_of_ledger) {
   const EffectRow effect = effect_row(row).value_or(EffectRow{});
   const Value* old_source = row.find("source");
@@ -104,6 +104,7 @@ record::Command shrink_some(const record::StateReader& view, const std::string& 
   const auto age = shrink_age(view, adapter);
   if (age.count() == 0 || verification_of(view, adapter)) return command;
   const std::string before = time_text(record::expiry_time(view, now) - age);
+  // Caches whether each source collection is a ledger.
   std::map<std::string, bool> ledgers;
   const auto shrink = [&](std::string_view key, const record::Record& stored) {
     const Value row = json::parse(stored.value.view()).value_or(Value{});

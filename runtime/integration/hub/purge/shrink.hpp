@@ -2,9 +2,9 @@
 // never deleted. Instead, its document is replaced by a digest. If its source record cannot change
 // any more, because it is a ledger entry or was purged, the fields that traces use are dropped too.
 //
-// A shrunk row has "source.in" instead of "source.collection". Otherwise, the repair of release 0.6
-// would find the row and send an empty document. The functions only read the view and return
-// writes.
+// A shrunk row names its source collection in "source.in" instead of "source.collection". This
+// hides the row from release 0.6, whose reconciliation repair would send it again with an empty
+// document. The functions only read the view and return writes.
 #pragma once
 
 #include <optional>
@@ -26,6 +26,7 @@ std::optional<json::Value> remade_document(const record::StateReader& view,
                                            const AdapterDefinition& definition,
                                            const json::Value& row);
 
+// Returns the shrunk form of a row. `is_of_ledger` drops the fields that traces use.
 json::Value shrunk_row(const record::StateReader& view, const json::Value& row, bool is_of_ledger);
 
 // Returns the age at which an adapter's acknowledged operations are shrunk, or 0 for never. The age

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::string_view kinds[] = {"missing_here", "missing_there", "differs", "unexpected"};
 
+// Collects the JSON pointers of all values that are not objects.
 void leaves(const Value& value, const std::string& pointer, std::vector<std::string>& found) {
   if (!value.is(Type::object)) {
     found.push_back(pointer);
@@ -37,6 +38,7 @@ Value abbreviated(const Value& value) {
   std::string whole = json::to_text(value);
   if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
   std::size_t end = limits::discrepancy_value_bytes_max;
+  // Steps back over UTF-8 continuation bytes (10xxxxxx).
   while (end > 0 && (static_cast<unsigned char>(whole[end]) & 0xc0) == 0x80) --end;
   return Value::string(whole.substr(0, end) + "…");
 }
@@ -64,6 +66,7 @@ bool same_field(std::string_view name, const Value& here, const Value& there) {
   if (!here.is(Type::string) || !there.is(Type::string)) return false;
   if (name == "unit") {
     const Unit *mine = find_unit(here.text()), *theirs = find_unit(there.text());
+    // `measures` is the physical quantity, and the other three fields define the conversion.
     return mine != nullptr && theirs != nullptr && mine->measures == theirs->measures &&
            mine->above == theirs->above && mine->below == theirs->below &&
            mine->offset == theirs->offset;
@@ -120,6 +123,7 @@ bool takes_part(const Value& value, const Where& where, const Where& except) {
            same_value(*found, Value::string(wanted.second));
   };
   return std::none_of(except.begin(), except.end(), holds) &&
+         // Conditions on the same pointer are alternatives, so one of them must hold.
          std::all_of(where.begin(), where.end(), [&](const auto& one) {
            return std::any_of(where.begin(), where.end(), [&](const auto& other) {
              return other.first == one.first && holds(other);
@@ -158,6 +162,7 @@ Value to_value(const DiscrepancyRow& row) {
     value.set("explained_at", json::string_value(row.explained_at));
     value.set("explanation", json::string_value(row.explanation));
   }
+  // The field "open" puts the row into the index of each adapter's open rows.
   if (row.state == "open") value.set("open", json::string_value(row.adapter));
   return value;
 }

@@ -1,3 +1,11 @@
+// run() works in three phases:
+//
+//   1. take() maps each external object, and compares it with its record or adds it to a balance.
+//   2. Records that the external system did not return are reported, or the balances are compared.
+//   3. find_waiting() and settle() set aside the differences that a change in transit explains.
+//
+// The "cut" is the start of the pass minus the setting `settle`. Later changes may still be on
+// their way. A ledger entry moves a quantity between two balances, its ends `from` and `to`.
 #include "runtime/integration/hub/reconcile/pass.hpp"
 
 #include <algorithm>
@@ -52,6 +60,7 @@ bool came_after(const record::StateReader& view, record::Revision revision, std:
   return stamp && *stamp > millis;
 }
 
+// Returns the last revision that was committed at or before `millis`, by binary search.
 record::Revision revision_until(const record::StateReader& view, std::uint64_t millis) {
   record::Revision low = view.counters().floor, high = view.counters().revision;
   while (low < high) {
@@ -64,6 +73,7 @@ record::Revision revision_until(const record::StateReader& view, std::uint64_t m
   return low;
 }
 
+// Returns whether the hub withdraws this order from the receiver, which may then rightly lack it.
 bool is_withdrawn_from(const AdapterDefinition& receiver, const std::string& collection,
                        std::string_view key, const Value& order) {
   const auto instructs = [&collection](const ExportDefinition& one) {
@@ -169,6 +179,7 @@ Result<void> ReconcilePass::add(Difference difference) {
 Result<void> ReconcilePass::take(const Observed& observed) {
   const MapContext context{definition_.name, observed.id, "", time_text(port_.wall())};
   auto mapped = what_.mapping->apply(observed.document, context);
+  // An object that the mapping rejects is a difference. The error takes the place of its value.
   if (!mapped)
     return add({DifferenceKind::unexpected,
                 observed.id,
@@ -204,6 +215,7 @@ Result<void> ReconcilePass::take_record(const record::StateReader& view, const M
   const bool live = record && !record->tombstone;
   if (live)
     if (auto parsed = json::parse(record->value.view())) here = *std::move(parsed);
+  // A purged record is expected to remain in the external system.
   if (!live && purge_mark(view, what_.collection, mapped.key)) return {};
   const bool again = !seen_.insert(xxh3_128(mapped.key)).second;
   if (seen_.size() > limits::reconcile_items_max)
@@ -259,8 +271,8 @@ Result<void> ReconcilePass::find_unseen(const record::StateReader& view) {
   return failed;
 }
 
-// Detects a filter on an origin that no record has, which usually means a wrong adapter name. Other
-// filters, such as one by status, may correctly select nothing.
+// Detects a filter on /origin/system that no record matches, which usually means a wrong adapter
+// name. Other filters, such as one by status, may correctly select nothing.
 void ReconcilePass::check_origin(const record::StateReader& view) {
   Where origin = where_;
   std::erase_if(origin, [](const auto& one) { return !one.first.ends_with("/origin/system"); });
@@ -278,6 +290,7 @@ void ReconcilePass::check_origin(const record::StateReader& view) {
       std::ranges::count(definition_.exports, what_.collection, &ExportDefinition::collection) == 0;
 }
 
+// Returns the key of a balance: the values of the reported dimensions, joined with '/'.
 std::string ReconcilePass::group_of(const record::Dimensions& dimensions) const {
   std::string group;
   for (const auto& [name, value] : dimensions)
@@ -336,8 +349,8 @@ Result<void> ReconcilePass::sum_balances(const record::StateReader& view) {
   return failed;
 }
 
-// Returns whether the entry is later than `summed_until_`. An entry that has only a date may have
-// happened at any time of that day before it was stored.
+// Returns whether the entry is later than `summed_until_`. An entry that has only a date is placed
+// at the end of that day. No entry is placed later than the time at which it was stored.
 bool ReconcilePass::is_later_entry(const Value& data, const record::Record& stored) const {
   WallTime time = fact_time(data, stored);
   if (json::find(data, "/extension/day") != nullptr ||
@@ -373,9 +386,10 @@ Result<void> ReconcilePass::undo_later_entries(const record::StateReader& view, 
   return done;
 }
 
-// Compares the balances. If the external data is an earlier snapshot, a match with either the
-// balance at that time or the current balance counts as equal. The snapshot may include undated
-// entries that the hub received later.
+// Compares the balances. If the external data is a snapshot from the time `observed`, the hub's
+// balances are also rolled back to that time. A match with either the rolled-back or the current
+// balance counts as equal, because the snapshot may include undated entries that the hub received
+// later.
 Result<void> ReconcilePass::compare_balances(const record::StateReader& view,
                                              std::optional<WallTime> observed) {
   Sums other = observed ? sums_ : Sums{};
@@ -384,6 +398,7 @@ Result<void> ReconcilePass::compare_balances(const record::StateReader& view,
     return one.second.here == one.second.there;
   };
   if (observed && !std::ranges::all_of(sums_, agrees)) {
+    // Restores the unmerged sums for the rollback. `other` then holds the current balances.
     sums_.swap(other);
     TRY(undo_later_entries(view, *observed));
     merge_units(view);
@@ -430,8 +445,8 @@ void ReconcilePass::letter_waits(const record::StateReader& view, const LetterRo
       mark_in_transit(view, effect->source_key);
     return;
   }
-  // The affected records are found by mapping the message. If that fails, its ID and ordering key
-  // are the only link.
+  // For other dead letters, the affected records are found by mapping the stored message. If that
+  // fails, a difference can be linked only through the message's ID or ordering key.
   waiting_ids_.insert(letter.id);
   waiting_ids_.insert(letter.subject);
   if (!definition_.source) return;

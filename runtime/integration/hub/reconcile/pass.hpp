@@ -1,10 +1,9 @@
-// Runs one comparison pass of a reconciliation. It reads all objects of one kind from the external
-// system ("there"), and compares them with the hub's records ("here"). This header is private to
-// reconcile.hpp.
-//
 // Records are compared as they are read, so only one hash per record and the differences stay in
-// memory. For a ledger, the balances are compared. The hub's balances are summed over the
-// dimensions that the external system does not report.
+// memory. A difference is "pending", and is not reported, if a change is still in transit.
+//
+// For a ledger, the balances are compared. A balance is identified by its dimensions, such as item,
+// location and unit. The hub's balances are summed over the dimensions that the external system
+// does not report.
 #pragma once
 
 #include <cstdint>
@@ -49,18 +48,20 @@ class ReconcilePass {
   ReconcilePass(const AdapterDefinition& definition, const ReconcileDefinition& what,
                 Adapter& adapter, cluster::Port& port);
 
-  // Runs the comparison. Errors: those of Adapter::observe() and of the port, too_large, not_found
-  // (the collection does not exist) and invalid_argument (a balance lacks its quantity or
-  // dimensions).
+  // Runs the comparison. Passes on errors from reading the external system or the cluster. It also
+  // fails with too_large (too many items or differences), not_found (the collection does not exist)
+  // and invalid_argument (a balance lacks its quantity or dimensions).
   Result<PassResult> run();
 
  private:
   // The two sides of one balance. Its key in `sums_`, the joined dimensions, is called its group.
   struct Sum {
     Decimal here, there;
+    // The balance's ID in the external system, or "" if that system did not report it.
     std::string id;
     record::Revision revision = 0;
-    // These are set if the quantities can be converted. The family is the group without its unit.
+    // These are set if the quantities can be converted between units. The family is the group
+    // without its unit, so the balances of one item in pieces and in boxes share a family.
     std::string family, item, unit;
     DatedAmounts parts;  // The amounts that make up `here`, by unit.
   };
@@ -75,12 +76,15 @@ class ReconcilePass {
                            const std::string& id);
   Result<void> take_balance(const MappedRecord& mapped, const std::string& id);
   json::Value compared_value(const MappedRecord& mapped) const;
+  // Returns whether the reconciliation's filter accepts the value.
   bool takes_part(const json::Value& value) const;
   Result<void> add(Difference difference);
+  // Reports the hub's records that the external system did not return.
   Result<void> find_unseen(const record::StateReader& view);
   void check_origin(const record::StateReader& view);
   Result<void> sum_balances(const record::StateReader& view);
   bool is_later_entry(const json::Value& data, const record::Record& stored) const;
+  // Rolls the hub's balances back to `time`.
   Result<void> undo_later_entries(const record::StateReader& view, WallTime time);
   Result<void> compare_balances(const record::StateReader& view, std::optional<WallTime> observed);
   // These are in pass_units.cpp.
@@ -94,12 +98,15 @@ class ReconcilePass {
                             ItemUnits& units);
   std::string family_of(record::Dimensions dimensions) const;
   bool takes_part_at(const record::Dimensions& dimensions) const;
+  // Marks a balance as affected by a change that is in transit.
   void position_waits(const record::Dimensions& dimensions);
 
   void find_waiting(const record::StateReader& view);
   void mark_in_transit(const record::StateReader& view, const std::string& key);
+  // Marks the records or balances that this dead letter would change.
   void letter_waits(const record::StateReader& view, const LetterRow& letter);
   std::string group_of(const record::Dimensions& dimensions) const;
+  // Moves the differences that are in transit or changed after the cut to the pending count.
   void settle(const record::StateReader& view);
   bool changed_lately(const record::StateReader& view, const std::string& key) const;
 
@@ -118,7 +125,7 @@ class ReconcilePass {
   std::set<std::string> waiting_;  // The keys that have an open operation or a dead letter.
   std::set<std::string> waiting_families_;
   std::set<std::string> locations_;  // The locations that the external system reports.
-  // The warehouse of each bin that it does not report separately.
+  // The warehouse of each bin, if the external system reports only the warehouse as a whole.
   std::map<std::string, std::string> warehouses_;
   std::set<std::string> waiting_ids_;  // The external IDs that have a dead letter.
 };

@@ -1,5 +1,9 @@
-// The part of ReconcilePass that compares balances for which the two sides use different units or
-// different levels of locations.
+// The part of ReconcilePass that compares stock balances for which the two sides use different
+// units or different levels of locations. For example, the hub ("here") may hold 2 boxes and 5
+// pieces in two bins, while the external system ("there") reports 25 pieces for the warehouse.
+//
+// A "group" is the key of one balance, made of its dimensions. A "family" is the set of balances
+// that differ only in their unit. merge_units() converts each family that disagrees to one unit.
 #include <algorithm>
 #include <utility>
 
@@ -16,7 +20,8 @@ std::string dimension_in(const record::Dimensions& dimensions, std::string_view 
   return {};
 }
 
-// A text search that avoids parsing the entries of all other items.
+// Returns false if the ledger entry certainly names none of the items. This text search avoids
+// parsing most entries. A code with an escape sequence counts as a possible match.
 bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
   constexpr std::string_view field = R"("item":")";
   for (std::size_t at = entry.find(field); at != entry.npos; at = entry.find(field, at)) {
@@ -29,8 +34,8 @@ bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
 
 }  // namespace
 
-// Finds the bins to compare as their warehouse. A system that reports a warehouse but none of its
-// locations keeps one balance for all its bins.
+// Finds the bins whose stock is compared as part of their warehouse. This applies if the external
+// system reports a warehouse but none of its bins.
 void ReconcilePass::find_warehouses(const record::StateReader& view) {
   if (!dimensions_ || !dimensions_->contains("location")) return;
   warehouses_ = warehouses_by_location(view);
@@ -41,12 +46,14 @@ void ReconcilePass::find_warehouses(const record::StateReader& view) {
                 [&undivided](const auto& one) { return !undivided.contains(one.second); });
 }
 
+// Returns the warehouse for a bin that is compared as part of it, and otherwise `value`.
 const std::string& ReconcilePass::compared_as(const std::string& dimension,
                                               const std::string& value) const {
   const auto found = dimension == "location" ? warehouses_.find(value) : warehouses_.end();
   return found == warehouses_.end() ? value : found->second;
 }
 
+// Returns whether the filter accepts a balance. `except` can name a bin or its warehouse.
 bool ReconcilePass::takes_part_at(const record::Dimensions& dimensions) const {
   json::Value value = json::Value::object();
   for (const auto& [name, text] : dimensions) value.set(name, json::Value::string(text));
@@ -79,6 +86,8 @@ void ReconcilePass::position_waits(const record::Dimensions& dimensions) {
     waiting_families_.insert(std::move(family));
 }
 
+// Sums the ledger entries of `items` by family. The conversion factors of these items have changed
+// over time, so each amount is kept with the period in which it was booked.
 void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<std::string>& items,
                                 ItemUnits& units,
                                 std::map<std::string, DatedAmounts>& families) const {
@@ -111,6 +120,7 @@ void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<
 // system reports no unit, the item's base unit is assumed.
 Result<void> ReconcilePass::merge_family(const std::vector<Sums::iterator>& members,
                                          const DatedAmounts& here, ItemUnits& units) {
+  // The merged balance is kept in the first member that the external system has reported.
   const auto stated =
       std::ranges::find_if(members, [](const auto& one) { return !one->second.id.empty(); });
   Sum& sum = (stated == members.end() ? members.front() : *stated)->second;

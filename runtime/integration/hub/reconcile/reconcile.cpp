@@ -321,6 +321,7 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what,
     discrepancy.last = time_text(now);
     put(discrepancy);
   }
+  // The discrepancies that remain in `before` were not found again.
   for (auto& [key, discrepancy] : before) {
     discrepancy.state = "resolved";
     discrepancy.last = time_text(now);
@@ -370,9 +371,9 @@ Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const Dis
   return true;
 }
 
-// Queues an operation again without risking a double application. An idempotent adapter simply
-// repeats the call. For any other adapter, the delivery worker first looks the operation up.
-// Returns whether the operation is queued.
+// Queues an outbound operation (effect) again without risking a double application. An idempotent
+// adapter simply repeats the call. For any other adapter, the delivery worker first asks the
+// external system whether it has the operation. Returns whether the operation is queued.
 Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::string& key,
                                        const record::Record& record, EffectRow effect) {
   const bool idempotent = adapter_.traits().idempotent;
@@ -380,20 +381,24 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
   if (is_open(effect.state)) return true;
   // An operator must decide about an operation that is a dead letter.
   if (effect.state == EffectState::parked) return false;
+  // Whether the external system may have a later revision of the object, whose record a restore or
+  // take-over has lost. A revision's key is "<object>/<number>".
   const bool may_be_overtaken = [&] {
     const auto view = port_.view();
     if (!view || !has_lost_operations(**view, epoch_.adapter)) return false;
     if (precedes_loss(**view, record)) return true;
-    // If the previous revision was already skipped, no further one is created. Otherwise an
-    // automatic repair would create revisions forever.
+    // The content `other_content` marks a revision that was already replaced in this way. If the
+    // previous one has that mark, no further one is created. Otherwise an automatic repair would
+    // create revisions forever.
     const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
                                std::to_string(revision_number(effect) - 1);
     const auto earlier = find_value(**view, hub::effects, effect_key(epoch_.adapter, before));
     return verification_of(**view, epoch_.adapter) &&
            (!earlier || text_of(*earlier, "content") != other_content);
   }();
-  // A further revision is needed, because the external system would drop the known key and keep a
-  // later revision from the lost period.
+  // Repeating the operation would not help, because the external system would drop the known key
+  // and keep its later revision. Instead, the operation is marked as outdated, and a dead letter in
+  // the state `replay` makes the exporter send the record as the next revision.
   if (may_be_overtaken && row.difference.kind == DifferenceKind::differs &&
       !effect.content.empty()) {
     LetterRow letter = letter_about_key(
@@ -417,7 +422,7 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
 Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const std::string& key) {
   RepairCounts counts;
   Known open;
-  // The newest operation of each record to repair.
+  // The row key and the stored row of the newest operation of each record to repair.
   std::map<std::string, std::pair<std::string, record::Record>> effects;
   {
     TRY_ASSIGN(const auto view, port_.view());

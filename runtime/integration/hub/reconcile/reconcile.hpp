@@ -1,6 +1,6 @@
 // Reconciler is the worker that verifies that the records agree with an external system. It always
-// reads the external system itself (look.hpp). A difference must appear in two passes, `settle`
-// apart, before it becomes a discrepancy:
+// reads the external system itself (pass.hpp). A difference must appear in two passes before it
+// becomes a discrepancy. The setting `settle` is the time between them:
 //
 //   compare ──no unknown differences──► done
 //      │ unknown differences: wait `settle`, and compare again
@@ -29,6 +29,7 @@ namespace mainstay::integration {
 
 // The outcome of a repair.
 struct RepairCounts {
+  // A backfill is a request to read an object from the external system again.
   std::uint64_t backfills = 0;  // Backfills requested for records that the hub lacks.
   // Outbound operations queued again for objects that are missing or different externally.
   std::uint64_t effects = 0;
@@ -41,19 +42,19 @@ class Reconciler {
   Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
              cluster::Port& port);
 
-  // Runs one `reconcile` or `repair` command, or one reconciliation that is due. Errors: those of
-  // the port, after which the caller must create another Reconciler.
+  // Runs one `reconcile` or `repair` command, or one reconciliation that is due. It fails if the
+  // cluster cannot be read or written. The caller must then create another Reconciler.
   Result<Step> step();
   // Returns how long to wait after an idle step.
   Millis pause() const { return pause_; }
 
-  // Runs one complete reconciliation and stores its results. Errors: those of the adapter (nothing
-  // is stored then), those of the port, too_large (too many items or differences) and
-  // precondition_failed (the adapter's epoch has ended).
+  // Runs one complete reconciliation and stores its results. If reading the external system fails,
+  // nothing is stored. It also fails if the cluster cannot be read or written, with too_large (too
+  // many items or differences), and with precondition_failed (the adapter's epoch has ended).
   Result<ReconciliationRow> run(const ReconcileDefinition& what);
   // Repairs the discrepancy `key`, if that is possible without applying anything twice. An empty
-  // key selects all open discrepancies, except those whose operation an operator has discarded.
-  // Errors: those of the port.
+  // key selects all open discrepancies, except those whose operation an operator has discarded. It
+  // fails if the cluster cannot be read or written.
   Result<RepairCounts> repair(const ReconcileDefinition& what, const std::string& key);
 
  private:
@@ -63,14 +64,17 @@ class Reconciler {
   Result<Step> run_command(CommandRow command);
   Result<Step> run_due(const ReconcileDefinition& what);
   Result<json::Value> carry_out(const CommandRow& command);
+  // Converts the result of the step's last write into the result of step().
   Result<Step> finish(Result<void> result);
 
   Result<void> wait_settled(const ReconcileDefinition& what);
+  // Reads the stored discrepancies that are not resolved.
   Known known(const record::StateReader& view, const ReconcileDefinition& what) const;
   ReconciliationRow row_before(const record::StateReader& view,
                                const ReconcileDefinition& what) const;
   Result<void> write(std::vector<record::Action> actions,
                      std::vector<record::RecordCheck> checks = {});
+  // Returns the writes that store the results of a run, and updates the summary `row`.
   std::vector<record::Action> row_changes(const ReconcileDefinition& what,
                                           const PassResult& pass_result, Known before,
                                           ReconciliationRow& row) const;
@@ -92,9 +96,10 @@ class Reconciler {
 // Returns the reconciliation's row after a run. `before` is the row from the previous run, and
 // `explained` is the number of differences that an operator has accepted.
 //
-// `verified_through` advances to the run's `cut` time only if no discrepancy is open, no difference
-// waits for a dead letter or an operation, and the previous run was recent and passed too. An
-// intermittent difference or a gap in the runs therefore delays it by one more run.
+// `verified_through` is the time up to which all data is known to agree. It advances to the run's
+// `cut`, the time up to which it compared changes, only under three conditions. No discrepancy is
+// open, no difference waits for a dead letter or an operation, and the previous run was recent and
+// passed too. An intermittent difference or a gap in the runs therefore delays it by one more run.
 ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass_result,
                          std::uint64_t explained, ReconciliationRow before);
 

@@ -18,6 +18,7 @@ namespace mainstay::integration {
 
 namespace {
 
+// Sets the state if it is more severe than the current one. The most severe finding wins.
 void worsen(AdapterHealth& health, AdapterState state, std::string detail = {},
             std::string_view cause = {}) {
   if (state <= health.state) return;
@@ -43,6 +44,7 @@ void judge_paths(const record::StateReader& view, const std::string& adapter, Wa
     if (is_late)
       worsen(health, AdapterState::overdue, "path " + path.path + " has missed its heartbeats");
   }
+  // The delay is valid only if every path has a heartbeat and this node's data is current.
   if (all_measured && health.state != AdapterState::unknown) return;
   worsen(health, AdapterState::starting);
   health.delay.reset();
@@ -64,10 +66,12 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
   if (silent.contains(placed.node))
     worsen(health, AdapterState::no_node, fmt::format("node {} does not respond", placed.node),
            "node_silent");
+  // A pause caused by a renamed definition gets its own explanation in judge_rename().
   if (placed.paused && placed.paused_by != by_rename) worsen(health, AdapterState::paused);
   if (const auto reason = quarantine_of(placed)) worsen(health, AdapterState::quarantined, *reason);
 }
 
+// Marks an exporting adapter as misconfigured if its setup check has reported a destination.
 void judge_setup(const record::StateReader& view, const std::string& adapter,
                  AdapterHealth& health) {
   if (health.exported_until.empty()) return;

@@ -1,4 +1,6 @@
-// Summarizes the health of each adapter as one state, which is computed from the replicated rows.
+// Summarizes the health of each adapter as one state, which is computed from the replicated rows. A
+// path is one stage of an adapter: its source, its exporter or a delivery worker. Each path
+// regularly records a heartbeat, which shows that data gets through and how long that takes.
 #pragma once
 
 #include <cstdint>

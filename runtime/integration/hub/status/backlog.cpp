@@ -21,6 +21,7 @@ Backlog backlog_in_feed(const record::StateReader& view, const std::set<std::str
   record::Revision reached = after;
   view.scan_commits(after, [&](const record::Commit& commit) {
     for (const record::Change& change : commit.changes)
+      // Counts each record once, at its first change after the revision `after`.
       if (change.previous <= after && collections.contains(change.collection)) ++count;
     rows += commit.changes.size();
     reached = commit.revision;
@@ -46,6 +47,8 @@ Backlog backlog_in_records(const record::StateReader& view,
 Backlog inbound_backlog(const AdapterHealth& health) {
   for (const AdapterHealth::Path& path : health.paths) {
     if (path.row.path != source_path) continue;
+    // An adapter that is not reading cannot count its input. A stored `waiting` of 0 means that
+    // there is a backlog of unknown size, and no value means that there is none.
     const bool is_blind =
         health.hosting.placed.paused || path.is_overdue || !path.row.trouble.empty();
     return {path.row.waiting.value_or(0), !is_blind && path.row.waiting != 0U};
@@ -66,6 +69,7 @@ Backlog outbound_backlog(const record::StateReader& view, const std::string& ada
   const record::Revision after = export_position(view, adapter).revision;
   const Backlog in_feed = backlog_in_feed(view, collections, after);
   if (in_feed.is_complete) return in_feed;
+  // The change feed is too long or no longer reaches back far enough, so the records are scanned.
   const Backlog in_records = backlog_in_records(view, collections, after);
   return {std::max(in_feed.count, in_records.count), in_records.is_complete};
 }

@@ -21,6 +21,8 @@ struct RecentTraffic {
   Millis window = rate_window;
 };
 
+// Returns whether this change has set an operation to "acknowledged". Creating the row or shrinking
+// an old row does not count.
 bool acknowledges(const record::StateReader& view, const record::Change& change) {
   if (change.version == 1) return false;
   const auto stored = view.find_record(hub::effects, change.key);
@@ -36,6 +38,8 @@ RecentTraffic recent_traffic(const record::StateReader& view, WallTime now) {
   record::Revision after =
       record::revision_at_time(view, static_cast<std::uint64_t>((end - rate_window).count()))
           .value_or(counters.floor);
+  // On a busy cluster, only the latest commits are read, and the window starts at the first of
+  // them.
   bool is_shortened = counters.revision - after > rate_commits_max;
   if (is_shortened) after = counters.revision - rate_commits_max;
   RecentTraffic traffic;
@@ -82,6 +86,8 @@ std::uint64_t count_unknown_outcomes(const record::StateReader& view, const std:
 void add_queues(const HubSnapshot& hub, const std::string& adapter, FlowDirection& in,
                 FlowDirection& out) {
   for (const auto& letter : hub.letters.open_letters(hub.view, adapter)) {
+    // An inbound message is pending if it is being replayed, or only waits for an earlier dead
+    // letter.
     if (letter->is_inbound && (letter->state == LetterState::replay || letter->is_behind))
       add_pending(in, letter->first);
     else if (holds_up(letter->state))

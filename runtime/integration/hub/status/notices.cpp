@@ -32,6 +32,7 @@ json::Value stored_notice(const Notice& notice) {
   return json::parse(put_action(hub::states, "", to_value(cut)).value.view()).value();
 }
 
+// A dismissed notice is replaced by the hash of its text, so that the same text is not shown again.
 json::Value dismissed_row(std::string_view detail) {
   return json::Value::object({{"dismissed", json::Value::string(hex_of(xxh3_128(detail)))}});
 }

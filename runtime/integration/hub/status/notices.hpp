@@ -37,8 +37,8 @@ std::vector<record::Action> notice_changes(const record::StateReader& view,
                                            std::string_view adapter,
                                            const std::vector<Notice>& notices,
                                            std::string_view whole_kind = {});
-// Commits the writes of notice_changes(). The caller must not hold a view. The errors are those of
-// commit_actions().
+// Commits the writes of notice_changes(). The caller must not hold a view. Returns Step::ended if
+// the adapter's epoch has ended, and an error if the commit fails.
 Result<Step> report_notices(cluster::Port& port, const AdapterEpoch& epoch,
                             const std::vector<Notice>& notices, std::string_view whole_kind = {});
 
@@ -61,8 +61,8 @@ class ReportsNotices {
   virtual void take_notice_sink(Sink sink) { sink_ = std::move(sink); }
   virtual void take_notice_reader(Reader reader) { reader_ = std::move(reader); }
 
-  // Stores notices, like report_notices(). It must not be called from decode(). Errors:
-  // unavailable.
+  // Stores or withdraws notices, like report_notices(). It must not be called from
+  // Adapter::decode(). Fails with `unavailable` if they cannot be committed.
   Result<void> report(const std::vector<Notice>& notices, std::string_view whole_kind = {}) const {
     return sink_ ? sink_(notices, whole_kind) : Result<void>{};
   }

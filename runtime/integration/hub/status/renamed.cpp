@@ -31,8 +31,10 @@ bool has_exchanged_data(const record::StateReader& view, const PathRow& path) {
 }
 
 // Returns whether the old definition is gone, or is being renamed. In a cluster, the file is
-// renamed on one node at a time.
+// renamed on one node at a time. A rename is in progress if a node lacks the old name, and has a
+// definition with the same hash under the `fresh` name.
 bool has_vanished(const placement::Health& old, const placement::Health& fresh) {
+  // A definition that is only invalid (has `mistakes`) still exists.
   if (old.hosts.empty()) return old.mistakes.empty();
   return std::ranges::any_of(fresh.hosts, [&old](const auto& host) {
     return !old.hosts.contains(host.first) &&
@@ -62,6 +64,7 @@ std::string predecessor_of(const record::StateReader& view, const std::vector<Pa
   scan_rows(view, hub::paths, "", [&](std::string_view, const json::Value& value) {
     const PathRow old = path_row(value).value_or(PathRow{});
     for (const PathRow& path : paths)
+      // Among several candidates, the adapter with the latest heartbeat is chosen.
       if (!old.target.empty() && old.target == path.target && old.path == path.path &&
           old.adapter != path.adapter && old.sent >= latest.sent &&
           has_vanished(all[old.adapter], all[path.adapter]) && has_exchanged_data(view, old))
@@ -76,7 +79,8 @@ std::vector<record::Action> pause_if_renamed(const record::StateReader& view,
   const std::string& name = definition.name;
   if (has_rows_of(view, hub::paths, name) || has_rows_of(view, hub::positions, name)) return {};
   std::vector<PathRow> paths = paths_of(view, definition, {});
-  // With this setting, an ODBC adapter recognizes what it has written under its first name.
+  // With this setting, an ODBC adapter recognizes what it has written under its first name. It
+  // would not send anything twice, so only its inbound side is checked.
   if (const std::string first = text_of(definition.settings, "marker_name");
       !first.empty() && first != name)
     std::erase_if(paths, [](const PathRow& path) { return path.path == export_path; });

@@ -19,7 +19,8 @@ inline constexpr const char* by_rename = "rename";
 std::string target_of(const AdapterDefinition& definition);
 
 // Returns an adapter whose definition has disappeared, and which has exchanged data with the same
-// target on one of these paths. Returns "" if there is none.
+// target on one of these paths. A path is an adapter's inbound or outbound side, and its heartbeat
+// row stores the target. Returns "" if there is no such adapter.
 std::string predecessor_of(const record::StateReader& view, const std::vector<PathRow>& paths);
 
 // Returns the writes that pause the adapter if it has never started and has a predecessor.

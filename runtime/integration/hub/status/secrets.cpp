@@ -1,3 +1,6 @@
+// Secrets are replaced with "***". Each shown_…() function returns its input with the secrets
+// replaced. hide_values() hides everything in a value, hide_recognized() hides only text that looks
+// like a secret, and hide_in_setting() chooses between them by the setting's name.
 #include "runtime/integration/hub/status/secrets.hpp"
 
 #include <algorithm>
@@ -37,6 +40,7 @@ bool has_any(std::string_view text, Words words, std::string_view followed_by = 
 }
 
 bool has_secret_word(std::string_view text, std::string_view followed_by = "") {
+  // The Chinese words mean password, secret key, passcode and token.
   return has_any(text,
                  {"password", "passwd", "passphrase", "pwd", "secret", "token", "credential",
                   "apikey", "appkey", "accesskey", "authkey", "signkey", "aeskey", "privatekey",
@@ -50,6 +54,8 @@ bool is_secret_name(std::string_view name) {
          is_among(plain, {"auth", "authorization", "cookie", "signature"});
 }
 
+// Returns whether the word looks like a generated key. It must have no space or placeholder, and
+// must contain a digit or be more than a quarter each of upper-case and lower-case letters.
 bool looks_random(std::string_view word) {
   const auto has_many = [word](char first, char last) {
     return 4 * std::ranges::count_if(word, [&](char c) { return c >= first && c <= last; }) >
@@ -73,6 +79,7 @@ bool is_key_character(char c) {
   return is_alphanumeric(c) || c == '-' || c == '_';
 }
 
+// Returns whether the whole text is a template placeholder, such as {/order} or {key}.
 bool is_placeholder(std::string_view text) {
   return text.size() > 2 && text.front() == '{' && text.back() == '}' &&
          (text[1] == '/' ? text.find('}') == text.size() - 1
@@ -99,6 +106,8 @@ std::string shown_path(std::string_view path) {
   return shown;
 }
 
+// Hides the credentials, the key-like path segments and the query values of a URL. For example,
+// "https://u:p@host/a?k=v" becomes "https://***@host/a?k=***".
 std::string shown_url(std::string_view url) {
   std::string shown;
   if (!url.starts_with('/')) {
@@ -118,6 +127,8 @@ std::string shown_url(std::string_view url) {
     shown += url.front();
     url.remove_prefix(1);
     const std::string_view parameter = take_until(url, "&#");
+    // The offset at which the value starts. It is 0, so everything is hidden, if the parameter has
+    // no '=' or ends in one, as Base64 does. OData options such as $filter stay visible.
     const std::size_t value = parameter.ends_with('=') ? 0 : parameter.find('=') + 1;
     const bool is_odata = parameter.starts_with('$') && !mentions_secret(parameter);
     shown += parameter.substr(0, value);
@@ -168,6 +179,7 @@ std::string with_shown_urls(std::string_view text) {
 }
 
 bool is_secret_field(const Value& object, const std::string& name, const Value& field) {
+  // Handles pairs such as {"name": "password", "value": "…"}.
   const Value* label = object.find("name");
   if (name == "value" && label != nullptr && has_secret_word(folded(json::to_text(*label))))
     return true;
@@ -190,13 +202,15 @@ void hide_recognized(Value& value) {
 
 void hide_in_setting(const std::string& kind, const std::string& name, Value& value) {
   const bool is_http = kind == "http";
+  // These settings only say where a secret is, such as in which file or header.
   const bool names_a_location =
       name.ends_with("_file") || name.ends_with("_files") ||
       (is_http && is_among(name, {"token", "token_header", "token_parameter"}));
   if (names_a_location) return;
   const bool is_url = is_among(name, {"url", "token_url", "proxy", "host"}) ||
                       (is_http && is_among(name, {"path", "lookup", "probe", "csrf_path"}));
-  // Some APIs take their key as the user name.
+  // These settings hold free-form content that is sent to the server. "user" is included because
+  // some APIs take their key as the user name.
   const bool is_sent_freely =
       is_http && is_among(name, {"body", "lookup_body", "parameters", "claims", "signed_text",
                                  "prefix", "user"});

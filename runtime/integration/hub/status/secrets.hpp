@@ -13,7 +13,7 @@ namespace mainstay::integration {
 json::Value definition_without_secrets(json::Value definition);
 
 // Hides the secrets in a mapping or its output. There, a secret can be recognized only by its field
-// name or its form.
+// name or its appearance, such as "Bearer …".
 json::Value without_secrets(json::Value value);
 
 }  // namespace mainstay::integration

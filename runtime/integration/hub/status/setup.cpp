@@ -36,6 +36,7 @@ void SetupWatch::watch_destinations(MonotonicTime now) {
   const auto checks = adapter_.check_destinations();
   if (!checks) return;
   const std::vector<Notice> notices = setup_notices(destination_notice, *checks);
+  // While a problem exists or could not be reported, the check is repeated without a pause.
   if (!notices_.report(notices, destination_notice) || !notices.empty())
     next_destination_check_ = now;
 }

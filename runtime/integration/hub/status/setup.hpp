@@ -45,7 +45,8 @@ class SetupWatch {
   MonotonicTime next_source_check_{}, next_destination_check_{};
 };
 
-// Reports the canonical collections that the source writes to, but that have no schema.
+// Adds a notice for each standard collection, such as `orders`, that the source writes to but that
+// has no schema.
 Result<Step> report_bare_collections(cluster::Port& port, const AdapterEpoch& epoch,
                                      const SourceDefinition& source);
 

@@ -16,9 +16,9 @@ using json::Value;
 
 constexpr std::size_t counted_rows_max = 50'000;  // The limit for each collection.
 
-// Returns the inbox keys of the messages that have an unresolved dead letter, and counts the
-// discarded ones in `in`. Such messages have an inbox row too, and must not count as accepted. A
-// dead letter about a conflicting body has no inbox row of its own.
+// Returns the inbox keys of the messages whose dead letter is open or discarded, and counts the
+// discarded ones in `in`. The inbox has a row for every received message, including these, but they
+// must not count as accepted.
 std::set<std::string> not_taken(const record::StateReader& view, const std::string& adapter,
                                 Traffic& in) {
   std::set<std::string> messages;
@@ -29,6 +29,8 @@ std::set<std::string> not_taken(const record::StateReader& view, const std::stri
     const InboxRow message =
         identity_of(adapter, {text_of(row, "id"), text_of(row, "version"), text_of(row, "type"), "",
                               text_of(row, "content_type"), ""});
+    // Any other key belongs to a dead letter about a known message ID with a different body. The
+    // inbox row then stands for the earlier message, which may have been accepted.
     if (key == plain_letter_key(message) || key == distinct_letter_key(message))
       messages.insert(inbox_key_of(view, message));
     return messages.size() < counted_rows_max;

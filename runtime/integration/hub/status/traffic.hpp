@@ -10,7 +10,7 @@
 namespace mainstay::integration {
 
 struct Traffic {
-  // The completed ones, and those that an operator has discarded.
+  // `acknowledged` counts the completed items, and `refused` those that an operator has discarded.
   std::uint64_t acknowledged = 0, refused = 0;
   std::uint64_t parked = 0;   // Dead letters that wait for an operator.
   std::uint64_t pending = 0;  // Those in progress or awaiting a retry.

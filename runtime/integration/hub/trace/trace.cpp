@@ -1,3 +1,10 @@
+// A Relation says that a field (`from`) refers to an identifier in another collection (`to`), such
+// as a shipment's /order to an order's /order. The record with `from` is a part of the other one,
+// unless the relation is marked `uses`, as for a lot that was only consumed or shipped.
+//
+// The Tracer first climbs from the key up to the containing objects, and collects their identifiers
+// (Names). It then follows each Name down to its parts. "Records" are business records, and "rows"
+// are the hub's entries for received messages, outbound operations and dead letters.
 #include "runtime/integration/hub/trace/trace.hpp"
 
 #include <algorithm>
@@ -32,8 +39,8 @@ constexpr std::size_t rows_max = 1000;          // The most rows per identifier 
 constexpr std::size_t trace_events_max = 5000;  // The most events.
 constexpr std::size_t versions_max = 100;       // The most versions per record.
 constexpr std::size_t read_max = 30'000;        // The most values read while collecting the trace.
-// No index covers arrays, so their collections are scanned. This limits the cost of these scans, in
-// bytes.
+// A field without an index, such as one inside an array, is searched by scanning its collection.
+// These constants limit the scans: each record costs its size in bytes plus a fixed amount.
 constexpr std::size_t array_search_cost_max = 256U << 20U;
 constexpr std::size_t array_search_record_cost = 512;
 
@@ -94,6 +101,8 @@ class Tracer {
       }
   }
 
+  // Finds the starting points. The key may be a business number, a record key, a lot, or a value in
+  // the hub's rows.
   void begin() {
     std::set<NameField> fields;
     for (const Relation& relation : canonical_relations()) fields.insert(relation.to);
@@ -105,7 +114,8 @@ class Tracer {
     }
     const bool is_name = !names_.empty();
     take_rows(key_);
-    // The key identifies no record, but may be the trace value or ordering key of messages.
+    // If the key is no known business number, the records that were found so far provide the
+    // numbers.
     if (!is_name)
       for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
     if (!is_name || named_.contains({lot_field(), key_})) follow_lot();
@@ -136,6 +146,8 @@ class Tracer {
           }
         }
       }
+    // If no production order names the lot, its origin is searched elsewhere. The stock moves are
+    // searched only for a lot that was used but never received.
     if (!named_.contains({lot_field(), key_}))
       follow_makers(!users.empty() && !users.contains("receipts"));
   }
@@ -182,6 +194,7 @@ class Tracer {
     return true;
   }
 
+  // Adds the identifier, and those of all objects that contain its records.
   void climb(const Name& name) {
     if (!add_name(name)) return;
     for (const std::string& key : keys_at(name.field, name.text))
@@ -221,6 +234,8 @@ class Tracer {
     return keys;
   }
 
+  // Adds the record, and queues its own identifiers. With `follows_uses`, it also notes the lots
+  // that the record has used.
   void take(const RecordName& record, bool follows_uses = true) {
     if (!may_see_(record.first) || is_full() || !records_.insert(record).second) return;
     const auto value = value_of(record.first, record.second);
@@ -272,6 +287,8 @@ class Tracer {
         }
   }
 
+  // Returns the records that a message wrote, or the record that caused an operation. An old,
+  // shrunk operation names the collection in the field "in".
   static std::vector<RecordName> records_of(const Value& row) {
     std::vector<RecordName> records;
     const auto add_reference = [&records](const Value& reference) {
@@ -352,6 +369,7 @@ class Tracer {
 
   // --- Building the events ---
 
+  // Adds an event of the type `what`, with the common fields of `row` and all fields of `event`.
   void add(const std::string& time, std::string_view what, const Value& row, Value event = {}) {
     Value whole =
         Value::object({{"time", json::string_value(time)}, {"what", json::string_value(what)}});
@@ -373,6 +391,7 @@ class Tracer {
 
   void went_out(const Value& row) {
     const std::string state = text_of(row, "state");
+    // `member` names the row's time field for the event. Only the last event has the outcome.
     const auto event = [&](const char* member, bool last) {
       Value value = Value::object({{"effect", json::string_value(text_of(row, "key"))}});
       if (last && row.find("receipt") != nullptr) value.set("receipt", *row.find("receipt"));

@@ -39,8 +39,8 @@ std::optional<TraceVerdict> verdict_of_unread_files(const record::StateReader& v
                   adapter, files.names.front()));
 }
 
-// Even a short unreadable file counts as partial, because a file with a wrong encoding cannot be
-// searched.
+// A dead letter about an unreadable file always counts as partial, even if the file is short. The
+// file may have a wrong encoding, so searching the stored text proves nothing.
 std::optional<TraceVerdict> verdict_of_partial_letter(const LetterRow& letter) {
   const bool is_file =
       letter.content_type == unreadable_content && letter.body.starts_with(letter.id + ": ");
@@ -56,6 +56,8 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
                                                    const EffectRow& effect) {
   const std::string file = text_of(effect.receipt, "file");
   if (file.empty()) return std::nullopt;
+  // The first delivery worker records the uncollected files. `names` is only a sample of them, and
+  // starts with the `overdue` ones.
   const LeftFiles files = files_left_on(view, effect.adapter, lane_path(0));
   const auto index = static_cast<std::size_t>(
       std::find(files.names.begin(), files.names.end(), file) - files.names.begin());
@@ -64,6 +66,8 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
         "blocked", "file_uncollected", effect.adapter, file,
         fmt::format("adapter {} has written '{}', but the external system has not collected it",
                     effect.adapter, file));
+  // A file outside the sample may be uncollected too, unless it is older than the first listed
+  // file.
   const bool is_unlisted = index == files.names.size() && files.count > files.names.size();
   if (files.overdue == 0 || !is_unlisted || effect.finished < files.since) return std::nullopt;
   return verdict_about_file(

@@ -1,5 +1,6 @@
-// Provides a trace's verdict when a document may be in a file that the hub has not read, or that
-// the external system has not collected. Each function returns nothing if there is no such concern.
+// Provides a trace's verdict, which says where a document is and what blocks it. These functions
+// cover a document that may be in a file that the hub has not read, or that the external system has
+// not collected. Each function returns nothing if there is no such concern.
 #pragma once
 
 #include <optional>
@@ -15,6 +16,7 @@ std::optional<TraceVerdict> verdict_of_unread_files(const record::StateReader& v
                                                     const std::string& adapter);
 // Returns a verdict if an inbound dead letter stores only part of its message or file.
 std::optional<TraceVerdict> verdict_of_partial_letter(const LetterRow& letter);
+// Returns a verdict if the file that the operation wrote is, or may be, overdue for collection.
 std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& view,
                                                    const EffectRow& effect);
 

@@ -1,3 +1,7 @@
+// trace_parts() supplies the records and hub rows that are linked to the traced key. TraceReader
+// adds what those links miss: dead letters that only mention the key, and changes that have not
+// been exported yet. It turns each finding into a step. summarize_trace() then computes the
+// verdict, and merges similar steps.
 #include "runtime/integration/hub/trace/trace_summary.hpp"
 
 #include <algorithm>
@@ -130,13 +134,16 @@ class TraceReader {
             });
   }
 
+  // Searches the text of the adapter's open inbound dead letters for the traced key.
   void search_letters(const std::string& adapter) {
     const auto is_sender = [&adapter](const InboxRow& message) {
       return message.adapter == adapter;
     };
+    // Whether the document may have come from this adapter, so that its unreadable input matters.
     const bool may_send =
         messages_.empty() || std::any_of(messages_.begin(), messages_.end(), is_sender);
     if (may_send && !unsearched_) unsearched_ = verdict_of_unread_files(hub_.view, adapter);
+    // The needle is the key as it appears inside a stored JSON string, without the quotes.
     std::string stored_key;
     json::append_string(stored_key, key_);
     const std::string_view needle = std::string_view{stored_key}.substr(1, stored_key.size() - 2);
@@ -212,6 +219,8 @@ class TraceReader {
     return {time_text(WallTime{Millis{times_.time_of(version)}}), key, "", {{collection, key}}};
   }
 
+  // Adds a step for each version that no message of the trace wrote. It also adds a pending step
+  // for each adapter that has not exported the newest version yet.
   void add_record(const std::string& collection, const std::string& key) {
     const auto newest = hub_.view.find_record(collection, key);
     if (!newest) return;
@@ -255,6 +264,7 @@ class TraceReader {
     }
   }
 
+  // Returns whether the adapter has an operation from this version of the record, or a later one.
   bool has_effect(const std::string& adapter, const TraceStep::Item& change,
                   const record::Record& version) const {
     return std::any_of(effects_.begin(), effects_.end(), [&](const EffectRow& effect) {
@@ -270,6 +280,7 @@ class TraceReader {
   void search_exports(const std::string& adapter, const RecordNames& records) {
     const auto search = [&](const json::Value& value) {
       const json::Value* source = value.find("source");
+      // An old, shrunk operation names its source collection in the field "in".
       if (source != nullptr &&
           records.contains(
               {text_of(*source, is_shrunk(value) ? "in" : "collection"), text_of(*source, "key")}))
@@ -291,6 +302,7 @@ class TraceReader {
           },
           prefix);
     };
+    // The state `refused` means that an operator has discarded the operation.
     search_by("state", std::string{to_string(EffectState::refused)});
     // A later operation with the same ordering key may have replaced a discarded operation.
     for (const std::string& subject : discarded_subjects(adapter)) search_by("subject", subject);
@@ -311,6 +323,8 @@ class TraceReader {
     return subjects;
   }
 
+  // Adds the dead letters about exporting this record. With `only_open`, it adds only open
+  // conflicts.
   void add_export_letters(const std::string& adapter, const std::string& collection,
                           const std::string& record_key, bool only_open) {
     scan_by(hub_.view, hub::letters, "subject", record_key, adapter + "/",
@@ -344,6 +358,7 @@ class TraceReader {
   // operation does not prove that, because an adapter that is not running creates none.
   bool has_exported(const AdapterDefinition& exporter, const TraceStep::Item& change,
                     record::Revision revision) {
+    // An export that was just added has not processed the existing records yet.
     for (const ExportDefinition* added : added_exports(hub_.view, exporter))
       if (added->collection == change.records.front().first) return false;
     const std::string& adapter = exporter.name;
@@ -360,6 +375,8 @@ class TraceReader {
     const auto is_own = [&effect](const LetterRow& letter) { return letter.id == effect.key; };
     if (has_failed && has_letter(effect.adapter, "out", is_own)) return;
     TraceStep& step = add(Kind::sent, effect.adapter, effect.type,
+                          // The fields are the time, name, ordering key, records, duration and
+                          // number of attempts.
                           {effect.created,
                            effect.key,
                            effect.subject,
@@ -409,6 +426,7 @@ class TraceReader {
     if (is_open(letter.state)) step.not_sent_to = receivers_of(letter);
   }
 
+  // Returns the adapters whose external systems lack the document because of this dead letter.
   std::vector<std::string> receivers_of(const LetterRow& letter) const {
     if (letter.direction != "in") return {letter.adapter};
     const AdapterDefinition* sender = definition_named(hub_.definitions, letter.adapter);
@@ -430,6 +448,7 @@ class TraceReader {
   std::vector<InboxRow> messages_;
   // The adapter and ordering key of each message.
   std::set<std::pair<std::string, std::string>> subjects_;
+  // The revisions of the commits that stored the trace's messages, along with their records.
   std::set<record::Revision> message_commits_;
   std::vector<EffectRow> effects_;
   std::map<std::string, LetterRow> letters_;  // The trace's dead letters, by row key.

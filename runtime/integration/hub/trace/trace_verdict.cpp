@@ -72,8 +72,10 @@ cluster::CodedText verdict_about(const char* code, const TraceStep& step) {
   return {code, std::move(params), lead + sentence_of(step)};
 }
 
-// Ranks a step. The step with the highest urgency determines the verdict. Returns 0 for a step that
-// does not delay the document.
+// Ranks a step. The step with the highest urgency determines the verdict. Open dead letters rank
+// highest, in this order: one that has failed itself, one that only waits for an earlier dead
+// letter, and one that merely mentions the document. Returns 0 for a step that does not delay the
+// document.
 int urgency_of(const TraceStep& step) {
   if (step.state == StepState::failed) {
     if (step.is_mention) return 4;
@@ -157,6 +159,7 @@ TraceVerdict judge_trace(const HubSnapshot& hub, const std::vector<TraceStep>& s
              {},
              "the trace, the dead-letter queue or an outbound queue is too large to be checked "
              "completely. Trace a more specific number, or try again when the queues are shorter"}};
+  // A non-empty `kind` means that some node defines the adapter.
   for (const auto& [name, health] : hub.adapters)
     if (!health.kind.empty() && definition_named(hub.definitions, name) == nullptr)
       return {"unknown",
