@@ -31,6 +31,7 @@ namespace mainstay::store {
 namespace {
 
 constexpr std::uint8_t meta_item = 0xfd, description_item = 0xfe, end_item = 0xff;
+// The number of tables with state rows, which are all tables except "meta".
 constexpr std::uint8_t state_tables = RecordTables::count - 1;
 constexpr std::size_t item_header_bytes = 9;
 // This limit is far above the size of any row, but small enough to buffer an item in memory.
@@ -94,6 +95,8 @@ struct RowSender::Impl {
     append_item(unread, item);
     checksum.update(std::string_view{unread}.substr(unread.size() - item.bytes()));
   }
+  // Appends about `bytes` bytes of state rows to `unread`, the bytes that read() has not returned
+  // yet. After the last state row, appends the "meta" rows and the end item.
   Result<void> advance(std::size_t bytes);
 };
 
@@ -138,8 +141,9 @@ Result<std::string> RowSender::read(std::size_t bytes) {
 
 // --- receiving ---
 
-// The rows are written directly to records.next/. At startup, every release discards that directory
-// unless the log has already switched to the snapshot.
+// The received rows are written directly to the directory records.next/, where they are staged
+// until the node installs them. At startup, every release discards that directory unless the log
+// has already switched to the snapshot.
 struct RowReceiver::Impl {
   Impl(RecordStore::Impl& store, consensus::Index oldest) : records{store}, index_min{oldest} {}
 
@@ -176,13 +180,17 @@ Result<void> RowReceiver::Impl::check_space(std::uint64_t bytes) const {
                           lacking / limits::mib + 1));
 }
 
+// Passes a complete item to begin(), put() or finish(), according to its kind.
 Result<void> RowReceiver::Impl::take(const StreamItem& item) {
+  // The description must be the first item, and must not occur again. It opens `txn`.
   const bool is_expected = !complete && (item.kind == description_item) == !txn;
   if (!is_expected) return bad_stream("they are out of order");
   if (item.kind == description_item) return begin(item.value);
   return item.kind == end_item ? finish(item.value) : put(item);
 }
 
+// Handles the description item. Discards older staged data and creates an empty LMDB environment
+// for the rows.
 Result<void> RowReceiver::Impl::begin(std::string_view description) {
   TRY_ASSIGN(snapshot, wire::decode_snapshot_meta(description));
   if (snapshot.index < index_min)
@@ -204,6 +212,7 @@ Result<void> RowReceiver::Impl::begin(std::string_view description) {
   return {};
 }
 
+// Stores a row and adds its hash to `state_hash`. MDB_APPEND rejects a key that is out of order.
 Result<void> RowReceiver::Impl::put(const StreamItem& row) {
   if (row.key.empty() || (row.kind >= state_tables && row.kind != meta_item))
     return bad_stream("a row has no key or belongs to no table");
@@ -219,6 +228,7 @@ Result<void> RowReceiver::Impl::put(const StreamItem& row) {
   return dirty_bytes < dirty_row_bytes_max ? Result<void>{} : write_back();
 }
 
+// Commits the rows so far, writes them to the disk without a sync, and begins the next transaction.
 Result<void> RowReceiver::Impl::write_back() {
   TRY(check_space(2 * std::exchange(dirty_bytes, 0)));
   TRY(txn->commit());
@@ -228,6 +238,7 @@ Result<void> RowReceiver::Impl::write_back() {
   return {};
 }
 
+// Handles the end item. Verifies the checksum and the state hash, and makes the rows durable.
 Result<void> RowReceiver::Impl::finish(std::string_view end) {
   if (end != end_value(checksum)) return bad_stream("they do not match their checksum");
   // The version is checked first, because a release that does not support the rows' version cannot
@@ -243,6 +254,7 @@ Result<void> RowReceiver::Impl::finish(std::string_view end) {
   file = {};
   env = {};
   TRY(sys::sync_directory(directory()));
+  // adopt() verifies the staged environment and stores this node's identity in it.
   TRY(records.adopt(snapshot));
   records.staged = snapshot.index;
   complete = true;

@@ -41,6 +41,7 @@ Result<Hash128> hash_of_record(std::string_view key, std::string_view value) {
   return record::hash_of(key.substr(0, split), key.substr(split + 1), row);
 }
 
+// Hashes an old version of a record. The revision in the row's key must agree with the version.
 Result<Hash128> hash_of_superseded(std::string_view key, std::string_view value) {
   const auto name = HistoryKey::of(key);
   if (!name) return corrupted_key("history");
@@ -71,6 +72,7 @@ Result<Hash128> hash_of_row(Table table, std::string_view key, std::string_view 
     }
     case Table::balances:
       return hash_of_balance(key, value);
+    // The remaining tables are not part of the state hash. Their rows are only verified.
     case Table::collections:
       TRY(wire::decode_collection(value, key));
       return Hash128{};
@@ -143,6 +145,8 @@ Result<void> Scrub::walk(Views& views, const GoOn& go_on) {
       TRY_ASSIGN(txn, next_moment(views));
       return {};
     };
+    // After the last table, one more transaction compares the hashes. It must begin between two
+    // flushes, because the stored state hash matches the rows only then.
     TRY(position_.table == std::size(scrubbed) ? views.between_flushes(begin) : begin());
     over = position_.table == std::size(scrubbed);
     const auto good =

@@ -1,13 +1,14 @@
 // A scrub is an integrity check of the record store. It reads every row of every table, and
-// compares the sum of the row hashes with the stored state hash. It runs while rows are flushed. It
-// reads in pieces, each in its own transaction, because one long transaction would pin every page
-// that is freed meanwhile. This header is private to runtime/store.
+// compares the sum of the row hashes with the stored state hash. It reads in pieces, each in its
+// own transaction, because one long transaction would pin every page that is freed meanwhile. This
+// header is private to runtime/store.
 //
-// The sum covers the rows before the scan position, as the current piece's transaction sees them.
-// For each row that the flusher commits later, the change of its hash is recorded. Before the next
-// piece, the scrub adds the changes of the rows that it has already read. The other rows are read
-// later with their changed values. A mutex prevents any commit between adding the changes and
-// beginning the next transaction.
+// The flusher, which is the thread that writes rows to LMDB, continues during a scrub. The scrub's
+// sum covers the rows before the scan position, as the current piece's transaction sees them. When
+// the flusher commits a row, it records how the row's hash has changed. Before the next piece, the
+// scrub adds these changes for the rows that it has already read. It reads the other rows later,
+// with their changed values. A mutex prevents any commit between adding the changes and beginning
+// the next transaction.
 #pragma once
 
 #include <atomic>
@@ -71,9 +72,14 @@ class Scrub {
     bool has_passed(const RowChange& change) const;
   };
 
+  // Reads all tables piece by piece, and then compares the hashes.
   Result<void> walk(Views& views, const GoOn& go_on);
+  // Updates `sum_` with the changes that were committed since the last piece, and begins a read
+  // transaction that sees exactly these changes.
   Result<lmdb::Txn> next_moment(Views& views);
+  // Adds the hashes of about `piece_bytes_` bytes of rows to `sum_`, and advances the position.
   Result<void> read_piece(const lmdb::Txn& txn, const RecordTables& tables, const GoOn& go_on);
+  // Fails with `corrupt` if `sum_` differs from the stored state hash.
   Result<void> compare(const lmdb::Txn& txn, const RecordTables& tables) const;
 
   const std::size_t piece_bytes_;

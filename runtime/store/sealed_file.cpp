@@ -18,8 +18,9 @@ Result<SealedFile> SealedFile::create(const sys::Path& path, FileId file_id,
   made.file_id_ = file_id;
   made.sectors_ = file_bytes / sector_bytes;
   TRY_ASSIGN(made.file_, sys::File::open(path, sys::File::Mode::create));
-  // The file is written in small pieces. The page cache keeps a file in folios as large as the
-  // writes that created it, and each later flush examines every block of a folio.
+  // The file is written in small pieces. Linux caches a file in units (folios) that are as large as
+  // the writes that created it. Each later sync examines a changed folio in full, so large folios
+  // would slow down small writes.
   constexpr std::size_t piece_bytes = 16 << 10;
   std::string piece;
   std::uint64_t offset = 0;
@@ -39,6 +40,7 @@ Result<SealedFile> SealedFile::open(const sys::Path& path, FileId file_id) {
   opened.path_ = path;
   opened.file_id_ = file_id;
   std::error_code error;
+  // `way_out` is the standard advice on how to recover from corrupted data.
   if (!std::filesystem::exists(path, error))
     return fail(Errc::corrupt, fmt::format("'{}' is missing. {}", path.string(), way_out));
   TRY_ASSIGN(opened.file_, sys::File::open(path, sys::File::Mode::write));
@@ -92,6 +94,8 @@ void SealedFile::go_to(std::uint64_t sector) {
   begun_.clear();
 }
 
+// Only whole sectors are written. The first sector is therefore rewritten with its earlier content
+// (`begun_`), followed by the start of `data`.
 Result<void> SealedFile::put(std::string_view data) {
   ASSERT(position_ + data.size() <= capacity());
   const std::uint64_t first = position_ / content_bytes;
@@ -99,6 +103,7 @@ Result<void> SealedFile::put(std::string_view data) {
   std::uint64_t sector = first;
   begun_.append(data.substr(0, content_bytes - begun_.size()));
   append_sector(written_, sector, begun_);
+  // The position does not advance, so `data` is removed from `begun_` again.
   begun_.resize(position_ % content_bytes);
   for (std::size_t at = content_bytes - begun_.size(); at < data.size(); at += content_bytes)
     append_sector(written_, ++sector, data.substr(at, content_bytes));
@@ -108,6 +113,8 @@ Result<void> SealedFile::put(std::string_view data) {
 Result<void> SealedFile::append(std::string_view data) {
   TRY(put(data));
   position_ += data.size();
+  // `begun_` must hold the current sector's content up to the position. It grows if `data` has
+  // ended in the sector in which it began. Otherwise, it becomes the tail of `data`.
   const std::size_t in_sector = position_ % content_bytes;
   if (in_sector > data.size())
     begun_ += data;

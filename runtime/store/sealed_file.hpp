@@ -63,7 +63,9 @@ class SealedFile {
   Result<void> sync() { return file_.sync(); }
 
  private:
+  // Computes the checksum of a sector.
   std::uint32_t seal_of(std::uint64_t sector, std::string_view content) const;
+  // Appends a complete sector to `out`: the content, padded with zeros, and its checksum.
   void append_sector(std::string& out, std::uint64_t sector, std::string_view content) const;
 
   sys::Path path_;

@@ -17,6 +17,7 @@ Failure corrupted_metadata(std::string_view key, std::string_view why) {
               fmt::format("the database's metadata entry '{}' is corrupted: {}", key, why));
 }
 
+// Returns the error for data that belongs to another cluster, group, node or incarnation.
 Failure foreign(const std::filesystem::path& where, std::string_view what, std::string found,
                 std::string expected) {
   return fail(Errc::wrong_cluster,

@@ -30,6 +30,7 @@ struct Ownership {
   bool operator==(const Ownership&) const = default;
 };
 
+// Returns the value to store for `body`, which is the body with its checksum and version.
 std::string seal(std::string_view key, std::string_view body);
 // Verifies the value's checksum and returns its body. Fails with `corrupt` or `wrong_version`.
 Result<std::string_view> unseal(std::string_view key, std::string_view value);

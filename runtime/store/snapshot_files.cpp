@@ -23,8 +23,8 @@ constexpr const char* part_ending = ".part";
 // This is a directory, so that LMDB can open the copy as an environment.
 constexpr const char* copying_name = "copying";
 constexpr const char* data_name = "data.mdb";
-// Dirty pages on the same disk delay flushes of the log. A large copy therefore bypasses the page
-// cache, and a received file is written to disk in small steps.
+// Dirty pages on the same disk delay flushes of the Raft log. A large copy therefore bypasses the
+// page cache, and a received file is written to disk in small steps.
 constexpr std::uint64_t cached_copy_bytes_max = 16 * limits::mib;
 constexpr std::uint64_t dirty_part_bytes_max = limits::mib;
 
@@ -203,7 +203,8 @@ std::uint64_t SnapshotFiles::staged_bytes(const std::string& id) const {
 
 Result<void> SnapshotFiles::drop_parts(consensus::Index up_to) const {
   TRY_ASSIGN(const std::vector<path> parts, files_with(directory_, part_ending));
-  // This sorts after every name with index `up_to`.
+  // A name starts with its index. '~' sorts after all characters of an id, so `last` sorts after
+  // every name with index `up_to`.
   const std::string last = fmt::format("{:016x}-~", up_to);
   for (const path& part : parts)
     if (part.filename().string() < last) TRY(sys::remove_durably(part));
@@ -237,17 +238,21 @@ Result<void> SnapshotFiles::stage_chunk(const SnapshotMeta& meta, std::uint64_t 
   TRY(file.write_at(offset, data));
   receiving_ = meta.id;
   const std::uint64_t end = offset + data.size();
+  // The file is written to the disk each time that it passes a multiple of `dirty_part_bytes_max`.
   if (end / dirty_part_bytes_max == offset / dirty_part_bytes_max) return {};
   auto written = file.write_back(end);
-  // The error is reported only once, so a later sync would pass although bytes are missing.
+  // The kernel reports a write error only once, so a later sync would succeed although bytes are
+  // missing on the disk. The file is therefore removed.
   if (!written) TRY(sys::remove_durably(part));
   return written;
 }
 
 Result<path> SnapshotFiles::finish(const SnapshotMeta& meta) {
   TRY_ASSIGN(const path part, path_of(meta.id, part_ending));
-  // A failed sync, in this process or an earlier one, leaves bytes in the page cache that no later
-  // sync writes. The file may be in that state unless this process has added to it since.
+  // After a failed sync, the page cache holds bytes that no later sync writes to the disk. The file
+  // would then pass the checks below without being durable. An earlier process may have had such a
+  // failure too, so the file is trusted only if this process has appended to it since its own last
+  // failed sync.
   if (receiving_ != meta.id && !MUTANT(unsynced_snapshot_trusted)) {
     TRY(sys::remove_durably(part));
     return fail(Errc::conflict,

@@ -1,6 +1,8 @@
-// Manages the files in snapshots/. These are the snapshots that this node made for its peers
-// (<id>.snap), the snapshot that it is receiving (<id>.part), and the copy in progress (copying/).
-// docs/formats/snapshot.md describes the format. This header is private to runtime/store.
+// Manages the files in snapshots/. To make a snapshot for a peer, the node copies its LMDB
+// environment to copying/ and renames the finished copy to <id>.snap. A snapshot that the node
+// receives is collected (staged) in <id>.part. An id has the form <log index>-<term>-<checksum>, in
+// hexadecimal. docs/formats/snapshot.md describes the format. This header is private to
+// runtime/store.
 //
 // Any thread may call read_chunk(), prune() and interrupt(). Only one thread at a time may call
 // copy(), drop_copy() and publish(). The remaining methods belong to a single thread.
@@ -45,17 +47,22 @@ class SnapshotFiles {
   void interrupt();
   Result<std::string> read_chunk(const std::string& id, std::uint64_t offset,
                                  std::size_t bytes_max) const;
+  // Returns true if <id>.snap exists.
   bool holds(const std::string& id) const;
   // Verifies the file against the checksum at the end of its name. Fails with `corrupt` or `busy`.
   Result<void> check(const std::string& id, const std::function<bool()>& go_on) const;
+  // Removes all .snap files except those whose log index is in `kept`.
   Result<void> prune(const std::vector<consensus::Index>& kept);
   // Returns how many bytes of disk space must be freed before a file of `bytes` fits, or 0 if it
   // fits.
   Result<std::uint64_t> lacking_for(std::uint64_t bytes) const;
 
+  // Returns how many bytes of this snapshot have been received.
   std::uint64_t staged_bytes(const std::string& id) const;
   // Removes the partly received snapshots whose index is at most `up_to`.
   Result<void> drop_parts(consensus::Index up_to) const;
+  // Appends received bytes to <id>.part. `offset` must equal staged_bytes(). The first chunk
+  // removes all other partly received snapshots.
   Result<void> stage_chunk(const consensus::SnapshotMeta& meta, std::uint64_t offset,
                            std::string_view data);
   // Verifies the size and checksum of the received file, makes it durable and returns its path.

@@ -12,6 +12,7 @@ namespace {
 Result<std::optional<LoggedEntry>> describe_logged(const LogStore& log, consensus::Index entry) {
   const std::optional<consensus::Term> term = log.term(entry);
   if (!term) return std::optional<LoggedEntry>{};
+  // Search backwards for the most recent batch of writes.
   for (consensus::Index index = entry; index >= log.first_index(); --index) {
     const std::vector<consensus::Entry> found = log.entries(index, index + 1, 1);
     if (found.empty() || found.front().kind != consensus::EntryKind::batch) continue;
@@ -29,6 +30,7 @@ Result<std::optional<LoggedEntry>> find_in_stopped_log(const std::filesystem::pa
   StoreOptions options;
   options.directory = directory;
   options.background = false;
+  // The store's fatal errors are thrown, and or_damage() turns them into an error result.
   options.fatal = throw_damage();
   ClusterId formed;
   return or_damage([&]() -> Result<std::optional<LoggedEntry>> {

@@ -21,6 +21,7 @@ Result<std::size_t> TableFlush::write_piece(std::size_t rows_max, std::size_t by
   RowChanges changes;
   RowChanges* const for_scrub = store_.scrub.running() ? &changes : nullptr;
   TRY_ASSIGN(lmdb::Txn txn, lmdb::Txn::begin(store_.env.env(), lmdb::Txn::Kind::write));
+  // The first piece determines which trackers and copies are told about this flush.
   if (rows_written_ == 0) {
     TRY(enter_table(txn, 0));
     is_tracked_ = store_.trackers.begin(before_.applied_index);
@@ -45,7 +46,6 @@ Result<std::size_t> TableFlush::write_piece(std::size_t rows_max, std::size_t by
   return commit;
 }
 
-// Skips the tables that have no rows to write.
 Result<void> TableFlush::enter_table(const lmdb::Txn& txn, std::size_t first) {
   for (table_ = first; !is_done(); ++table_) {
     next_ = rows_->first_from(table(), {});
@@ -73,6 +73,8 @@ Result<void> TableFlush::write_row(lmdb::Txn& txn, RowChanges* for_scrub) {
     }
     TRY(note(row, before.value_or(""), for_scrub));
   }
+  // An empty value means that the row was erased. If LMDB never had the row, there is nothing to
+  // do.
   if (row.value.empty())
     return is_new || MUTANT(erasure_not_flushed) ? Result<void>{} : txn.erase(handle, row.key);
   const bool appends = is_new || table() == Table::commits;

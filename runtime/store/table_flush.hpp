@@ -1,10 +1,15 @@
-// Writes one frozen memory table to LMDB in key order. It reports the previous value of each row to
-// running scrubs, copies and change trackers. This header is private to runtime/store. Only one
-// thread at a time may use a TableFlush.
+// Writes the rows of one memory table, which no longer changes, to LMDB in key order. This header
+// is private to runtime/store. Only one thread at a time may use a TableFlush.
 //
-// Each row can make LMDB copy a page in memory, so the table is written in pieces, with one commit
-// per piece. The last piece includes the counters. Until it is committed, LMDB alone does not hold
-// a consistent state.
+// Each row can make LMDB copy a page in memory, so the rows are written in pieces, with one commit
+// per piece. The last piece includes the store's counters, such as the applied index. Until that
+// piece is committed, LMDB alone does not hold a consistent state.
+//
+// Three kinds of running work need the previous value of each row that the flush changes:
+//
+//   a scrub (integrity check)  corrects its sum of row hashes
+//   a copy of the records      reads the rows as they were when the copy began
+//   a change tracker           lists the changed rows for a differential backup
 #pragma once
 
 #include <memory>
@@ -37,8 +42,12 @@ class TableFlush {
 
  private:
   Table table() const { return static_cast<Table>(table_); }
+  // Moves to the first row of the first table, from number `first` on, that has rows to write.
   Result<void> enter_table(const lmdb::Txn& txn, std::size_t first);
+  // Writes the row `next_`. `for_scrub` collects the hash changes, and is null if no scrub runs.
   Result<void> write_row(lmdb::Txn& txn, RowChanges* for_scrub);
+  // Reports the row's previous value to the trackers, the copies and the scrub. `before` is empty
+  // if the row did not exist.
   Result<void> note(const lmdb::Cursor::Row& row, std::string_view before, RowChanges* for_scrub);
 
   RecordStore::Impl& store_;

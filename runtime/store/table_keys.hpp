@@ -47,14 +47,16 @@ class TableKey {
   std::size_t size_ = 0;
 };
 
-// Returns a key of the `records` table, or a key prefix if `key` is a prefix. In the `balances`
-// table, `key` is the position.
+// Returns a key of the `records` table, or a key prefix if `key` is a prefix. The `balances` table
+// uses the same layout, and `key` then holds the balance's encoded dimension values.
 inline TableKey row_key(std::string_view collection, std::string_view key) {
   TableKey whole;
   whole.text(collection).end().text(key);
   return whole;
 }
 
+// Returns the history key of the record's old version with this revision. These keys sort by
+// record, and then by revision.
 inline TableKey history_key(std::string_view collection, std::string_view key,
                             record::Revision revision) {
   TableKey whole;
@@ -88,6 +90,10 @@ struct HistoryKey {
     if (bytes.size() <= 1 + number_bytes) return std::nullopt;
     const bool in_order = bytes.front() == in_order_mark;
     const std::size_t name_bytes = bytes.size() - 1 - number_bytes;
+    // Both layouts consist of the name (collection ∙ 00 ∙ key) and nine more bytes:
+    //
+    //   superseded_key()  ff ∙ revision ∙ name
+    //   history_key()     name ∙ 00 ∙ revision
     const std::string_view name = bytes.substr(in_order ? 1 + number_bytes : 0, name_bytes);
     const std::size_t split = name.find(separator);
     if (split == std::string_view::npos || (!in_order && bytes[name_bytes] != separator))
@@ -95,6 +101,7 @@ struct HistoryKey {
     return HistoryKey{name.substr(0, split), name.substr(split + 1),
                       get_big(bytes.substr(in_order ? 1 : name_bytes + 1)), in_order};
   }
+  // Returns true if this key can belong to `version`, judging by the revision.
   bool fits(const record::Record& version) const {
     return in_order ? version.revision < revision : version.revision == revision;
   }
@@ -112,6 +119,7 @@ inline TableKey index_prefix(std::uint32_t collection, std::uint16_t index) {
   return whole;
 }
 
+// The terms are the parts of index_row_key(): collection id, index id, value, separator and key.
 static_assert(4 + 2 + record::index_value_bytes_max + 1 + limits::record_key_bytes_max <=
               limits::lmdb_key_bytes_max);
 

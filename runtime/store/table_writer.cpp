@@ -1,4 +1,10 @@
-// Implements TableWriter (record_tables.hpp), which writes the record store's tables.
+// Implements TableWriter (record_tables.hpp), which writes the record store's tables. The rows go
+// to the memory table `target_`, or directly to the LMDB transaction if `target_` is null. need()
+// unwraps a Result, and an error in it stops the node.
+//
+// The `history` table holds the old versions of records under two kinds of key. A version kept "by
+// key" sorts under its record's key and its own revision. A version kept "in order" sorts under the
+// revision that replaced it (`superseded_by`). `superseded_by` is 0 for a version kept by key.
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/late_rows.hpp"
 #include "runtime/store/memory_table.hpp"
@@ -21,6 +27,9 @@ using record::Revision;
 
 namespace {
 
+// Parses a row of the expiry queue, whose key has this layout:
+//
+//   due:u64 ∙ kind:u8 ∙ collection ∙ 00 ∙ key ∙ 00 ∙ revision:u64
 Result<Expiry> expiry_of(const Cursor::Row& row) {
   constexpr std::size_t fixed_bytes = 9;
   constexpr std::size_t tail_bytes = 1 + sizeof(Revision);
@@ -60,6 +69,7 @@ void TableWriter::finish() {
   collections_.clear();
 }
 
+// Writes the rows that a mutant (a bug that tests inject) has delayed. A normal build has none.
 void TableWriter::write_late_rows() {
   const LateRows late = std::exchange(late_rows(tables_), {});
   for (const auto& [id, operation] : late.operations)
@@ -119,10 +129,13 @@ void TableWriter::put_history(std::string_view collection, std::string_view key,
   const TableKey table_key = old_version_key({record.revision, superseded_by}, collection, key);
   put_row(Table::history, table_key.view(), wire::encode(record, table_key.view()));
   if (superseded_by != 0) return;
+  // `history_fronts_` caches a lower bound for the revisions that a record has by key. The bound
+  // must cover the added version.
   const auto front = history_fronts_.find(row_key(collection, key).view());
   if (front != history_fronts_.end()) front->second = std::min(front->second, record.revision);
 }
 
+// If the history row with this key is kept in order, moves it so that it is kept by key.
 void TableWriter::keep_by_key(std::string_view key, const Record& record) {
   const auto name = HistoryKey::of(key);
   if (!name || !name->in_order) return;
@@ -153,6 +166,7 @@ void TableWriter::append_commit(const Commit& commit) {
   put_row(Table::commits, key.view(), wire::encode(commit, key.view()), MDB_APPEND);
 }
 
+// Removes and returns the oldest commit, unless its time is after `until_millis`.
 std::optional<Commit> TableWriter::take_commit(std::uint64_t until_millis) {
   const auto row = front_of_queue(Table::commits);
   if (!row) return std::nullopt;
@@ -185,6 +199,8 @@ void TableWriter::erase_operation(std::string_view operation) {
 
 // --- collections ---
 
+// A collection's row changes with every write to the collection. `collections_` therefore caches
+// these rows, and write_collections() writes the changed ones once.
 std::optional<Collection> TableWriter::find_collection(std::string_view name) const {
   auto kept = collections_.find(name);
   if (kept == collections_.end())
@@ -265,6 +281,7 @@ void TableWriter::put_expiry(const Expiry& expiry) {
   put_row(Table::expiry, table_key.view(), seal(table_key.view(), {}));
 }
 
+// Removes and returns the earliest entry of the expiry queue, if it is due.
 std::optional<Expiry> TableWriter::take_expiry(std::uint64_t now_millis) {
   const auto row = front_of_queue(Table::expiry);
   if (!row) return std::nullopt;

@@ -19,14 +19,18 @@ class Watermark {
   // pages.
   static constexpr std::uint64_t disk_floor(std::uint64_t reserve) { return reserve / 4; }
 
-  // Returns the effective free space in bytes. LMDB's files never shrink, so their free pages count
-  // as free space. The free pages of the records count only in part, because checkpoints hold some
-  // of them while clients write, and the log cannot use any of them.
+  // Returns the effective free space in bytes. LMDB's files never shrink, so the free pages inside
+  // them count as free space too. The log and the records are separate files, and neither can use
+  // the free pages of the other.
   std::uint64_t left(std::uint64_t disk_free, const StoreUsage& log,
                      const StoreUsage& records) const {
     const std::uint64_t pages = reusable(records);
+    // This is the space that is available regardless of which file grows.
     const std::uint64_t for_both = disk_free + std::min(reusable(log), pages);
+    // If the log itself is nearly out of space, further free pages of the records do not help.
     if (disk_free + reusable(log) < min_ / 2) return for_both;
+    // Otherwise, the free pages of the records count, but only in part, because checkpoints hold
+    // some of them while clients write. Half of them are deducted, but at most `min_` bytes.
     return std::max(for_both, disk_free + pages - std::min(pages / 2, min_));
   }
 
@@ -44,6 +48,7 @@ class Watermark {
   static std::uint64_t reusable(const StoreUsage& usage) {
     return usage.file_bytes > usage.used_bytes ? usage.file_bytes - usage.used_bytes : 0;
   }
+  // Returns true if the used pages exceed `percent` percent of the memory map.
   static bool filled(const StoreUsage& usage, std::uint64_t percent) {
     return usage.map_bytes != 0 && usage.used_bytes / percent > usage.map_bytes / 100;
   }

@@ -17,15 +17,18 @@ void inherit_access(const Path& path) {
   const ::uid_t owner = ::geteuid() == 0 ? parent.st_uid : own.st_uid;
   const bool same_owners = owner == own.st_uid && parent.st_gid == own.st_gid;
   if (!same_owners && ::lchown(path.c_str(), owner, parent.st_gid) != 0) return;
+  // A directory gets the parent's group permissions and its set-group-ID bit. A file gets only the
+  // group's read permission.
   const ::mode_t shared = parent.st_mode & (S_ISDIR(own.st_mode) ? S_ISGID | S_IRWXG : S_IRGRP);
   if ((own.st_mode & shared) != shared)
     std::ignore =
         ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
 }
 
-// A later chmod cannot keep the set-group-ID bit, because the systemd unit forbids it and the
-// kernel clears it for a user outside the group. The directory is therefore created with the right
-// mode at once, by a thread that has its own umask.
+// A directory inherits the set-group-ID bit from its parent, but a later chmod would lose the bit.
+// The systemd unit forbids setting it, and the kernel clears it for a user outside the group. The
+// directory must therefore get its group permissions when it is created, which needs another umask.
+// A separate thread changes the umask after unshare(), so that no other thread is affected.
 bool create_inheriting_directory(const Path& path, std::error_code& error) {
   struct ::stat parent {};
   bool is_new = false;
@@ -45,6 +48,7 @@ bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::
   struct ::stat outer {};
   if (::stat(directory.c_str(), &outer) != 0) return false;
   std::error_code error;
+  // Walk up from `path`, and compare each ancestor with `directory` by device and inode.
   for (auto at = std::filesystem::canonical(path, error); at.has_relative_path();
        at = at.parent_path()) {
     struct ::stat status {};

@@ -30,16 +30,20 @@ Failure closed_by_child() {
   return fail(Errc::unavailable, "the process has closed its connection");
 }
 
-// Returns the directories of the child's PATH. The release archives bundle Python for hosts that
-// have none, and its directory normally comes last. In the archive that also bundles glibc, it
-// comes before the system directories, whose Python may be too old. Directories that the
-// administrator put first in PATH still take precedence.
+// Returns the directories of the child's PATH. These are the directories of this process's PATH,
+// and the directory of the Python that a release archive bundles for hosts that have none.
+//
+// The bundled Python normally comes last. If the archive also bundles glibc, it comes before the
+// system directories instead, because their Python may be too old. Directories that the
+// administrator put before the system directories still take precedence.
 std::vector<std::string> directories_for_children() {
   const char* path = std::getenv("PATH");
   std::istringstream parts{path != nullptr ? path : "/usr/bin:/bin"};
   std::vector<std::string> directories;
   for (std::string part; std::getline(parts, part, ':');) directories.push_back(part);
   std::error_code error;
+  // An installed release has the layout <root>/releases/<version>/<program>. The bundled Python is
+  // in <root>/python/bin/.
   const Path release = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
   const Path included = release.parent_path().parent_path() / "python/bin";
   if (release.parent_path().filename() != "releases" || !std::filesystem::exists(included, error))
@@ -108,6 +112,8 @@ std::string ChildProcess::stop(Millis grace) {
   // WNOWAIT keeps the child a zombie until its group is killed, so that its process id cannot be
   // reused.
   ::siginfo_t end{};
+  // Returns true while the child has not been reaped. `end.si_pid` becomes nonzero once it has
+  // exited.
   const auto is_child = [this, &end] {
     return ::waitid(P_PID, static_cast<::id_t>(id_), &end, WEXITED | WNOHANG | WNOWAIT) == 0;
   };
@@ -125,6 +131,7 @@ std::string ChildProcess::stop(Millis grace) {
     }
   }
   id_ = 0;
+  // Read the remaining output, but only a limited amount.
   for (int pieces = 0; pieces < 16 && read_output();) ++pieces;
   if (exit_code >= 0) return fmt::format("exited with code {}", exit_code);
   const char* name = ::sigabbrev_np(-exit_code);
@@ -137,6 +144,7 @@ bool ChildProcess::read_output() {
   if (size < 0) return false;
   if (size == 0) ::close(std::exchange(output_, -1));
   const std::string_view text{piece.data(), static_cast<std::size_t>(size)};
+  // At the end of the output, an added line end completes the last line.
   for (const char c : size == 0 ? "\n" : text) {
     if (c != '\n') {
       if (partial_output_.size() < output_line_bytes_max) partial_output_ += c;

@@ -22,6 +22,7 @@ class ChildProcess {
     // only the environment variables PATH and TZ.
     std::vector<std::string> words;
     std::string directory;
+    // The limit of the child's data segment (RLIMIT_DATA).
     std::uint64_t memory_bytes = 0;
     // Receives each line of the child's standard output and standard error.
     std::function<void(std::string_view)> on_output;
@@ -45,10 +46,14 @@ class ChildProcess {
   // Waits up to `grace` for the child to exit, and then kills its process group. Returns a
   // description of how the child ended, such as "exited with code 1".
   std::string stop(Millis grace = Millis{0});
+  // Returns the last line that the child has written to its standard output or standard error.
   const std::string& last_output() const { return last_output_; }
 
  private:
+  // Waits until the socket has one of the poll() `events`, and reads the child's output meanwhile.
   Result<void> wait(short events, MonotonicTime deadline);
+  // Reads one piece of the child's output, and passes complete lines to `on_output_`. Returns false
+  // if nothing was available.
   bool read_output();
 
   int id_ = 0;

@@ -25,8 +25,10 @@ constexpr std::size_t library_suspects_max = 256;
 constexpr int frames_max = 64;
 
 thread_local const Suspect* thread_suspect = nullptr;
+// The suspects that have a library. The signal handler reads the slots, so they use no lock.
 std::array<std::atomic<const Suspect*>, library_suspects_max> library_suspects{};
 
+// Replaces `old` with `next` in the first slot that holds `old`. Null denotes a free slot.
 void replace_library_suspect(const Suspect* old, const Suspect* next) {
   for (auto& slot : library_suspects) {
     const Suspect* expected = old;
@@ -74,6 +76,8 @@ struct ExitWatch {
 // Returns true if this thread caused the signal. A signal that was sent with kill() reaches an
 // arbitrary thread, so it does not identify a culprit.
 bool is_own_fault(const siginfo_t& info) {
+  // A positive code means that the kernel raised the signal. SI_TKILL comes from abort() or
+  // raise().
   return info.si_code > 0 || (info.si_code == SI_TKILL && info.si_pid == getpid());
 }
 
@@ -136,9 +140,10 @@ bool Suspect::has_code_at(const void* address) const {
 
 RunningAs::RunningAs(SuspectPtr suspect)
     : suspect_{std::move(suspect)}, outer_{std::exchange(thread_suspect, suspect_.get())} {
-  // The first RunningAs of a thread is created when the thread starts, and must not create the
-  // ExitWatch. Registering its destructor would wait for a running dlopen(), which deadlocks if the
-  // library's constructor waits for this thread.
+  // A thread creates its first RunningAs when it starts, and gets its signal stack then. The
+  // ExitWatch is created only with the second RunningAs. Registering its destructor waits for any
+  // running dlopen(). At the start of a thread that could deadlock, because the constructor of the
+  // library being loaded may be waiting for this thread.
   thread_local bool is_started = false;
   if (std::exchange(is_started, true)) {
     thread_local const ExitWatch watch;

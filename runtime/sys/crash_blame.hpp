@@ -33,7 +33,8 @@ class Suspect : public std::enable_shared_from_this<Suspect> {
   Suspect(const Suspect&) = delete;
   Suspect& operator=(const Suspect&) = delete;
 
-  // These two functions are safe in a signal handler.
+  // blame() and has_code_at() are safe in a signal handler. blame() writes the crash note with this
+  // cause, and prints a message to standard error.
   void blame(const char* cause) const;
   bool has_code_at(const void* address) const;
 

@@ -20,7 +20,8 @@ namespace {
 constexpr std::array fatal_signals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
 constexpr unsigned dump_seconds_max = 5;  // A hanging disk must not keep the crashed process alive.
 
-// Without this, the log of a crashed node just ends, as if the node were hanging.
+// Prints the signal and a backtrace. Without them, the log of a crashed node would just end, as if
+// the node were hanging.
 void log_crash(int signal) {
   for (const char* piece : {"the process crashed with SIG", sigabbrev_np(signal), ". Backtrace:\n"})
     write_when_dying(STDERR_FILENO, piece);
@@ -71,6 +72,8 @@ class CrashHandler {
       for (;;) pause();
     }
     alarm(dump_seconds_max);
+    // A read error in a memory-mapped data file ends the process here. Otherwise, the blame
+    // functions record which service or adapter has crashed, if any (crash_blame.hpp).
     end_if_map_fault(*info);
     blame_thread(*info);
     for (const auto& slot : dumps)

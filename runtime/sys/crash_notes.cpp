@@ -24,8 +24,8 @@ CrashNote parse_crash_note(const std::string& text) {
   std::istringstream in{text};
   CrashNote note;
   std::string phase, state;
-  // A note without a count gets the maximum, so that it is never mistaken for a crash that an
-  // operator has already handled.
+  // A note without a readable release count gets the maximum. A low count would suggest that an
+  // operator has released the culprit from quarantine since the crash.
   if (!(in >> phase >> note.releases >> state)) note.releases = UINT64_MAX;
   note.while_loading = phase == "loading";
   note.is_reported = state == "reported";

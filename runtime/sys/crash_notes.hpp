@@ -1,8 +1,10 @@
-// The crashes that services or adapters have caused on this node. The dying process writes one file
-// for each culprit (crash_blame.hpp), and the next process reads the files.
+// The crashes that services or adapters have caused on this node. The dying process writes one
+// file, called a note, for each culprit (crash_blame.hpp). The next process reads the notes, so
+// that the cluster can quarantine the culprits. A quarantined service or adapter does not run until
+// an operator releases it.
 //
 //   <data directory>/crashes/<type>.<name>
-//   note = ("running" | "loading") " " releases " " ("new" | "reported") "\n" cause
+//   note = ("running" | "loading") " " releases " " ("new" | "reported") LF cause
 #pragma once
 
 #include <cstdint>
@@ -17,7 +19,8 @@
 namespace mainstay::sys {
 
 struct CrashNote {
-  // True if the crash occurred while its library or its settings were being loaded.
+  // True if the crash occurred while the library or the settings of the service or adapter were
+  // being loaded.
   bool while_loading = false;
   // How often the service or adapter had been released from quarantine when the crashed instance
   // started.
@@ -42,9 +45,10 @@ class CrashNotes {
 
   // Records where the library of this name is loaded.
   void set_library(const std::string& name, CodeRange library) { libraries_[name] = library; }
-  // Returns the suspect for the threads of an instance that is about to start.
+  // Returns the Suspect to blame if a thread of the instance that is about to start crashes.
+  // `releases` is stored as CrashNote::releases.
   SuspectPtr running(const std::string& name, std::uint64_t releases) const;
-  // Returns the suspect for the thread that loads a definition.
+  // Returns the Suspect to blame if the thread that loads the definition of `name` crashes.
   SuspectPtr loading(const std::string& name) const;
 
  private:

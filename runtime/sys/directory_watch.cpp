@@ -48,12 +48,14 @@ bool DirectoryWatch::is_being_written(const std::string& name) const {
   return file != open_.end() && file->second.is_changed;
 }
 
+// Updates `open_` with one event for the file `name`.
 void DirectoryWatch::follow_writers(std::uint32_t events, const std::string& name) const {
   if ((events & IN_OPEN) != 0) {
     ++open_[name].descriptors;
   } else if (const auto file = open_.find(name); file != open_.end()) {
-    if ((events & IN_MODIFY) != 0)
-      file->second.is_changed = true;
+    if ((events & IN_MODIFY) != 0) file->second.is_changed = true;
+    // The file is forgotten when a writer closes it, or when it is moved or deleted. If a reader
+    // closes it, it is forgotten only if that was its last open descriptor.
     else if ((events & IN_CLOSE_NOWRITE) == 0 || --file->second.descriptors == 0)
       open_.erase(file);
   }
@@ -72,6 +74,7 @@ bool DirectoryWatch::take(const Wanted& wanted) const {
       std::memcpy(&event, buffer.data() + at, sizeof event);
       const char* const name = buffer.data() + at + sizeof event;  // The name is zero-terminated.
       at += sizeof event + event.len;
+      // Events were lost or the watch has ended, so `open_` is no longer reliable.
       if ((event.mask & (IN_Q_OVERFLOW | IN_IGNORED)) != 0) open_.clear();
       if (event.len > 0) follow_writers(event.mask, name);
       const bool has_come = event.len > 0 && (event.mask & (IN_CLOSE_WRITE | IN_MOVED_TO)) != 0;

@@ -127,6 +127,7 @@ Result<void> File::write_back(std::uint64_t piece_bytes) const {
   return {};
 }
 
+// The descriptor is redirected to /dev/full, on which every write fails with ENOSPC.
 void File::refuse_writes() const {
   const int full = ::open("/dev/full", O_WRONLY | O_CLOEXEC);
   if (full < 0) return;
@@ -137,7 +138,8 @@ void File::refuse_writes() const {
 Result<std::string> read_file(const Path& path, std::size_t bytes_max) {
   TRY_ASSIGN(const File file, File::open(path, File::Mode::read));
   // The first read uses the file's reported size, because clearing a buffer of `bytes_max` is slow.
-  // Only a growing file or a file in /proc has more bytes than its reported size.
+  // It asks for one extra byte, to detect a file that has more. Only a growing file or a file in
+  // /proc has more bytes than its reported size.
   const auto expected = std::min<std::size_t>(file.size().value_or(0), bytes_max);
   TRY_ASSIGN(std::string content, file.read_at(0, (expected == 0 ? bytes_max : expected) + 1));
   if (expected != 0 && content.size() > expected && expected < bytes_max) {

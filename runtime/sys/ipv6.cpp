@@ -15,6 +15,8 @@ bool has_ipv6_sockets() {
   return true;
 }
 
+// With AI_ADDRCONFIG, getaddrinfo() accepts an IPv6 address only if the host itself has one other
+// than the loopback address.
 bool has_ipv6_address() {
   ::addrinfo hints{};
   hints.ai_flags = AI_ADDRCONFIG | AI_NUMERICHOST;

@@ -132,6 +132,8 @@ void note_map_faults(const Path& note) {
   handle_crashes();
 }
 
+// The note has the form "cannot read byte <offset> of <file>". The function reads that byte again,
+// with ordinary file I/O.
 Result<void> check_noted_fault(const Path& note) {
   const auto text = read_file(note, PATH_MAX + 256);
   if (!text || !text->starts_with(before_byte)) return {};

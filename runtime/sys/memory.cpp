@@ -29,6 +29,7 @@ std::uint64_t bytes_in(const char* path, std::initializer_list<std::string_view>
 // Returns the memory limit of the container or systemd unit. File-backed pages also count towards
 // that limit.
 std::uint64_t control_group_limit() {
+  // This prefix marks the line of cgroup version 2. The group's path follows it.
   constexpr std::string_view unified = "0::";
   std::ifstream groups{"/proc/self/cgroup"};
   for (std::string line; std::getline(groups, line);) {

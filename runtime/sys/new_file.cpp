@@ -45,7 +45,8 @@ int write_all(int fd, std::string_view content) {
 // value.
 int name_file(const Path& from, const Path& to) {
   if (::link(from.c_str(), to.c_str()) == 0) return 0;
-  // Some file systems, such as FAT and some network file systems, do not support hard links.
+  // These errors can mean that the file system has no hard links, as with FAT and some network file
+  // systems. The fallback is a check followed by a rename.
   if (errno != EPERM && errno != EOPNOTSUPP && errno != ENOSYS && errno != EMLINK) return errno;
   if (::access(to.c_str(), F_OK) == 0) return EEXIST;
   return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;

@@ -44,6 +44,8 @@ void PageLoader::run() {
     note_growth();
     const bool has_more = load_next_piece();
     if (!has_more) split_next_piece();
+    // Loading continues without a pause, and splitting pauses after each piece. If neither has work
+    // left, the thread sleeps until the next sample of the file's size.
     Millis pause = has_more ? Millis{0} : growth_check_interval;
     if (!has_more && loaded_ <= split_until_) pause = std::max(pause, options_.flushed_after);
     std::unique_lock guard{mutex_};
@@ -63,8 +65,7 @@ void PageLoader::note_growth() {
 }
 
 // Loads the next piece, and returns true if more remains. Errors are ignored, because they recur
-// when the page is used. None of the calls can lose data, because the kernel keeps a page that has
-// not reached the disk. Before Linux 5.14, pages are read but not mapped.
+// when the page is used.
 bool PageLoader::load_next_piece() {
   const std::uint64_t size = flushed_size_;
   if (size < options_.bytes_min || size <= loaded_ || size > available_memory()) return false;
@@ -74,6 +75,9 @@ bool PageLoader::load_next_piece() {
   return loaded_ < size;
 }
 
+// Drops the next piece of appended data from the mapping and the page cache, and loads it again as
+// single pages. This cannot lose data, because the kernel keeps a page that has not reached the
+// disk.
 void PageLoader::split_next_piece() {
   if (loaded_ <= split_until_) return;
   const std::uint64_t bytes = std::min(loaded_ - split_until_, loaded_piece_bytes);
@@ -84,6 +88,7 @@ void PageLoader::split_next_piece() {
   split_until_ += bytes;
 }
 
+// Reads the pages and maps them. Before Linux 5.14, they are read but not mapped.
 void PageLoader::load(std::uint64_t offset, std::uint64_t bytes) {
   read_ahead(file_, offset, bytes);
   ::madvise(const_cast<char*>(mapping_.data()) + offset, bytes, MADV_POPULATE_READ);

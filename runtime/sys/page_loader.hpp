@@ -1,14 +1,14 @@
-// Keeps a memory-mapped file in memory while it grows.
+// Keeps a memory-mapped file in memory while it grows. A thread of its own does two jobs.
 //
-// Pages that were written with write() and never touched through the mapping look unused to the
-// kernel. A host that trims its page cache drops them first, and then each random access waits for
-// the disk. The loader maps every page once, in file order, on a thread of its own. That also warms
-// the cache after a restart. The kernel can still reclaim the pages when it needs the memory.
+// Loading: Pages that were written with write() and never touched through the mapping look unused
+// to the kernel. A host that trims its page cache drops them first, and then each random access
+// waits for the disk. The loader therefore maps every page once, in file order. That also warms the
+// cache after a restart. The kernel can still reclaim the pages when it needs the memory.
 //
-// Recent kernels cache a long write as one large block, and then walk the whole block each time
-// that one page of it is rewritten or flushed. The loader therefore reads appended data again after
-// it has reached the disk, which caches it as single pages. It does so slowly, because a file that
-// grows fast already keeps the disk busy.
+// Splitting: Recent kernels cache a long write as one large block, and then walk the whole block
+// each time that one page of it is rewritten or flushed. After appended data has reached the disk,
+// the loader therefore drops it from the cache and reads it again, which caches it as single pages.
+// It does so slowly, because a file that grows fast already keeps the disk busy.
 #pragma once
 
 #include <condition_variable>
@@ -39,7 +39,9 @@ class PageLoader {
 
  private:
   void run();
+  // Returns the size of the file's mapped part, rounded down to whole pages.
   std::uint64_t mapped_size() const;
+  // Samples the file's size once per `flushed_after`, to advance `flushed_size_`.
   void note_growth();
   bool load_next_piece();
   void split_next_piece();
@@ -49,6 +51,7 @@ class PageLoader {
   const std::span<const char> mapping_;
   const Options options_;
   const std::uint64_t first_size_;
+  // The data before this offset has been loaded.
   std::uint64_t loaded_ = 0;
   std::uint64_t split_until_ =
       first_size_;  // The data before this offset is cached as single pages.

@@ -65,11 +65,12 @@ void end_with_parent() {
 
 Error become_program(std::vector<std::string> words) {
   const std::vector<char*> arguments = c_strings(words);
-  // The flag needs Linux 5.11.
+  // Mark all other descriptors as close-on-exec. Before Linux 5.11, that needs a loop.
   if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) != 0)
     for (int file = std::min(::getdtablesize(), 1 << 20); file > STDERR_FILENO; --file)
       ::fcntl(file, F_SETFD, FD_CLOEXEC);
-  // execvp() would pass a corrupted executable to the shell, so a path does not use it.
+  // execvp() is used only if PATH must be searched, because it would run a corrupted executable as
+  // a shell script.
   const auto execute = words[0].find('/') == std::string::npos ? ::execvp : ::execv;
   execute(words[0].c_str(), arguments.data());
   return system_error("start", words[0], errno);

@@ -30,13 +30,16 @@ std::string notify_socket() {
   return name == nullptr ? "" : name;
 }
 
-// Returns the sockets that listen on `port`, in the form of the link targets in /proc/PID/fd.
+// Returns the sockets that listen on `port`, or on any port if it is 0. Each has the form
+// "socket:[<inode>]", like the link targets in /proc/PID/fd.
 std::set<std::string> listening_sockets(std::uint16_t port) {
   std::set<std::string> sockets;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream lines{table};
     for (std::string line; std::getline(lines, line);) {
       std::istringstream fields{line};
+      // The columns are: number, local address, remote address, state, five others, and inode. An
+      // address ends in ":<port in hexadecimal>", and the state 0A is LISTEN.
       std::string local, state, inode, other;
       fields >> other >> local >> other >> state >> other >> other >> other >> other >> other >>
           inode;
@@ -66,6 +69,8 @@ bool runs_after_pause(const Path& process) {
          error != std::errc::no_such_file_or_directory;
 }
 
+// The main function of the watcher, a background process that notifies systemd as soon as `process`
+// listens on the port.
 [[noreturn]] void watch_and_notify(const Path& process, std::uint16_t port) {
   while (!process_listens(process, port))
     if (!runs_after_pause(process)) std::_Exit(EXIT_SUCCESS);
@@ -108,6 +113,7 @@ Result<void> notify_started_when_listening(std::uint16_t port) {
     std::_Exit(watcher < 0 ? errno : 0);
   }
   int status = 0;
+  // The child's exit code is the errno value of its own fork(), or 0.
   const int error = child < 0 || ::waitpid(child, &status, 0) < 0 ? errno : WEXITSTATUS(status);
   if (error != 0)
     return Failure{

@@ -68,6 +68,7 @@ std::optional<ServiceUnit> parse_service_unit(std::string_view shown, const Path
   for (std::string name, value; std::getline(lines, name, '=') && std::getline(lines, value);)
     properties[name] += value + " ";
   const std::vector<std::string> command = items_of_property(properties["ExecStart"]);
+  // The unit must name this configuration file in its command, alone or as in "--option=FILE".
   const auto names_file = [&configuration](const std::string& word) {
     const Path file = word.substr(word.find('=') + 1);
     return file.is_absolute() && real_path_of(file) == real_path_of(configuration);
@@ -76,12 +77,15 @@ std::optional<ServiceUnit> parse_service_unit(std::string_view shown, const Path
   ServiceUnit unit;
   std::istringstream{properties["User"]} >> unit.user;
   unit.groups = items_of_property(properties["Group"] + properties["SupplementaryGroups"]);
-  // With bind mounts, the node sees other paths than this process does.
+  // ProtectSystem=strict makes all paths read-only except the listed ones. With bind mounts, the
+  // node sees other paths than this process does, so the restriction cannot be checked and is
+  // ignored.
   unit.read_only = properties["ProtectSystem"].starts_with("strict") &&
                    items_of_property(properties["BindPaths"]).empty();
   for (const std::string& name : items_of_property(properties["StateDirectory"]))
     unit.writable.push_back(Path{"/var/lib"} / name);
   for (const std::string& path : items_of_property(properties["ReadWritePaths"]))
+    // A path may have a prefix such as '-', which is removed.
     unit.writable.emplace_back(path.substr(std::min(path.find('/'), path.size())));
   return unit;
 }

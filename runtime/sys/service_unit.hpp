@@ -45,6 +45,7 @@ class NodeUser {
   const std::string& name() const { return name_; }
 
  private:
+  // Switches back to root and to the process's original groups.
   void restore() const;
 
   std::string name_;

@@ -33,6 +33,7 @@ struct Launch {
   char* const* environment;
   int descriptors_max;
   ::pid_t parent;
+  // The errno value of a failed start. The child sets it, and the parent reads it.
   volatile int error = 0;
 };
 
@@ -57,9 +58,12 @@ bool keep_only_effective_user() {
                                 ::syscall(SYS_setresuid, user, user, user) == 0);
 }
 
-// Call this after changing the user, which clears the signal for the parent's death.
+// Gives the child its own process group, and makes the kernel kill it when the parent thread ends.
+// Returns false if the parent has already ended. Call this after changing the user, because that
+// change clears the parent-death signal.
 bool tie_to_parent(::pid_t parent) {
-  // A new session would get as much processor time as all of the caller's processes together.
+  // The child gets a process group rather than a session, because the scheduler would give a
+  // separate session as much processor time as all of the caller's processes together.
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   return ::getppid() == parent;

@@ -41,7 +41,7 @@ constexpr std::array charsets{
                true},
 };
 
-// Other names of the parts of ISO 8859.
+// Maps the "latin" names to their part of ISO 8859. For example, latin9 is ISO 8859-15.
 constexpr std::array<std::pair<std::string_view, int>, 8> latins{{{"latin2", 2},
                                                                   {"latin3", 3},
                                                                   {"latin4", 4},
@@ -63,6 +63,7 @@ std::string plain(std::string_view name) {
   return result;
 }
 
+// Returns a Charset that uses the same iconv name for decoding and encoding.
 Charset same(std::string name, const std::string& iconv_name) {
   return {std::move(name), iconv_name, iconv_name};
 }
@@ -87,6 +88,7 @@ std::optional<Charset> charset_of(std::string_view name) {
       return same("iso-8859-" + part, iconv_name);
     return std::nullopt;
   }
+  // A bare number is a code page. 874 and 1250 to 1258 are Windows code pages.
   if (is_whole_number(known)) {
     const bool windows =
         known == "874" || (known.size() == 4 && known >= "1250" && known <= "1258");
@@ -135,6 +137,8 @@ Converter::Stop Converter::convert(std::string_view& in, std::string& out) {
     out.append(buffer.data(), buffer.size() - to_left);
     in.remove_prefix(in.size() - from_left);
     if (outcome != static_cast<std::size_t>(-1)) return Stop::end;
+    // E2BIG only means that the buffer is full. EINVAL means that the input ends within a
+    // character.
     if (reason != E2BIG) return reason == EINVAL ? Stop::cut : Stop::wrong;
   }
 }

@@ -19,8 +19,11 @@ bool has_invisible_part(std::string_view cell) {
     const auto in = [c](std::uint32_t first, std::uint32_t last) {
       return c >= first && c <= last;
     };
+    // These are control characters, the various Unicode spaces, line separators and joiners.
     const bool is_blank = point.is_control() || c == ' ' || c == 0xA0 || in(0x2000, 0x200D) ||
                           in(0x2028, 0x202F) || c == 0x205F || c == 0x3000;
+    // These are the soft hyphen, the zero-width space, marks for the text direction, invisible
+    // operators, the Hangul filler and the byte-order mark.
     const bool is_hidden = c == 0xAD || c == 0x61C || c == 0x200B || in(0x200E, 0x200F) ||
                            in(0x202A, 0x202E) || in(0x2060, 0x206F) || c == 0x3164 || c == 0xFEFF;
     if (is_hidden || (is_blank && (at == 0 || at + point.bytes == cell.size()))) return true;
@@ -32,13 +35,17 @@ bool has_invisible_part(std::string_view cell) {
 // Recognizes a spreadsheet's error value. The names depend on the language, as in #N/A, #NV and
 // #WERT!. A hexadecimal color or "#12" is not an error value.
 bool is_error_value(std::string_view cell) {
+  // LibreOffice writes errors such as Err:502.
   if (cell.starts_with("Err:5")) return is_whole_number(cell.substr(4));
   if (cell.size() < 3 || !cell.starts_with('#')) return false;
+  // Without a typical ending, the value must have no digit, space or lowercase letter, and must not
+  // be a color such as #FFF.
   return cell.ends_with('!') || cell.ends_with('?') || cell.ends_with("##") ||
          (cell.find_first_of("0123456789 abcdefghijklmnopqrstuvwxyz") == cell.npos &&
           cell.find_first_not_of("#ABCDEF") != cell.npos);
 }
 
+// Returns true for a number in scientific notation, such as "4.01E+12".
 bool has_spreadsheet_exponent(std::string_view cell) {
   const std::size_t end = cell.find_first_not_of("0123456789.,");
   return end != 0 && end != cell.npos && lower(cell.substr(end, 2)) == "e+" &&
@@ -53,6 +60,9 @@ bool has_lookalike(std::string_view code) {
   for (std::size_t at = 0; at < code.size();) {
     const CodePoint point = code_point_at(code, at);
     const std::uint32_t c = point.value;
+    // Full-width forms lie 0xFEE0 above their ASCII characters. 0x2010 to 0x2015 are dashes, 0x2212
+    // is the minus sign, and 0x3000 is the full-width space. Kana, Chinese characters and Hangul
+    // lie between 0x3040 and 0xD800.
     const bool is_wide_ascii = c >= 0xFF01 && c <= 0xFF5E;
     if ((c >= 0x2010 && c <= 0x2015) || c == 0x2212 ||
         (is_wide_ascii && is_alphanumeric(static_cast<char>(c - 0xFEE0))))
@@ -88,6 +98,8 @@ LineBytes bytes_of_line(std::string_view line) {
   for (std::size_t at = 0; at < line.size();) {
     const CodePoint point = code_point_at(line, at);
     if (point.bytes == 0) return LineBytes::invalid;
+    // A character continues a word if it follows a lowercase ASCII letter, or a character from the
+    // same block of 128 code points, which roughly means the same alphabet.
     const bool continues_word = before >> 7 == point.value >> 7 || (before >= 'a' && before <= 'z');
     const bool is_symbol = std::u32string_view{U"ΔΦΩμφ"}.find(point.value) != line.npos;
     if (point.bytes > 1 && kind != LineBytes::utf8)
@@ -102,6 +114,9 @@ LineBytes bytes_of_line(std::string_view line) {
 
 }  // namespace
 
+// Parses the text as <first><mark><middle><mark><last>, optionally followed by a time. The mark is
+// '/', '.', '-' or a space. A Chinese date has 年 and 月 instead. The middle part is a number or a
+// month name of three letters.
 bool is_local_date(std::string_view text) {
   const std::string_view first = take_date_part(text);
   if (first.empty() || text.empty()) return false;
@@ -123,12 +138,15 @@ bool is_local_date(std::string_view text) {
   };
   if (!has_month_name && !is_day(middle)) return false;
   if (is_day(first) && is_year(last)) return true;
+  // A date that starts with its year is fine only in the exact ISO form. A colon at index 2 means
+  // an hour of one digit, as in "2026-09-05 9:30", which does not sort correctly either.
   const bool is_iso = mark == "-" && middle.size() == 2 && last.size() == 2 && text.find(':') != 2;
   return is_year(first) && is_day(last) && !has_month_name && !is_iso;
 }
 
 ChanceUtf8 chance_utf8_in(std::string_view bytes) {
-  // A byte-order mark or the zero bytes of UTF-16 identify the encoding with certainty.
+  // A byte-order mark (of UTF-8 or GB18030) or the zero bytes of UTF-16 identify the encoding with
+  // certainty.
   if (bytes.starts_with("\xEF\xBB\xBF") || bytes.starts_with("\x84\x31\x95\x33") ||
       bytes.find('\0') != bytes.npos)
     return {};
@@ -142,6 +160,8 @@ ChanceUtf8 chance_utf8_in(std::string_view bytes) {
     if (kind == LineBytes::invalid && found.invalid_line == 0) found.invalid_line = line;
     bytes.remove_prefix(end);
   }
+  // A text that is entirely valid UTF-8 is reported only if no line is convincing. A text with
+  // invalid lines is reported if the doubtful lines outnumber the convincing ones.
   return (found.invalid_line == 0 ? sure == 0 : doubtful > sure) ? found : ChanceUtf8{};
 }
 

@@ -26,6 +26,7 @@ constexpr std::array marks{
 
 constexpr std::size_t beginning_bytes = 5;  // This is the length of the longest mark or signature.
 
+// The first bytes of a file format that is not text, and its description for the error message.
 struct Signature {
   std::string_view bytes, what;
 };
@@ -50,6 +51,7 @@ ValidPrefix good_utf8(std::string_view text) {
     at += bytes;
   }
   // Check whether the rest, of at most three bytes, could become a valid character with more input.
+  // Every valid beginning of a character can be completed by one of these endings.
   const std::string_view rest = text.substr(at);
   bool cut = rest.empty();
   for (const char* end : {"\x80", "\x80\x80", "\x80\x80\x80", "\xA0\x80", "\x90\x80\x80"})
@@ -66,12 +68,16 @@ bool is_plain(std::string_view text) {
 
 // Returns true if the text is certainly UTF-8, although another encoding was named. Bytes can be
 // valid UTF-8 by chance. For example, "CAFÉ®" in windows-1252 decodes to a phonetic letter, and
-// "目录" in GBK decodes to "ĿÂ¼".
+// "目录" in GBK decodes to "Ŀ¼". The function therefore counts only convincing characters. A
+// character of three or more bytes is always convincing. For a character of two bytes, the rule
+// depends on `pairs`, which is true if the named encoding is East Asian:
 //
-// The function therefore counts convincing characters. These are characters of three or more bytes,
-// European letters, combining accents and words in other alphabets. A concatenated file may also
-// contain invalid bytes, as long as the convincing characters outnumber them. `pairs` is
-// Charset::pairs of the named encoding.
+//   pairs   The second byte is at most 0xA0, which is rare in East Asian text.
+//   !pairs  It is a European character or a combining accent, or it follows another two-byte
+//           character, as in a Cyrillic word.
+//
+// Without `pairs`, the text may also contain invalid bytes, as a concatenated file can. The
+// convincing characters must then outnumber them.
 bool surely_utf8(std::string_view text, bool pairs) {
   std::size_t sure = 0, wrong = 0;
   bool letter_before = false;
@@ -206,6 +212,8 @@ Result<void> Decoder::settle(bool last) {
   }
   // Plain ASCII is equal in all candidates, so the choice is deferred.
   if (is_plain(held_)) return {};
+  // No named encoding is plausible. If the input is not UTF-8 either, the last named encoding is
+  // used anyway, so that the errors refer to it.
   const Charset utf8 = *charset_of("utf-8");
   const bool is_named = named && !can_be(utf8, held_, last) && !surely_utf8(held_, named->pairs);
   choose(is_named ? *named : utf8);
@@ -238,6 +246,7 @@ bool Decoder::convert_some(std::size_t& at, bool last, std::string& out) {
     at += good.bytes;
     return good.bytes == bytes.size() || (good.cut && !last);
   }
+  // The conversion stops before a byte that ISO 8859 does not define, so that the byte is reported.
   const std::size_t known = std::min(windows_byte(bytes, charset_), bytes.size());
   std::string_view left = bytes.substr(0, known);
   const Converter::Stop stop = converter_->convert(left, out);
@@ -256,6 +265,7 @@ Result<void> Decoder::convert(bool last, std::string& out) {
     if (end) break;
     if (wrong_ == Wrong::ends) return Failure{wrong_byte(at)};
     if (!problems_.contains(line_)) problems_.emplace(line_, wrong_byte(at).message);
+    // This is the replacement character U+FFFD.
     out += "\xEF\xBF\xBD";
     ++at;
   }

@@ -60,12 +60,16 @@ class Decoder {
   const std::string& encoding() const { return charset_.name; }
 
  private:
+  // Chooses the encoding if the input starts with a byte-order mark or looks like UTF-16 or UTF-32.
   void detect_from_beginning();
+  // Chooses the encoding from the hints and the input so far, unless that input is plain ASCII.
   Result<void> settle(bool last);
   void choose(const Charset& charset);
+  // Converts `held_`, except for an incomplete character at its end, and handles invalid bytes.
   Result<void> convert(bool last, std::string& out);
   bool convert_some(std::size_t& at, bool last, std::string& out);
   void count_lines(std::string_view text);
+  // Returns the error for the invalid byte held_[at].
   Error wrong_byte(std::size_t at);
 
   EncodingHints hints_;
@@ -73,7 +77,10 @@ class Decoder {
   Charset charset_{"utf-8", "UTF-8", "UTF-8"};
   std::optional<Converter> converter_;  // Empty if the input is UTF-8.
   std::string held_;                    // The input that is not converted yet.
+  // `begun_` is true once the first bytes were examined, and `settled_` once the encoding is
+  // chosen.
   bool begun_ = false, settled_ = false;
+  // True once an error has suggested other encodings.
   bool tried_others_ = false;
   std::uint64_t line_ = 1;
   bool after_return_ = false;  // True after a CR, so that CR LF counts as one line end.

@@ -79,8 +79,9 @@ Result<bool> Documents::to_next() {
                       ": the JSON array is not closed. The file may be truncated");
     if (!any) return false;
     const char c = text_[at_];
-    if (array && !closed_ && c == ']')
-      closed_ = true;
+    if (array && !closed_ && c == ']') closed_ = true;
+    // Whitespace is skipped, and so are the commas inside the array. Any other character starts a
+    // value.
     else if (!is_space(c) && (c != ',' || !array || closed_))
       break;
     pass(c);

@@ -33,6 +33,8 @@ class Documents {
   const Source& source() const { return source_; }
 
  private:
+  // The layout of the input, which open() detects: one value per line, values that may span several
+  // lines, or one array.
   enum class Form : std::uint8_t { lines, values, array };
 
   // Tracks the nesting and the string state while a value is scanned.
@@ -47,8 +49,10 @@ class Documents {
       : source_{std::move(source)}, bytes_max_{bytes_max} {}
   Result<bool> fill();
   Result<bool> to_next();
+  // Reads the value that starts at the current position.
   Result<Document> take_value();
   bool ends_at(const Depth& depth, char before, char c) const;
+  // Consumes the current character `c` and counts line ends.
   void pass(char c);
 
   Source source_;

@@ -18,6 +18,7 @@ std::string cell_at(const Cells& row, std::size_t column) {
   return column < row.size() ? row[column] : "";
 }
 
+// Returns true if the cell looks like a number, a date or a time, which indicates data.
 bool is_figure(const std::string& cell) {
   return !cell.empty() && cell.find_first_not_of("0123456789.,:-/+% ") == std::string::npos;
 }
@@ -44,7 +45,11 @@ std::size_t count_known(const Cells& names, const TableForm& form) {
 }
 
 // Merges two header rows into one. The upper row has the name of each column group above the
-// group's first column.
+// group's first column. A lower name gets its group's name as a prefix only if it is not unique:
+//
+//   upper   Item | Opening     |       | Closing     |
+//   lower        | Qty         | Price | Qty         | Value
+//   result  Item | Opening Qty | Price | Closing Qty | Value
 Cells joined_levels(const Cells& upper, Cells lower) {
   lower.resize(std::max(lower.size(), upper.size()));
   Cells groups(lower.size());
@@ -65,10 +70,16 @@ Cells joined_levels(const Cells& upper, Cells lower) {
 bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const TableForm& form) {
   if (at + 1 == rows.size() || has_figure(rows[at + 1])) return false;
   const Cells &upper = rows[at], &lower = rows[at + 1];
+  // Returns true if column `i` belongs to the same group as the column on its left.
   const auto continues_group = [&](std::size_t i) {
     return i > 0 && !cell_at(lower, i).empty() && !lower[i - 1].empty() &&
            (cell_at(upper, i).empty() || upper[i] == upper[i - 1]);
   };
+  // Each upper heading is counted as one of three kinds:
+  //
+  //   `groups`: It spans several lower cells.
+  //   `tall`: The cell below it is empty or equal, so the heading spans both rows.
+  //   `others`: It has one different cell below it, as it would above a data row.
   std::size_t groups = 0, tall = 0, others = 0;
   for (std::size_t i = 0; i < upper.size(); ++i) {
     if (upper[i].empty() || continues_group(i)) continue;
@@ -77,6 +88,8 @@ bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const Table
   }
   const bool repeats = !repeated_columns(lower).empty();
   if (groups == 0 && !repeats) return false;
+  // The strongest evidence is that merging the rows finds more, or fewer, of the caller's columns.
+  // Otherwise, the layout and the figures in the following row decide.
   const std::size_t known = count_known(upper, form);
   const std::size_t known_below = count_known(joined_levels(upper, lower), form);
   if (known_below != known) return known_below > known;
@@ -93,6 +106,7 @@ bool is_sentence(const std::string& cell) {
   return wide >= 8 || std::count(cell.begin(), cell.end(), ' ') >= 3;
 }
 
+// Returns true if the cell starts a note, such as "Note: …", or is a complete sentence.
 bool introduces_note(const std::string& cell) {
   const std::string small = lower(cell);
   for (const char* word : {"note", "instruction", "hinweis", "注", "说明", "填表说明", "填写说明"})
@@ -131,6 +145,8 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
         form.header_line == 0 && count_known(names, form) > count_known(header.names, form);
     if (disambiguates || completes) header.names = names;
   }
+  // A repeated name that the caller does not use is made unique with its column letter, as in
+  // "Remark (F)".
   for (const std::size_t i : repeated_columns(header.names))
     if (is_unused(header.names[i], form))
       header.names[i] += " (" + column_letters(static_cast<std::uint32_t>(i)) + ")";
@@ -145,6 +161,8 @@ std::vector<std::size_t> note_columns(const std::vector<Cells>& rows, const Head
   for (std::size_t i = 0; form.ignores_unused && names.size() > 2 && i < names.size(); ++i) {
     const bool is_apart = (i == 0 || names[i - 1].empty()) && cell_at(names, i + 1).empty();
     if (names[i].empty() || !is_apart || is_known(names[i], form)) continue;
+    // A note may continue with more text in the cells below it, so only a figure there counts as
+    // data. Below any other heading, every different value counts as data.
     const bool may_continue = introduces_note(names[i]);
     const auto is_value = [&](const Cells& row) {
       const std::string cell = cell_at(row, i);

@@ -1,6 +1,7 @@
 // Derives column names from a table header that spans several rows (levels), repeats names, or has
-// notes beside it. The rules are the same for CSV files and for workbook sheets. This header is
-// internal to runtime/text, and does no I/O.
+// notes beside it. The rules are the same for CSV files and for workbook sheets. `form` holds the
+// caller's reading options, including the names of the columns that it requires or expects. This
+// header is internal to runtime/text, and does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +25,10 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
 
 // Returns true if the form requires or expects a column of this name.
 bool is_known(const std::string& name, const TableForm& form);
+// Returns true if the caller lists its columns, does not list this name, and wants faults in other
+// columns ignored.
 bool is_unused(const std::string& name, const TableForm& form);
+// Returns how many of the `wanted` names occur in `names`.
 std::size_t count_found(const Cells& names, const std::vector<std::string>& wanted);
 
 // Returns the columns whose heading is a note, set apart from the table by an empty column.

@@ -1,3 +1,13 @@
+// judge() tests each row in three steps:
+//
+// 1. A signature line, such as "Prepared by: ____", is recognized by its labels.
+// 2. A row of totals has a label such as "Subtotal", and its amounts equal the sums of the records
+// since the header or since an earlier total.
+// 3. Any other row is a record, and is added to the running sums.
+//
+// A row is skipped only if several signs agree. With weaker evidence, it gets a `doubt`. Two signs
+// recur below. A row has a "gap" if it lacks a field that all earlier records have. A label names a
+// "group" if it has text beside its word, such as "A" in "Subtotal A".
 #include "runtime/text/report_rows.hpp"
 
 #include <algorithm>
@@ -111,6 +121,7 @@ bool is_closing_row(const std::vector<std::string>& fields, std::size_t label) {
   if (fields.size() < 2 || std::count(fields.begin(), fields.end(), "") + 1 != std::ssize(fields))
     return false;
   const std::string text = plain_label(fields[label]);
+  // The Chinese mark means "blank below".
   return beside_word(text, {"以下空白"}) == "" || beside_word(text, sum_words) == "" ||
          beside_word(text, subtotal_words) == "";
 }
@@ -141,6 +152,8 @@ bool ReportRows::names_group(std::string_view name) const {
   });
 }
 
+// Returns true if the field is clearly the label of a total. A weak word such as "total" counts
+// only together with the group of the record above.
 bool ReportRows::names_subtotal(const std::string& field) const {
   const std::string label = plain_label(field);
   const auto group = beside_word(label, weak_sum_words);
@@ -148,9 +161,12 @@ bool ReportRows::names_subtotal(const std::string& field) const {
          (group && !group->empty() && names_group(*group));
 }
 
-// Returns the number of records above that add up to the row's amounts, or 0.
+// Returns the number of records above that add up to the row's amounts, or 0. Normally, at least
+// one amount must be such a sum, and each other amount must repeat the record above. With
+// `in_any_column`, one matching amount other than zero is enough.
 std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_column) const {
   for (const Sums& start : starts_)
+    // `mark` selects the decimal point (0) or the decimal comma (1).
     for (const std::size_t mark : {0U, 1U}) {
       bool any = false, all = start.records != sums_.records;
       for (std::size_t i = 0; all && i < previous_.size(); ++i) {
@@ -172,6 +188,8 @@ std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_colum
 // chance, so that case also needs a label.
 bool ReportRows::resembles_sum(const Fields& fields) const {
   if (previous_.empty()) return false;
+  // The first field counts as a label if it has a word such as "total", or if it has no digit
+  // although the record above has one there.
   const bool is_labelled = beside_word(plain_label(fields.front()), weak_sum_words) ||
                            (std::ranges::none_of(fields.front(), is_digit) &&
                             std::ranges::any_of(previous_.front(), is_digit));
@@ -179,17 +197,23 @@ bool ReportRows::resembles_sum(const Fields& fields) const {
   return has_gap(fields) && (records_summed(fields) > 1 || records_summed(fields, true) > 2);
 }
 
+// A row is skipped if its amounts are sums (`summed`), its label marks it as a total
+// (`is_labelled`), and a further sign rules out chance (`is_confirmed`). If only some signs are
+// present, the row gets a doubt.
 RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) const {
   const std::string text = plain_label(fields[label]);
   auto group = beside_word(text, subtotal_words);
   const bool has_subtotal_word = group.has_value();
   if (!group) group = beside_word(text, sum_words);
+  // A clear word such as "subtotal" is unlikely in a record, unlike a weak word such as "total".
   const bool is_clear = group.has_value();
   if (!group) group = beside_word(text, weak_sum_words);
   if (!group && is_totals_label(fields[label])) group = std::string_view{};
   if (!group) return {};
   const std::uint64_t summed = records_summed(fields);
   const bool gap = has_gap(fields), stands_out = gap || label == 0;
+  // The label must name the group of the record above. A label without a group must stand out
+  // instead, by a gap in the row or by being in the first column.
   const bool is_named = group->empty() ? stands_out : names_group(*group);
   const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
                            (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
@@ -199,6 +223,8 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
       has_subtotals_ || has_subtotal_word ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
   if (summed != 0 && is_labelled && is_confirmed) return {true};
+  // If the amounts are sums, a modest sign from the label is enough for a doubt. If they are not,
+  // the label must also stand out.
   const bool is_suspect =
       summed != 0
           ? is_clear || is_named || (stands_out && (summed > 1 || has_subtotals_))
@@ -209,6 +235,9 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
                                   : "it could also be a record")};
 }
 
+// A signature line consists of labels such as "Approved by:", each of which may be followed by its
+// value. `signatures` counts the fields with a signature word, and `values` the fields that belong
+// to no label. The row is skipped only if it has no such field.
 RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) const {
   std::optional<std::size_t> first;
   std::size_t signatures = 0, values = 0;
@@ -229,6 +258,7 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
   if (!first || *first >= previous_.size()) return {};
   if (plain_label(previous_[*first]).find(':') != std::string::npos)
     return {};  // The records have a colon in this column too.
+  // A row that starts with empty fields may continue the record above, for example with its note.
   if (*first != 0 && has_groups_ && signatures < 2 && !is_set_apart) return {};
   const bool lacks_amounts = !has_amount(fields) && has_amount(previous_);
   const bool gap = has_gap(fields);
@@ -245,6 +275,8 @@ void ReportRows::Sums::add(const Fields& fields) {
       for (const std::size_t mark : {0U, 1U}) columns[i][mark] += (*amount)[mark];
 }
 
+// Adds a point from which a later total may be summed. The first point, the header, is never
+// dropped.
 void ReportRows::add_start(const Sums& start) {
   if (starts_.size() > nested_totals_max) starts_.erase(starts_.begin() + 1);
   starts_.push_back(start);
@@ -303,6 +335,7 @@ RowVerdict ReportRows::judge(const TableRow& row) {
       add_record(std::move(fields));
     return verdict;
   }
+  // The row is a total or may be one, so the next total may cover only the records after it.
   has_subtotals_ = has_subtotals_ || verdict.is_skipped;
   add_start(sums_);
   return verdict;

@@ -42,7 +42,9 @@ class ReportRows {
     void add(const Fields& fields);
   };
 
+  // Judges a row whose only distinct text is in the column `label`, and which has amounts.
   RowVerdict judge_totals(const Fields& fields, std::size_t label) const;
+  // `is_set_apart` is true if an empty line precedes the row.
   RowVerdict judge_signature(const Fields& fields, bool is_set_apart) const;
   std::uint64_t records_summed(const Fields& fields, bool in_any_column = false) const;
   bool resembles_sum(const Fields& fields) const;
@@ -54,14 +56,19 @@ class ReportRows {
   void add_start(const Sums& start);
 
   bool has_groups_;
+  // `sums_` is a running total. A total in the file is correct if it equals `sums_` minus one of
+  // `starts_`.
   Sums sums_;       // The sums of all records so far.
   Sums suspected_;  // The sums of the records that resemble a total.
   // The running sums at each point where a total's range may start, which is the header or a recent
   // row of totals.
   std::deque<Sums> starts_;
   Fields previous_;  // The last value in each column.
+  // True for each column that was empty in some record.
   std::vector<bool> was_empty_;
+  // The last line of the previous row.
   std::uint64_t line_ = 0;
+  // True once a row was skipped as a total or a closing row.
   bool has_subtotals_ = false;
 };
 

@@ -67,6 +67,7 @@ class RowScanner {
       }
       field += text_.substr(at_, close - at_);
       at_ = close + 1;
+      // Two consecutive quotes stand for one quote in the value.
       if (!text_.substr(at_).starts_with(form_.quote)) break;
       field += form_.quote;
       ++at_;

@@ -27,6 +27,7 @@ struct ScannedRow {
 // row is incomplete and more text is needed. REQUIRES: the text is not empty.
 std::optional<ScannedRow> scan_row(std::string_view text, bool ended, const RowForm& form);
 
+// Returns true if all fields are empty.
 bool is_empty(const std::vector<std::string>& fields);
 
 }  // namespace mainstay::text

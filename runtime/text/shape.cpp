@@ -1,3 +1,6 @@
+// The first rows are parsed once with each candidate separator, which gives one Reading each. A
+// reading is "even" if all rows below its header have as many fields as the header. The best
+// reading determines the separator and the header row.
 #include "runtime/text/shape.hpp"
 
 #include <algorithm>
@@ -31,6 +34,7 @@ struct Reading {
   bool is_even() const { return header + 1 + even >= rows.size(); }
 };
 
+// Returns the number of fields that are not empty.
 std::size_t filled(const SampleRow& row) {
   const auto& fields = row.row.fields;
   return fields.size() -
@@ -74,6 +78,7 @@ std::size_t header_with_required(const std::vector<SampleRow>& rows, const Table
   return rows.size();
 }
 
+// Counts the rows from index `header` on that have `width` fields.
 std::size_t even_below(const std::vector<SampleRow>& rows, std::size_t header, std::size_t width) {
   return static_cast<std::size_t>(
       std::count_if(rows.begin() + static_cast<std::ptrdiff_t>(header), rows.end(),
@@ -94,6 +99,9 @@ std::size_t header_below_titles(const std::vector<SampleRow>& rows) {
   return certain ? header : 0;
 }
 
+// Parses the first rows with this separator, and finds the header. The header is the line that the
+// caller has set, or else the first row with the required names, or else the first row below the
+// titles. If the caller supplies the column names, the file has no header.
 Reading read_with(char separator, std::string_view text, bool ended, std::uint64_t line,
                   const TableForm& form) {
   Reading reading;
@@ -131,7 +139,9 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
   const auto rank = [headless](const Reading& r) {
     const bool table = r.width > 1 && !r.rows.empty();
     const bool even = headless ? r.even == r.rows.size() : r.is_even();
-    // An earlier header ranks higher, because it leaves fewer rows that must be titles.
+    // The criteria, from most to least important, are: the rows have several columns, the reading
+    // is also even, the header comes early, and many rows have the right width. An earlier header
+    // ranks higher, because it leaves fewer rows that must be titles.
     return std::array<std::int64_t, 4>{table, table && even,
                                        headless ? 0 : -static_cast<std::int64_t>(r.header),
                                        even ? 0 : static_cast<std::int64_t>(r.even)};
@@ -145,6 +155,7 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
       other = &reading;
     }
   }
+  // A tie matters only between even readings with several columns.
   const bool table = rank(*best)[1] != 0;
   if (other != nullptr && table)
     return fail(Errc::invalid_argument,
@@ -236,6 +247,7 @@ Result<Shape> shape_of(std::string_view text, bool ended, std::uint64_t line,
   for (const char separator : separators) {
     readings.push_back(read_with(separator, text, ended, line, form));
     const Reading& last = readings.back();
+    // A separator that produces no header row is not a candidate.
     const bool lacks = form.columns.empty() && last.header == last.rows.size();
     if (lacks && !last.rows.empty()) readings.pop_back();
   }

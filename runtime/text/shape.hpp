@@ -1,5 +1,5 @@
-// Detects the field separator and the header of a CSV table from its first rows. This header is
-// internal to runtime/text, and does no I/O.
+// Detects the field separator and the header of a CSV table from its first rows. `form` holds the
+// caller's reading options. This header is internal to runtime/text, and does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Shape {
   std::uint64_t lines = 0;           // The number of line ends before `end`.
   std::uint64_t header_line = 0;     // The header's line number, or 0 if there is no header.
   bool is_renamed = false;  // True if the column names differ from the fields of the header row.
-  std::vector<std::size_t> notes = {};  // See note_columns().
+  std::vector<std::size_t> notes = {};  // The columns that hold a note beside the table.
   std::uint64_t notes_end = 0;          // The last line that was examined for notes.
 };
 

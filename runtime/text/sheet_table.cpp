@@ -1,5 +1,7 @@
 // The part of Table (table.hpp) that reads a workbook's sheet. It finds the header row and maps the
-// cells to the table's columns.
+// cells to the table's columns. A SheetRow lists only its non-empty cells, so the number of cells
+// is the row's width. `form` holds the caller's reading options, including the names of the columns
+// that it requires or expects.
 #include <algorithm>
 #include <numeric>
 #include <tuple>
@@ -37,6 +39,8 @@ bool is_title_row(const SheetSample& rows, std::size_t at) {
   const auto below = rows.begin() + static_cast<std::ptrdiff_t>(at) + 1;
   const auto wider = std::find_if(below, rows.end(), is_wider);
   if (wider == rows.end()) return false;
+  // A real header can look narrower than the next row, if a note starts in that row. Such a note is
+  // one extra cell, set apart on the right, that is merged with the cell below it.
   const std::uint32_t edge = rows[at].cells.back().column;
   const bool is_widened_by_note =
       width > 1 && wider->cells.size() == width + 1 && wider->cells[width - 1].column == edge &&
@@ -44,10 +48,14 @@ bool is_title_row(const SheetSample& rows, std::size_t at) {
   if (is_widened_by_note && wider + 1 != rows.end() &&
       (wider + 1)->cells.back().is_merged_with_above)
     return false;
+  // If the wider row is the last row, only a single cell above three or more cells is a title.
   if (wider + 1 == rows.end()) return width == 1 && wider->cells.size() > 2;
+  // More than half of the rows from `wider` on must be wider.
   if (std::count_if(wider, rows.end(), is_wider) * 2 <= rows.end() - wider) return false;
   const bool has_number = std::any_of(wider->cells.begin(), wider->cells.end(),
                                       [](const SheetCell& cell) { return cell.is_number; });
+  // A row with several cells is a title only if the wider row could be a header, which has no
+  // numbers.
   return width == 1 || (!has_number && (width == 2 || 2 * width <= wider->cells.size()));
 }
 
@@ -105,6 +113,8 @@ Result<Table> Table::open_sheet(SheetRows rows, TableForm form) {
   return table;
 }
 
+// Finds the header among the first rows and sets the table's columns. The sampled rows below the
+// header stay in `ahead`, where read_sheet() finds them.
 Result<void> Table::detect_sheet_layout() {
   if (!form_.columns.empty()) {
     sheet_->sheet_columns.resize(form_.columns.size());
@@ -128,6 +138,7 @@ Result<void> Table::detect_sheet_layout() {
   std::vector<Cells> cells(rows.size());
   std::transform(rows.begin(), rows.end(), cells.begin(), texts_of);
   Header header = header_around(cells, at, form_);
+  // A cell that is merged from the header down into the data is a note, and not a column name.
   if (form_.header_line == 0 && header.last + 1 < rows.size())
     for (const SheetCell& cell : rows[header.last + 1].cells) {
       if (!cell.is_merged_with_above || cell.column >= header.names.size()) continue;
@@ -137,6 +148,7 @@ Result<void> Table::detect_sheet_layout() {
   TRY(take_header(rows[header.last], header.names));
   for (const std::size_t note : note_columns(cells, header, form_))
     if (const auto sheet_column = column(header.names[note])) notes_.push_back(*sheet_column);
+  // The title and header rows are kept, so that their repeats on later pages can be recognized.
   for (std::size_t i = 0; i <= header.last; ++i) {
     Cells& top = top_rows_.emplace_back();
     for (const std::uint32_t sheet_column : sheet_->sheet_columns)
@@ -147,6 +159,7 @@ Result<void> Table::detect_sheet_layout() {
   return {};
 }
 
+// Makes each non-empty name in `by_column` a column of the table, and validates the header.
 Result<void> Table::take_header(const SheetRow& header, const std::vector<std::string>& by_column) {
   header_line_ = header.number;
   std::vector<std::string>& names = form_.columns;
@@ -176,6 +189,7 @@ Result<void> Table::take_header(const SheetRow& header, const std::vector<std::s
   return {};
 }
 
+// Reads the next row of the sheet, and puts each cell into the field of its column.
 Result<std::optional<TableRow>> Table::read_sheet() {
   std::optional<SheetRow> cells;
   if (sheet_->ahead.empty()) {
@@ -194,6 +208,7 @@ Result<std::optional<TableRow>> Table::read_sheet() {
     const auto sheet_column =
         std::lower_bound(sheet_columns.begin(), sheet_columns.end(), cell.column);
     const bool has_name = sheet_column != sheet_columns.end() && *sheet_column == cell.column;
+    // Skip the merged notes that detect_sheet_layout() has found beside the header.
     if (cell.is_merged_with_above &&
         std::binary_search(sheet_->boxes.begin(), sheet_->boxes.end(), cell.column))
       continue;
@@ -202,6 +217,8 @@ Result<std::optional<TableRow>> Table::read_sheet() {
           "contains '{}', but its column has no name{}. Name the column or clear the cell",
           cell.text, header_line_ == 0 ? "" : fmt::format(" in row {}", header_line_));
     const auto at = static_cast<std::size_t>(sheet_column - sheet_columns.begin());
+    // A fault in an unused or unnamed column may be ignored, and then goes to `ignored_fault`.
+    // `is_apart` is true if an empty column lies between the cell and the table.
     if (!cell.fault.empty()) {
       const bool is_apart = !sheet_columns.empty() && (cell.column > sheet_columns.back() + 1 ||
                                                        cell.column + 1 < sheet_columns.front());
@@ -211,7 +228,8 @@ Result<std::optional<TableRow>> Table::read_sheet() {
       if (row.fault.empty() && fault.empty())
         fault = fmt::format("line {}: {} {}", row.line, cell_location(*cells, cell), cell.fault);
       if (is_ignored && has_name) row.ignored.push_back(at);
-      // If a mapping does read this column, the file adapter rejects this text.
+      // The caller has not listed this column, but the file adapter's mapping may still read it.
+      // The adapter rejects the text "#VALUE!", so the faulty cell cannot pass as a value.
       if (is_ignored) cell.text = "#VALUE!";
     }
     if (!has_name) continue;

@@ -34,7 +34,7 @@ Result<bool> Source::more(std::string& out) {
   ended_ = piece.empty();
   std::string text = std::exchange(ending_, {});
   TRY(decoder_.take(piece, ended_, text));
-  // This is 0 if the text has only Ctrl-Z characters.
+  // The offset after the last character that is not Ctrl-Z. If there is none, npos + 1 gives 0.
   const std::size_t content = text.find_last_not_of('\x1A') + 1;
   ending_ = text.substr(content);
   out.append(text, 0, content);

@@ -121,7 +121,9 @@ Result<void> Table::read_more() {
   return {};
 }
 
+// Reads the start of the text, detects the separator and the header, and consumes the header.
 Result<void> Table::detect_layout() {
+  // Read until the buffer has at least four CR or LF characters, so that it holds several rows.
   do {
     TRY(read_more());
   } while (!ended_ && text_.size() < row_bytes_max &&
@@ -150,6 +152,7 @@ Result<void> Table::detect_layout() {
   notes_end_ = shape.notes_end;
   form_.separator = shape.separator;
   form_.columns = std::move(shape.columns);
+  // The title and header rows are kept, so that next() can recognize their repeats.
   for (std::string_view top = std::string_view{text_}.substr(at_, shape.end); !top.empty();) {
     auto row = scan_row(top, true, RowForm{form_.separator, form_.quote, form_.keep_spaces});
     if (!row) break;
@@ -177,6 +180,8 @@ Result<std::optional<TableRow>> Table::read() {
     pass_empty_lines();
     const std::string_view left = std::string_view{text_}.substr(at_);
     if (left.empty() && ended_) return std::optional<TableRow>{};
+    // An oversized buffer is parsed as if the text ended there. An unclosed quote then becomes the
+    // fault of one row, instead of making the buffer grow without limit.
     const bool too_long = left.size() > row_bytes_max;
     auto found = left.empty() ? std::nullopt : scan_row(left, ended_ || too_long, form);
     if (!found) {
@@ -205,7 +210,8 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
   const std::size_t width = form_.columns.size();
   if (text.find('\0') != std::string_view::npos)
     return at_line(row.line) + "contains a zero byte, which is not allowed in text";
-  // An unquoted separator may have shifted the fields.
+  // If the row has too many fields, an unquoted separator may have shifted them. A value in an
+  // unnamed column is then never ignored.
   const bool may_be_shifted = row.fields.size() > width;
   if (may_be_shifted) row.surplus = row.fields.size() - width;
   while (row.fields.size() > width && row.fields.back().empty()) row.fields.pop_back();
@@ -225,6 +231,8 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
                     "starts a quoted field that looks like several rows, but it is read as one "
                     "value. If the quote is part of a value, enclose that value in quotes and "
                     "write the quote twice";
+  // A single unnamed column is read under the name "". With several of them, a value in one is a
+  // fault, unless it may be ignored as a note.
   const auto nameless = std::count(form_.columns.begin(), form_.columns.end(), std::string{});
   for (std::size_t i = 0; nameless > 1 && i < width; ++i) {
     if (!form_.columns[i].empty() || row.fields[i].empty()) continue;
@@ -251,6 +259,8 @@ bool Table::ignores_nameless(bool is_apart) const {
 
 void Table::mark_notes(TableRow& row) const {
   for (const std::size_t note : notes_)
+    // Only the lines up to `notes_end_` were examined for notes. A later value in such a column is
+    // therefore kept as data.
     if (note < row.fields.size() && (row.line <= notes_end_ || row.fields[note].empty()))
       row.ignored.push_back(note);
   if (row.ignored.empty() && row.ignored_fault.empty()) return;
@@ -343,6 +353,8 @@ bool is_full_totals_row(const std::vector<std::string>& fields) {
 }
 
 std::string as_text_cell(std::string text) {
+  // A text that starts with a letter needs the apostrophe only if it is a Boolean value or a date.
+  // Any other text needs it unless it is a short whole number.
   if (!text.empty() && (is_letter(text.front()) ? is_converted_word(text) : !is_short_number(text)))
     text.insert(0, 1, '\'');
   return text;

@@ -143,11 +143,13 @@ class Table {
   Result<void> detect_layout();
   Result<void> read_more();
   void pass_empty_lines();
+  // Reads the next row of a CSV text. read_sheet() does the same for a sheet.
   Result<std::optional<TableRow>> read();
   std::string fault_of(TableRow& row, std::string_view text) const;
   Result<void> detect_sheet_layout();
   Result<void> take_header(const SheetRow& header, const std::vector<std::string>& by_column);
   bool ignores_nameless(bool is_apart) const;
+  // Adds the note columns to `row.ignored`, and sets `row.is_note` if no other field has a value.
   void mark_notes(TableRow& row) const;
   Result<std::optional<TableRow>> read_sheet();
 

@@ -14,8 +14,10 @@ namespace mainstay::tls {
 
 namespace {
 
+// The ALPN list, in which each protocol name follows its length.
 constexpr std::array<unsigned char, 9> protocols{8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
 
+// Applies the protocol versions, ciphers and modes that the API's server and clients share.
 bool restrict_api(SSL_CTX& context) {
   SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);  // Sessions resume only by ticket.
   SSL_CTX_set_options(&context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION);
@@ -129,6 +131,7 @@ Result<std::shared_ptr<const ClientContext>> ClientContext::load(
   if (!context || !restrict_api(*context) ||
       SSL_CTX_set_alpn_protos(context.get(), protocols.data(), protocols.size()) != 0)
     return fail(Errc::internal, "cannot set up TLS: " + take_openssl_errors());
+  // note_distrust() records why a certificate was rejected, for the error message.
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, note_distrust);
   const bool trusted = authority.empty() ? SSL_CTX_set_default_verify_paths(context.get()) == 1
                                          : SSL_CTX_load_verify_locations(

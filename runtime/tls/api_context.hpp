@@ -61,6 +61,7 @@ class ServerContextSource {
 
  private:
   explicit ServerContextSource(ServerFiles files) : files_{std::move(files)} {}
+  // Returns a string that changes whenever the certificate file or the key file changes.
   std::string stamp() const;
   Result<void> load();  // REQUIRES: mutex_ is held
 

@@ -148,6 +148,7 @@ Result<std::string> host_names(const std::vector<std::string>& hosts) {
   return names;
 }
 
+// Fails unless the CA certificate has the cluster's URI among its subject alternative names.
 Result<void> check_authority(X509& authority, const std::string& cluster) {
   bool found = false;
   const NamesPtr names{static_cast<GENERAL_NAMES*>(
@@ -197,7 +198,9 @@ Result<void> make_authority(const fs::path& directory, const std::string& cluste
 
 namespace {
 
-// Creates a key and a certificate that is signed by the CA in `directory`.
+// Creates a key and a certificate that is signed by the CA in `directory`. The CA must belong to
+// `cluster`, unless that is empty. `usage` is the extended key usage, and `names` lists the subject
+// alternative names.
 Result<void> issue(const fs::path& directory, const std::string& cluster, const Pair& files,
                    const std::string& common_name, const std::string& usage,
                    const std::string& names, WallTime now, int valid_days, Existing existing) {
@@ -244,6 +247,7 @@ Result<void> make_api_certificate(const fs::path& directory, const std::string& 
     return fail(Errc::invalid_argument,
                 "an API certificate requires at least one host name or IP address");
   TRY_ASSIGN(const std::string names, host_names(hosts));
+  // The CA may belong to any cluster. substr(1) removes the leading comma of `names`.
   return issue(directory, "", {directory / (name + ".key"), directory / (name + ".pem")},
                "API " + name, "serverAuth", names.substr(1), now, valid_days, existing);
 }

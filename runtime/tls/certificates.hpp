@@ -33,9 +33,9 @@ Result<void> make_authority(const std::filesystem::path& directory, const std::s
 enum class Existing : std::uint8_t { refuse, replace };
 
 // Creates a node's certificate, signed by the CA in `directory`. `hosts` lists DNS names and IP
-// addresses for programs that check them. The nodes themselves check only the identity. In addition
-// to the errors of make_authority(), fails with `not_found` if there is no CA, and with
-// `wrong_cluster` if the CA is another cluster's.
+// addresses for programs that check them. The nodes themselves check only the identity, which is
+// the cluster name and the node ID. In addition to the errors of make_authority(), fails with
+// `not_found` if there is no CA, and with `wrong_cluster` if the CA is another cluster's.
 Result<void> make_node_certificate(const std::filesystem::path& directory, const Identity& identity,
                                    const std::vector<std::string>& hosts, WallTime now,
                                    int valid_days = node_days,

@@ -79,6 +79,7 @@ int capped(std::size_t size) {
 Channel::Channel(std::shared_ptr<const void> owner, ssl_ctx_st* context, int socket, Role role)
     : owner_{std::move(owner)}, ssl_{SSL_new(context)} {
   ASSERT(ssl_ != nullptr);
+  // If the peer's certificate is rejected, `distrust_` receives the explanation.
   capture_distrust(*ssl_, distrust_);
   BIO* bio = make_socket_bio(socket);
   SSL_set_bio(ssl_, bio, bio);

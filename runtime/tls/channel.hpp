@@ -11,6 +11,7 @@ struct ssl_ctx_st;
 
 namespace mainstay::tls {
 
+// The dialler opens the connection and acts as the TLS client. The listener acts as the server.
 enum class Role : std::uint8_t { dialler, listener };
 
 enum class Progress : std::uint8_t { done, want_read, want_write, failed };
@@ -56,6 +57,7 @@ class Channel {
   ssl_st* ssl() const { return ssl_; }  // Only runtime/tls may call this method.
 
  private:
+  // Converts the result of SSL_read() or SSL_write() to a Transfer.
   Transfer moved(int result, std::size_t size);
 
   const std::shared_ptr<const void> owner_;

@@ -11,6 +11,7 @@ namespace mainstay::tls {
 
 namespace {
 
+// Configures the context for TLS 1.3 only, with a certificate required from both sides.
 bool restrict_peers(SSL_CTX& context) {
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   SSL_CTX_set_verify_depth(&context, 2);
@@ -61,6 +62,7 @@ Result<std::unique_ptr<ContextSource>> ContextSource::open(Files files, Identity
   return source;
 }
 
+// Reloads the files first if they have changed.
 std::shared_ptr<const Context> ContextSource::current() {
   const std::lock_guard lock{mutex_};
   const std::string now = stamp();
@@ -78,6 +80,7 @@ std::string ContextSource::last_error() const {
   return last_error_;
 }
 
+// Returns a string that changes whenever one of the three files changes.
 std::string ContextSource::stamp() const {
   return stamp_of(files_.authority) + "/" + stamp_of(files_.certificate) + "/" +
          stamp_of(files_.key);

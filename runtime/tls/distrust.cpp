@@ -6,8 +6,10 @@ namespace mainstay::tls {
 
 namespace {
 
-constexpr int words_slot = 0;    // The index in the connection's ex_data.
-constexpr int setting_slot = 0;  // The index in the context's ex_data.
+// The slots of OpenSSL's application data (ex_data). A connection's slot points to the string that
+// receives the message. A context's slot points to the name of the CA setting.
+constexpr int words_slot = 0;
+constexpr int setting_slot = 0;
 
 // Returns the common name, such as "cluster plant" for O=Mainstay,CN=cluster plant. Returns the
 // whole name if it has no common name.
@@ -24,6 +26,7 @@ std::string text_of(const X509_NAME* name) {
   return std::string{data, static_cast<std::size_t>(size)};
 }
 
+// Returns the host name or IP address that the certificate is checked against.
 std::string wanted_host(X509_STORE_CTX& check) {
   X509_VERIFY_PARAM* wanted = X509_STORE_CTX_get0_param(&check);
   if (const char* host = X509_VERIFY_PARAM_get0_host(wanted, 0); host != nullptr) return host;
@@ -63,8 +66,10 @@ std::string unknown_issuer(X509& certificate, const std::string& setting) {
          setting + " to its certificate file";
 }
 
+// Returns the message for a verification error. `setting` is the option that names the trusted CAs.
 std::string words_for(int error, X509_STORE_CTX& check, X509& certificate,
                       const std::string& setting) {
+  // A depth above 0 means that a CA's certificate has expired, and not the server's own.
   if (error == X509_V_ERR_CERT_HAS_EXPIRED && X509_STORE_CTX_get_error_depth(&check) > 0)
     return "the certificate of its CA '" + text_of(X509_get_subject_name(&certificate)) +
            "' has expired. Replace the CA, and set " + setting +

@@ -30,6 +30,7 @@ bool suits_algorithm(const EVP_PKEY& key, std::string_view algorithm) {
   if (!algorithm.starts_with("ES"))
     return EVP_PKEY_is_a(&key, "RSA") == 1 ||
            (algorithm.starts_with("PS") && EVP_PKEY_is_a(&key, "RSA-PSS") == 1);
+  // ES512 uses the curve P-521.
   const int bits = algorithm == "ES256" ? 256 : algorithm == "ES384" ? 384 : 521;
   return EVP_PKEY_is_a(&key, "EC") == 1 && EVP_PKEY_get_bits(&key) == bits;
 }

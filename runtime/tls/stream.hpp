@@ -75,6 +75,7 @@ class ContextSource {
  private:
   ContextSource(Files files, Identity expected)
       : files_{std::move(files)}, expected_{std::move(expected)} {}
+  // Returns a string that changes whenever one of the files changes.
   std::string stamp() const;
 
   const Files files_;
@@ -120,7 +121,9 @@ class Stream {
   bool has_pending() const { return channel_.has_pending(); }
 
  private:
+  // Classifies a failed handshake as a certificate problem or a protocol error.
   Progress judge();
+  // After a successful handshake, checks that the peer is a node of this cluster.
   Progress check_peer();
   Progress fail_handshake(HandshakeFailure failure, std::string text);
 

@@ -174,6 +174,8 @@ Result<cluster::ClusterView> cluster_view(Run& run) {
 }
 
 Result<std::uint64_t> held_from(Run& run) {
+  // The request asks for the feed from its very start. If the oldest changes have been deleted, the
+  // error `compacted` names the revision up to which they are gone (`floor`).
   TRY_ASSIGN(client::Session * session, run.session());
   TRY_ASSIGN(const client::Answer answer,
              session->seek({http::Method::get, "/v1/changes?wait=0&limit=1&after=0"},

@@ -44,6 +44,8 @@ struct Run {
   // Opens the session with `context` instead of the context from the flags and the environment.
   // Certificate errors refer the user to `ca_option`.
   Result<void> open(Context context, const char* ca_option);
+  // Sends a request to the cluster, with retries until the deadline. `repeat` says whether a
+  // request that may have been carried out can be sent again. `attempt_max` limits each attempt.
   Result<http::Reply> ask(const http::Call& call, client::Repeat repeat = client::Repeat::always,
                           Millis attempt_max = Millis{3000});
   // Sends a GET request and returns the JSON object in the response.
@@ -54,6 +56,7 @@ struct Run {
 void on(Run& run, CLI::App* command, std::function<Result<int>()> action);
 // Adds a command that only groups subcommands.
 CLI::App* add_group(CLI::App& app, const char* name, const char* text);
+// Adds the option --dry-run and its alias --plan, which set Run::plan.
 void add_plan(Run& run, CLI::App* command);
 // Adds the options of a write, which are --operation for its idempotency key, and --dry-run.
 void add_operation(Run& run, CLI::App* command, std::string& operation);
@@ -75,6 +78,7 @@ struct Column {
 };
 int print_rows(const Run& run, const json::Array& documents, const std::vector<Column>& columns);
 
+// Generates an idempotency key.
 std::string new_operation_id(const Run& run);
 std::string new_token(const Run& run);  // Generates a random secret for an API token.
 
@@ -90,8 +94,9 @@ struct Write {
 };
 Result<http::Reply> send_write(Run& run, Write write);
 
-// Fetches the pages of a list, and passes each item of the JSON array `member` to `take` until
-// `take` returns false. Returns true if unread items remain.
+// Fetches the pages of the list at `target`, starting after the cursor `after`, which may be "".
+// Passes each item of the JSON array `member` to `take`, until `take` returns false. Returns true
+// if unread items remain.
 Result<bool> each_item(Run& run, const std::string& target, const std::string& member,
                        const std::string& after,
                        const std::function<bool(const json::Value&)>& take);
@@ -111,6 +116,7 @@ Result<std::string> value_of(const Run& run, const std::string& value, const std
 Result<std::string> json_text_of(const Run& run, const std::string& value, const std::string& file);
 
 std::string header_of(const http::Reply& reply, std::string_view name);
+// These two functions return the API path of a collection and of a record.
 std::string collection_target(const std::string& collection);
 std::string record_target(const std::string& collection, const std::string& key);
 

@@ -77,7 +77,8 @@ std::optional<bool> take_scheme(std::string& address) {
   return std::nullopt;
 }
 
-// `address` has no scheme and no final slash.
+// Adds the endpoint host[:port][/prefix] to the context. `address` has no scheme and no final
+// slash. `tls` is the result of take_scheme(). With a scheme, a missing port defaults to 443 or 80.
 Result<void> add_endpoint(const std::string& address, std::optional<bool> tls, Context& context) {
   std::string host = address.substr(0, address.find('/'));
   const std::string prefix = address.substr(host.size());
@@ -100,6 +101,7 @@ Result<void> add_endpoint(const std::string& address, std::optional<bool> tls, C
 // without a scheme uses TLS if a CA is set, or if another address uses https.
 Result<void> add_endpoints(const std::string& list, Context& context) {
   std::istringstream parts{list};
+  // Whether some address has http:// (`plain`), https:// (`secure`) or no scheme (`open`).
   bool plain = false, secure = false, open = false;
   for (std::string part; std::getline(parts, part, ',');) {
     part.erase(0, part.find_first_not_of(' '));
@@ -119,6 +121,7 @@ Result<void> add_endpoints(const std::string& list, Context& context) {
   return {};
 }
 
+// Returns the first text that is not empty.
 std::string first_of(std::initializer_list<std::string> texts) {
   for (const std::string& text : texts)
     if (!text.empty()) return text;
@@ -145,10 +148,13 @@ std::vector<std::string> certificates_of_ca(const std::string& path) {
   return all;
 }
 
-// Removes the connection variables from the environment if they point to another cluster than
-// --context does. Different addresses could be those of a tunnel or a load balancer, so the CA must
-// differ too. The token variables are also removed, so that the other cluster's token is not sent
-// to this one.
+// Handles a conflict between --context and MAINSTAY_ENDPOINTS. If the variables point to another
+// cluster than the context `name`, returns the environment without the connection variables. The
+// token variables are removed too, so that the other cluster's token is not sent to this one.
+//
+// Different addresses alone could be those of a tunnel or a load balancer. The cluster therefore
+// counts as another one only if the CAs differ too. Otherwise, the variables stay and the function
+// only sets `warning`.
 config::Settings without_other_cluster(config::Settings environment, const std::string& name,
                                        Values& context, std::string& warning) {
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");

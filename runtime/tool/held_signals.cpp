@@ -11,6 +11,7 @@ constexpr std::array ending_signals{SIGHUP, SIGINT, SIGTERM};
 std::atomic<int> ended_by{0};
 static_assert(std::atomic<int>::is_always_lock_free, "set by a signal handler");
 
+// Records the signal, and lets a second signal of the same kind end the process.
 void note_end(int number) {
   ended_by = number;
   std::signal(number, SIG_DFL);
@@ -20,6 +21,7 @@ void note_end(int number) {
 
 HeldSignals::HeldSignals() {
   for (std::size_t i = 0; i < before_.size(); ++i) {
+    // A signal that was ignored before, as under `nohup`, stays ignored.
     before_[i] = std::signal(ending_signals[i], SIG_IGN);
     if (before_[i] != SIG_IGN) std::signal(ending_signals[i], note_end);
   }

@@ -17,7 +17,9 @@ bool is_wildcard_host(const std::string& host) {
   return host == "0.0.0.0" || host == "::";
 }
 
-// Prefers an address that stays on this host, but with TLS the certificate must name the address.
+// Returns the address at which to reach this node's API. A local address is preferred, which is the
+// listening address, or loopback if the node listens on all interfaces. With TLS, the certificate
+// must name that address. Otherwise, the node's advertised address is used.
 Result<config::Endpoint> own_api_endpoint(const config::Config& config) {
   TRY_ASSIGN(const config::Endpoint listen, config::parse_endpoint(config.api_listen));
   TRY_ASSIGN(const config::Endpoint advertised, config::parse_endpoint(config.api_address()));

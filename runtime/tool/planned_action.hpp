@@ -1,4 +1,5 @@
-// Implements --dry-run for the actions whose effects a node can predict.
+// Implements --dry-run for the actions whose effects a node can predict. The node returns a plan,
+// which is a JSON object with a description in `plan` and a list of `effects`.
 #pragma once
 
 #include <string>
@@ -12,8 +13,9 @@ namespace mainstay::tool {
 // release 0.5.
 bool rejects_parameter(const Error& error, std::string_view name);
 
-// Makes a dry run fail as its action would. A server error or an authorization error only prints a
-// notice, because a dry run in release 0.5 needed neither a node nor a role.
+// Handles an error that a dry run has received. Fails with that error if the node has rejected the
+// action itself. A server error or an authorization error only prints a notice. In release 0.5, a
+// dry run needed neither a running node nor a role, and such dry runs must keep succeeding.
 Result<void> fail_if_rejected(const Run& run, const Error& error);
 
 // Sends a POST request that is safe to retry. `body` is JSON, or "".
@@ -27,8 +29,8 @@ int print_planned_action(const Run& run, const json::Value& plan);
 Result<int> print_action_preview(Run& run, const std::string& target, const std::string& body,
                                  const std::string& fallback);
 
-// Sends an action whose dry run returns a plan with `allowed`, and whose response has `result` and
-// `effects`. With --dry-run, prints the plan, and fails if the action would be rejected.
+// Sends the action and prints the `result` of its response, with any warnings as notices. With
+// --dry-run, prints the node's plan instead, and fails if the plan has a `refusal`.
 Result<int> run_planned_action(Run& run, Write action);
 
 }  // namespace mainstay::tool

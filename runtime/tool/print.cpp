@@ -30,6 +30,7 @@ std::size_t width_of(const std::string& text) {
   for (std::size_t at = 0; at < text.size();) {
     wchar_t character = 0;
     const std::size_t bytes = std::mbrtowc(&character, &text[at], text.size() - at, &state);
+    // mbrtowc() reports invalid input with a huge count. Such a byte counts as one column.
     const bool good = bytes != 0 && bytes <= text.size() - at;
     if (!good) state = {};
     at += good ? bytes : 1;
@@ -109,6 +110,7 @@ void Progress::show(std::uint64_t done, std::uint64_t count, MonotonicTime now) 
   if (shown_ != MonotonicTime{} && now - shown_ < (terminal_ ? redraw_interval : line_interval))
     return;
   shown_ = now;
+  // "\r" returns to the start of the line, and "\x1b[K" erases the rest of the line.
   out_ << (terminal_ ? "\r" : "") << line(done, count) << (terminal_ ? "\x1b[K" : "\n")
        << std::flush;
   drawn_ = terminal_;

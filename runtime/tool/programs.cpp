@@ -75,6 +75,7 @@ Result<fs::path> find_release(const config::Settings& environment, const std::st
                                                     : installed_release(environment, name));
   TRY_ASSIGN(const sys::Ran ran,
              sys::run_program({program.string(), "--version"}, version_wait_max));
+  // `mainstayd --version` prints a version number, so its output starts with a digit.
   if (ran.exit_code != 0 || ran.output.empty() || ran.output[0] < '0' || ran.output[0] > '9')
     return fail(
         Errc::invalid_argument,

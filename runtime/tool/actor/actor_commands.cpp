@@ -22,6 +22,8 @@ struct ActorOptions {
   std::string kind, key, method, body, file, operation;
 };
 
+// Returns the API path of an actor, followed by `rest`. The "-" stands for the key, which is sent
+// in the query so that it may contain any character.
 Result<std::string> actor_target(const ActorOptions& options, const std::string& rest) {
   TRY(cluster::mail::check_kind(options.kind));
   TRY(cluster::mail::check_key(options.key));
@@ -89,8 +91,9 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   return print(run, actor, table);
 }
 
-// Adds one row for each node that has the files of this kind of actors. `shards` holds the number
-// of shards on each node.
+// Adds one row for each node that has the files of this kind of actors. The service lists the nodes
+// that can run the kind in `candidates`, and those with a configuration error in `mistakes`.
+// `shards` holds the number of the kind's shards on each node.
 void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& shards,
                    json::Array& rows) {
   using json::Value;
@@ -112,6 +115,9 @@ void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& sha
   }
 }
 
+// Each kind of actors runs as one or more services, called shards. The first shard has the name of
+// the kind, and the others are named "<kind>.<number>". If any shard is not running, its state is
+// shown for the whole kind.
 Result<int> list_actor_kinds(Run& run) {
   json::Array kinds, rows;
   std::map<std::string, std::map<std::uint64_t, int>> shards;
@@ -130,8 +136,9 @@ Result<int> list_actor_kinds(Run& run) {
     if (const auto shard = troubled.find(name); shard != troubled.end())
       for (const char* field : {"state", "detail"})
         service.set(field, text(text_of(shard->second, field)));
-    // A service with an invalid definition has no known kind. Its stored actor messages are then
-    // the only sign that it is a kind of actors.
+    // The field "kind" of a service is its type, such as a backup service or durable actors. That
+    // field is empty if the service's definition is invalid. Such a service counts as a kind of
+    // actors only if the actor API finds stored messages for it.
     if (!text_of(service, "kind").empty() || run.get("/v1/actors/" + percent_encode(name) + "/-"))
       add_kind_rows(service, shards[name], rows);
   }
@@ -159,6 +166,8 @@ Result<json::Value> delete_actor_page(Run& run, const std::string& target) {
   }
 }
 
+// Deletes one actor if `is_one` is true, and otherwise all actors of the kind. A dry run first
+// counts the data for the final message, and then the data is deleted page by page.
 Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
   TRY(cluster::mail::check_kind(options.kind));
   std::string target = "/v1/actors/" + options.kind;
@@ -175,6 +184,7 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
     if (page.find("after") != nullptr) after = "?after=" + percent_encode(text_of(page, "after"));
     has_more = flag_at(page, "more");
   }
+  // The kind follows a collection, and the change feed still holds a change for this actor.
   if (flag_at(counts, "awaits_change"))
     print_notice(
         run,

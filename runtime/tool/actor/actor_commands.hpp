@@ -1,5 +1,6 @@
 // The `mainstay actor` commands, which create projects for durable actors, and call, show and
-// delete actors.
+// delete actors. A "kind" is a type of actors with common code, and a "key" identifies one actor of
+// that kind.
 #pragma once
 
 #include "runtime/tool/commands.hpp"

@@ -24,6 +24,7 @@ struct ProjectOptions {
 std::string with_kind(std::string source, const std::string& kind) {
   std::string identifier = kind;
   std::ranges::replace(identifier, '-', '_');
+  // An identifier cannot start with a digit.
   if (kind.front() <= '9') identifier.insert(0, "kind_");
   for (const auto& [mark, name] : {std::pair{"my_kind", identifier}, std::pair{"my-kind", kind}})
     for (std::size_t at = 0; (at = source.find(mark, at)) != std::string::npos; at += name.size())
@@ -31,7 +32,7 @@ std::string with_kind(std::string source, const std::string& kind) {
   return source;
 }
 
-// Returns the content of each file by its name.
+// Returns the project's files, as a map from file name to content.
 Result<std::map<std::string, std::string>> project_files(const ProjectOptions& options) {
   TRY_ASSIGN(const sys::Path tool, this_program());
   std::map<std::string, std::string> files;

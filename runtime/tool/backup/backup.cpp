@@ -1,6 +1,10 @@
 // Implements `mainstay backup keygen`, `rescue`, `list` and `verify`, and registers the other
-// backup commands. These four commands need no running cluster. In the code, a "set" is one full or
-// differential backup.
+// backup commands. These four commands need no running cluster.
+//
+// In the code, a "set" is one full or differential backup, and a "recipient" is a public key with
+// which backups are encrypted. A "rescue" is a backup of the data directory of a stopped node. A
+// repository has one folder for each cluster, and `closed` lists the clusters whose folder this
+// user may not read.
 #include <algorithm>
 #include <filesystem>
 
@@ -86,6 +90,7 @@ Result<int> rescue(const Run& run, const BackupOptions& options) {
   about.taken_at = run.world.clock.wall();
   TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   TRY(repository->make());
+  // The data must continue the history that the repository already holds.
   TRY(check_rescue(*repository, options.data, *rows));
   TRY_ASSIGN(const auto set,
              backup::SetWriter::create(*repository, std::move(about), std::move(recipients)));
@@ -119,6 +124,7 @@ Result<int> list_backups(const Run& run, const BackupOptions& options) {
   std::vector<ClusterId> closed;
   TRY_ASSIGN(const auto sets, backup::list_sets(*repository, &closed));
   for (const ClusterId cluster : closed) print_problem(run, closed_folder(*repository, cluster));
+  // For each backup, this is the latest point that the archived log lets a restore reach.
   TRY_ASSIGN(const auto reached, reach_of(*repository, sets));
   json::Array rows;
   for (std::size_t i = 0; i < sets.size(); ++i)
@@ -166,7 +172,8 @@ Result<int> verify_folders(const Run& run, backup::Storage& repository,
         std::any_of(sets.begin(), sets.end(),
                     [cluster](const backup::SetName& set) { return set.cluster == cluster; }))
       continue;
-    // Pruning keeps the drill reports of a former cluster, so a folder with only these is no error.
+    // A folder without backups is no error if its cluster is retired, or if it holds only
+    // "evidence". That subfolder has the reports of restore drills, which pruning keeps.
     TRY_ASSIGN(const auto left, repository.list(to_string(cluster)));
     TRY_ASSIGN(const auto seen, backup::survey_cluster(repository, cluster));
     if (seen.is_retired || (left.size() == 1 && left.front().name == "evidence")) continue;
@@ -197,6 +204,8 @@ Result<int> verify(const Run& run, const BackupOptions& options) {
       if (exit_code == 0) exit_code = exit_code_of(records.error().code);
     }
   }
+  // For a single named backup, the archived log is not verified. --max-age then applies to the
+  // backup itself.
   if (!options.selection.set.empty()) {
     if (options.max_age.empty()) return exit_code;
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, {sets, {}}, keys));

@@ -32,7 +32,8 @@ struct KitOptions {
 
 // --- the files that a node needs ---
 
-// Adds every existing file that a string in the definition names, regardless of the field's name.
+// Adds every existing file that a string in the service or adapter definition names, regardless of
+// the field's name. Relative paths start at `folder`.
 void add_named(const json::Value& value, const fs::path& folder, std::set<fs::path>& files) {
   std::error_code error;
   if (value.is(json::Type::string) && !value.text().empty() &&
@@ -94,7 +95,8 @@ Result<void> inspect_repository(KitRepository& one, std::string& cluster) {
   return {};
 }
 
-// Returns the public keys whose private keys this node's drill services have.
+// Returns the public keys for which this node has the private key, each with its key file. A node
+// has such keys only for drill services, which test the backups by restoring them.
 std::vector<KitKey> keys_of_drills(const std::vector<NamedDefinition>& services) {
   std::vector<KitKey> known;
   for (const NamedDefinition& service : services) {
@@ -108,6 +110,7 @@ std::vector<KitKey> keys_of_drills(const std::vector<NamedDefinition>& services)
   return known;
 }
 
+// Describes the repository of a backup service. `known` is the result of keys_of_drills().
 KitRepository repository_of(const NamedDefinition& service, const std::vector<KitKey>& known,
                             std::string& cluster) {
   KitRepository one;
@@ -137,6 +140,8 @@ std::vector<config::Peer> nodes_of(const config::Config& config) {
   return {{NodeId{config.node_id}, config.peer_address(), config.api_address()}};
 }
 
+// Collects the kit's facts from the node's configuration `file`, its definitions and the
+// repositories.
 Result<Kit> kit_of(const Run& run, const std::string& file) {
   TRY_ASSIGN(const config::Config config, read_configuration(file, run.world.environment));
   Kit kit;
@@ -209,6 +214,7 @@ Result<int> make_kit(const Run& run, const KitOptions& options) {
     TRY(sys::write_file_durably(options.file, page));
     page = "wrote " + options.file;
   } else {
+    // print() adds the final newline again.
     page.pop_back();
   }
   return print(run, document_of(kit), page);

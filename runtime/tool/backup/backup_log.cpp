@@ -17,6 +17,7 @@ using backup::SetName;
 
 namespace {
 
+// Returns the Archive of each cluster, which lists its backups and its segments.
 Result<std::map<ClusterId, Archive>> archives_of(backup::Storage& repository,
                                                  const std::vector<SetName>& sets) {
   std::map<ClusterId, Archive> archives;
@@ -37,6 +38,8 @@ class LogVerifier {
 
   // Verifies one cluster's archived log. Afterwards, `archive` lists only the readable segments.
   Result<void> verify(ClusterId cluster, Archive& archive) {
+    // The exit code is cleared for this cluster, and an earlier cluster's code is restored at the
+    // end.
     const int before = std::exchange(exit_code_, 0);
     std::vector<SegmentName> locked;
     const std::vector<backup::LogPoint> points = read_segments(archive, locked);
@@ -55,8 +58,9 @@ class LogVerifier {
     for (const SetName& orphan : listing.orphans)
       problem({Errc::corrupt, orphan.text() + ": the full backup that it is based on is missing"});
     if (exit_code_ == 0 && !archive.segments.empty()) print_intact_log(cluster, archive.segments);
-    // Here, `lost` can hold only the end of the log that the catalogue records. If it is empty, the
-    // repository has no such record.
+    // The repository normally has a small record of the log's last segment, which read_archive()
+    // puts into `lost`. Nothing else is in `lost` here, so an empty list means that the record is
+    // missing.
     if (archive.lost.empty() && !archive.segments.empty())
       print_notice(run_,
                    fmt::format("the repository does not record where the log of cluster {} "
@@ -74,8 +78,9 @@ class LogVerifier {
   }
 
  private:
-  // Reads all segments, and returns the entries at which a term begins. Segments that `keys_`
-  // cannot decrypt are added to `locked`.
+  // Reads all segments, and returns the entries at which a Raft term begins. find_fork() needs
+  // these entries, because a term that decreases proves a fork. Segments that `keys_` cannot
+  // decrypt are added to `locked`.
   std::vector<backup::LogPoint> read_segments(Archive& archive, std::vector<SegmentName>& locked) {
     Progress progress{run_.world.err, run_.world.err_terminal, "log files",
                       archive.segments.size()};
@@ -139,7 +144,8 @@ Result<int> verify_logs(const Run& run, backup::Storage& repository,
                         const std::vector<SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age) {
   TRY_ASSIGN(auto archives, archives_of(repository, sets));
-  // If the survey fails, every cluster counts as current, which makes the age check stricter.
+  // A cluster is current unless it was retired or replaced. If the repository has several clusters,
+  // only the current ones get the age check. If the survey fails, all clusters get it.
   const auto clusters = backup::survey_clusters(repository).value_or(backup::Clusters{});
   LogVerifier verifier{run, repository, keys};
   for (auto& [cluster, archive] : archives) {

@@ -1,5 +1,6 @@
 // The backup commands that work on a repository's archived log, which allows restores to points in
-// time between backups.
+// time between backups. A "set" is one full or differential backup, and a "segment" is one file of
+// the archived log.
 #pragma once
 
 #include <vector>
@@ -13,8 +14,10 @@ namespace mainstay::tool {
 Result<std::vector<backup::LogPoint>> reach_of(backup::Storage& repository,
                                                const std::vector<backup::SetName>& sets);
 
-// Reads every segment of the archived logs, and checks for gaps and forks. Prints each problem and
-// returns the exit code, which is 0 if there is none. `max_age` may be empty.
+// Reads every segment of the archived logs, and checks for gaps and forks. A fork means that two
+// copies of a cluster have written different histories to the repository. Prints each problem and
+// returns the exit code, which is 0 if there is none. Unless `max_age` is empty, a cluster whose
+// latest restorable time is older than that is a problem too.
 Result<int> verify_logs(const Run& run, backup::Storage& repository,
                         const std::vector<backup::SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age);

@@ -1,5 +1,6 @@
 // Implements `mainstay backup prune`, which deletes the backups and log files that no point in time
-// within the retention period needs.
+// within the retention period needs. The code calls that period the "window". A Pruning lists the
+// files to delete, and counts the backups (`sets`) and log files (`segments`) among them.
 #include <algorithm>
 #include <utility>
 
@@ -26,9 +27,9 @@ Result<std::chrono::days> window_of(const std::string& keep) {
               "--keep '" + keep + "' is not valid. Give a number of days, such as 35d");
 }
 
-// Returns the time from which the retention period is counted back. This machine's clock may be
-// ahead, so the result is at most one hour after the repository's last write. Even an idle cluster
-// writes to the repository every hour.
+// Returns the time from which the retention period is counted back. That is the current time, but
+// at most one hour after the repository's last write. Even an idle cluster writes to the repository
+// every hour. Without this limit, a clock that is ahead would make needed backups look expired.
 WallTime end_of_window(const Run& run, backup::Storage& repository,
                        const std::vector<ClusterId>& clusters) {
   const WallTime now = run.world.clock.wall();
@@ -45,6 +46,8 @@ WallTime end_of_window(const Run& run, backup::Storage& repository,
   return std::min<WallTime>(now, newest + std::chrono::hours{1});
 }
 
+// Plans the pruning of one cluster. A cluster that was replaced or retired before the retention
+// period may lose all its backups. Any other cluster keeps the files that the period needs.
 Result<backup::Pruning> pruning_of(const Run& run, backup::Storage& repository, ClusterId cluster,
                                    const backup::Clusters& all, WallTime now,
                                    std::chrono::days window) {
@@ -80,7 +83,8 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
     print_notice(run,
                  "warning: '" + repository.text() +
                      "' contains no backups. If it is a share or a disk, check that it is mounted");
-  // If a folder cannot be read, no cluster expires, and the loop reports that folder.
+  // The survey shows which clusters were replaced or retired. It is empty if it fails, and then no
+  // cluster loses all its backups. The loop below reports a folder that cannot be read.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const WallTime now = end_of_window(run, repository, clusters);
   backup::Pruning all;

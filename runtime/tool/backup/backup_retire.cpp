@@ -33,12 +33,15 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
   std::string what = "cluster " + selection.cluster + ", which was last backed up at " +
                      time_text(own->last_activity);
   json::Array sources;
+  // A cluster that was restored from a backup replaces its source cluster. Retiring the restored
+  // cluster can therefore make the source count as production again.
   for (const ClusterId source : backup::current_again(all, id)) {
     what += ". This makes cluster " + to_string(source) +
             " current again. If that is not production, retire it too";
     sources.push_back(text(to_string(source)));
   }
   if (run.plan) return print_plan(run, "retire " + what);
+  // The retirement records the cluster's last log entry and revision, so that later writes end it.
   TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
                json::Value::object({{"cluster", text(selection.cluster)},

@@ -1,5 +1,6 @@
 // Implements `mainstay backup status`, `run` and `forget`, which inspect and control the cluster's
-// backup services.
+// backup services. A "set" is one backup, and an "increment" is a differential backup. A "drill" is
+// a service that tests the backups by restoring them.
 #include <algorithm>
 #include <ostream>
 
@@ -84,8 +85,8 @@ void print_invalid_definitions(Run& run) {
                                text_of(mistakes.front(), "mistake")));
 }
 
-// Prints the `exposure` text of /v1/recovery. Errors are ignored, because release 0.5 does not
-// provide it.
+// Prints the "exposure", which describes how much data a disaster would lose at this moment. Errors
+// are ignored, because release 0.5 does not provide /v1/recovery.
 void print_exposure(Run& run) {
   const auto recovery = run.get("/v1/recovery");
   if (const json::Value* exposure = recovery ? recovery->find("exposure") : nullptr)
@@ -118,6 +119,7 @@ Result<int> show_backups(Run& run) {
   return show_drills(run);
 }
 
+// Returns the name of the backup service. Fails unless there is exactly one.
 Result<std::string> only_service(Run& run) {
   TRY_ASSIGN(const json::Array all, list_of(run, "backups"));
   if (all.size() == 1) return text_of(all.front(), "service");
@@ -138,7 +140,8 @@ Result<json::Value> service_named(Run& run, const std::string& name) {
   return json::Value::object({{"state", text("not defined")}});
 }
 
-// Waits until the service has finished or failed the backup request `operation`.
+// Waits until the service has finished or failed the backup request whose idempotency key is
+// `operation`.
 Result<int> wait_for_set(Run& run, const std::string& name, const std::string& operation,
                          Millis longest) {
   Millis down{}, interval{};
@@ -158,6 +161,8 @@ Result<int> wait_for_set(Run& run, const std::string& name, const std::string& o
                   fmt::format("service {} is {}. It will take the backup when it runs again. Run "
                               "`mainstay service list` for details",
                               name, state));
+    // The cluster stores only the latest request for each service, so another request can replace
+    // this one.
     TRY_ASSIGN(const json::Value last, run.get(record_target(backups::requests, name)));
     if (text_of(last, "operation") != operation)
       return fail(Errc::conflict,

@@ -22,6 +22,7 @@ struct BackupSelection {
 // Adds the option or argument `name` for the repository's location, and the SFTP and S3 options for
 // a remote repository.
 void add_repository(CLI::App* command, const char* name, BackupSelection& selection);
+// These functions add the options --identity, --backup, --cluster and --max-age.
 void add_identity(CLI::App* command, BackupSelection& selection);
 void add_set(CLI::App* command, BackupSelection& selection, const char* help);
 
@@ -36,6 +37,7 @@ Result<std::vector<backup::SetName>> find_sets(backup::Storage& repository,
                                                std::vector<ClusterId>* closed = nullptr);
 // Returns a hint to append to an error about missing files. It may be empty.
 std::string hint_of(backup::Storage& repository);
+// Returns the error for a cluster's folder that this user may not read.
 Error closed_folder(const backup::Storage& repository, ClusterId cluster);
 // Fails with `precondition_failed` if `until` is longer ago than `max_age`. An empty `max_age`
 // disables the check, and a malformed one causes `invalid_argument`.

@@ -97,6 +97,7 @@ std::string repository_text(const KitRepository& one) {
          keys_of(one.keys);
 }
 
+// Returns the page's checklist of everything that a restore needs.
 std::string needed(const Kit& kit) {
   std::string text = "WHAT YOU NEED\n\n";
   if (kit.repositories.empty())
@@ -117,6 +118,8 @@ std::string needed(const Kit& kit) {
   return text;
 }
 
+// Returns a shell command that packs this node's files and encrypts them with `age`. It uses only
+// the keys whose private key is not stored on the nodes.
 std::string seal_command(const Kit& kit) {
   std::string command = "tar -cz";
   for (const std::string& file : kit.files) command += " " + shell_word(file);
@@ -129,6 +132,7 @@ std::string seal_command(const Kit& kit) {
          fmt::format(" -o node-{}.tar.gz.age", kit.node);
 }
 
+// Returns the page's numbered instructions, with the commands for the first repository.
 std::string steps(const Kit& kit) {
   const std::string repository = kit.repositories.empty()
                                      ? "REPOSITORY"

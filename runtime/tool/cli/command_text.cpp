@@ -97,7 +97,7 @@ std::string value_name_of(const CLI::App& command, const CLI::Option& option) {
 }
 
 // Describes the option's range, which it parses from a CLI11 type name such as "UINT:INT in [1 -
-// 1000]". A maximum that is only the limit of the integer type is omitted.
+// 1000]". A maximum of 19 or more digits is only the limit of a 64-bit integer, and is omitted.
 std::string range_of(const CLI::Option& option) {
   constexpr std::size_t unlimited_digits = 19;
   const std::string type = option.get_type_name();

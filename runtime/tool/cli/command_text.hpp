@@ -12,15 +12,15 @@ class Option;
 
 namespace mainstay::tool {
 
-// These two functions return only the visible commands and options. Commands and options without a
-// group are hidden, and exist for tests and for the build.
+// These two functions return only the visible subcommands and options. The hidden ones have an
+// empty CLI11 group name, and exist for tests and for the build.
 std::vector<const CLI::App*> children_of(const CLI::App& command);
 std::vector<const CLI::Option*> options_of(const CLI::App& command);
 
 // Returns the innermost command that the parser has reached.
 const CLI::App& chosen_in(const CLI::App& app);
 
-// For example "backup run", or "" for the program itself.
+// Returns the command's words, such as "backup run", or "" for the program itself.
 std::string path_of(const CLI::App& command);
 std::string name_of(const CLI::App& command);     // "mainstay backup run"
 std::string usage_of(const CLI::App& command);    // "mainstay backup run [OPTIONS] [SERVICE]"

@@ -48,7 +48,10 @@ std::string words_at(const CLI::App& command, const CLI::App& app) {
   return joined(words);
 }
 
-// The parts of the completion script's `case` statements.
+// The parts of the completion script's `case` statements. The script first follows the typed words
+// through `paths` to find the current command. If the last word is an option with a value, it
+// offers that option's `choices`. Otherwise, it offers the command's words from `offers`. If
+// nothing matches, it completes file names.
 struct Tables {
   std::string paths;   // A pattern that matches all command paths, such as "/a|/a/b".
   std::string offers;  // One line for each command, such as '/a/b') words="…" ;;
@@ -65,6 +68,7 @@ Tables tables_of(const CLI::App& app) {
     for (const CLI::Option* option : options_of(command)) {
       if (!takes_value(*option)) continue;
       for (const std::string& name : option->get_lnames()) {
+        // A global option matches after any command, so its pattern starts with '*'.
         const std::string at = (path.empty() ? "*'" : "'" + path).append(" --" + name + "'");
         tables.choices +=
             "    " + at + ") words='" + joined(choices_of(*option)) + "'; value=1 ;;\n";

@@ -17,8 +17,10 @@ namespace {
 
 constexpr std::size_t help_columns = 100;
 constexpr std::size_t reference_columns = 120;
+// The reference describes a parameter only once if at least this many commands share it.
 constexpr int shared_commands_min = 3;
 
+// A group of top-level commands under one heading of the help and the reference.
 struct Task {
   const char* title;
   const char* commands;  // A space-separated list.
@@ -153,6 +155,7 @@ Rows shared_parameters_of(const CommandList& commands) {
   for (const CLI::App* command : commands)
     for (const auto& row : parameters_of(*command)) ++uses[row];
   Rows shared;
+  // The map is sorted by label, so the descriptions of one label are adjacent.
   for (const auto& [row, count] : uses) {
     if (count < shared_commands_min) continue;
     if (shared.empty() || shared.back().first != row.first)

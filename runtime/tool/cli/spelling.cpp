@@ -51,6 +51,7 @@ class CommandPath {
   const CLI::App& command() const { return *chain_.back(); }
   bool has_commands() const { return !children().empty(); }
 
+  // Descends into the subcommand `word`. Returns false if there is no such subcommand.
   bool enter(const std::string& word) {
     for (const CLI::App* child : children())
       if (child->check_name(word)) {
@@ -69,6 +70,7 @@ class CommandPath {
     return nullptr;
   }
 
+  // no_command() and no_option() return the error message for an unknown word, with a suggestion.
   std::string no_command(const std::string& word) const {
     std::vector<std::string> names;
     for (const CLI::App* child : children_of(command())) {

@@ -1,5 +1,6 @@
 // Implements `mainstay member`, `transfer` and `drain`, which change the cluster's members and its
-// leader.
+// leader. A drain takes a node out of service for maintenance. A node's "incarnation" is the random
+// ID of its data directory.
 #include <algorithm>
 
 #include "runtime/tool/cluster/member_plan.hpp"
@@ -46,8 +47,9 @@ Result<Incarnation> incarnation_at(Run& run, const std::string& address, NodeId 
   return view.incarnation;
 }
 
-// Returns the incarnation for the dry run of `member add`, or zero if it is unknown. The plan
-// depends on it only if the node is already a member, so other nodes are not queried.
+// Returns the new node's incarnation for the dry run of `member add`, or zero if it is unknown. The
+// plan depends on the incarnation only if a member already has this node ID. Only in that case is
+// the new node queried.
 Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& view,
                                         const ClusterOptions& options) {
   if (!options.incarnation.empty()) {
@@ -61,6 +63,8 @@ Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& vi
   return incarnation_at(run, options.api_address, node, run.status_wait());
 }
 
+// Implements --dry-run for all commands in this file. The tool itself predicts the outcome from the
+// status of the nodes.
 Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options) {
   // This gives the usual error if the cluster is unreachable or rejects the token.
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
@@ -77,8 +81,8 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
       TRY(fail_if_rejected(run, incarnation.error()));
   }
   const auto plan = plan_cluster_action(query_cluster(*session, run.status_wait()), request);
-  // The tool sends the end of a drain directly to the node, so it succeeds even if a forwarded
-  // request would be rejected.
+  // The plan assumes that the cluster forwards the request to the node. end_drain() contacts the
+  // node directly, so the only rejection that applies to it is an unknown node.
   if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
     return Failure{*plan.refusal};
   if (kind == RequestKind::remove_member &&
@@ -102,6 +106,8 @@ Result<void> prefer_ready_node(Run& run) {
   return {};
 }
 
+// Sends a change request and prints its result. The request has no idempotency key, so it is not
+// repeated once it may have been carried out.
 Result<int> command(Run& run, http::Method method, std::string target,
                     const json::Value& body = json::Value::object()) {
   http::Call call{method, std::move(target)};
@@ -154,9 +160,11 @@ Result<int> add_member(Run& run, const ClusterOptions& options) {
   return command(run, http::Method::post, "/v1/cluster/members", body);
 }
 
-// Errors are ignored here, because the drain has already succeeded.
+// Warns if the drain has left no ready node. Errors are ignored, because the drain has already
+// succeeded.
 void warn_if_none_is_ready(Run& run, NodeId drained) {
   const auto view = cluster_view(run);
+  // `voters` is 0 if there is no leader, or if the leader's release is older than 0.6.0.
   if (!view || view->voters == 0) return;
   const auto seen = fetch_cluster_status(run);
   if (!seen || std::ranges::any_of(seen->nodes, [drained](const NodeStatus& node) {

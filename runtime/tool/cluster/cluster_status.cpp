@@ -43,7 +43,8 @@ void read_view(NodeStatus& node, const Result<http::Reply>& reply) {
   node.problem = node.address + ": " + client::problem_of(*reply).message;
 }
 
-// No metric shows the wall clock of a node that has no peers, so its Date header is added as one.
+// Returns the metrics with an added line "http_date_seconds", which holds the time from the
+// response's Date header. No other metric shows the wall clock of a node that has no peers.
 std::string with_http_date(const http::Reply& metrics) {
   const auto date = adapters::parse_http_date(metrics.headers.find("Date").value_or(""));
   if (!date || !metrics.body.ends_with('\n')) return metrics.body;
@@ -62,6 +63,7 @@ std::vector<NodeStatus> ask(client::Session& session, const Endpoints& endpoints
   const auto replies = session.ask_each(targets, wait);
   std::vector<NodeStatus> nodes;
   for (std::size_t i = 0; i < endpoints.size(); ++i) {
+    // The endpoint's replies are in the order of `paths`.
     const auto* own = &replies[i * paths.size()];
     NodeStatus node;
     node.address = to_string(endpoints[i]);
@@ -133,6 +135,8 @@ ClusterStatus query_cluster(client::Session& session, Millis wait, bool metrics)
   for (NodeStatus& node : ask(session, more, wait, metrics)) asked.push_back(std::move(node));
   const ClusterView* newest = newest_of(asked);
   const ClusterId cluster = newest == nullptr ? ClusterId{} : newest->cluster;
+  // Match each response with a member, by node ID or else by address. `strangers` collects the
+  // responses that match no member of this cluster.
   std::vector<NodeStatus> strangers;
   for (NodeStatus& node : asked) {
     const auto at = std::find_if(members.begin(), members.end(), [&](const auto& member) {

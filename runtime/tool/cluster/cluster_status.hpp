@@ -1,5 +1,6 @@
 // Collects the status of every node of a cluster. It queries the configured endpoints in parallel,
-// and then the other members that their responses name.
+// and then the other members that their responses name. A "view" is a node's response to GET
+// /v1/cluster, which describes the cluster as that node sees it.
 #pragma once
 
 #include <optional>
@@ -42,9 +43,10 @@ struct ClusterStatus {
   // The members in order of their ids, followed by the endpoints that are not members.
   std::vector<NodeStatus> nodes;
 
-  // Returns the view with the highest term, and prefers views that have a leader. Returns null if
-  // there is no view.
+  // Returns the most current view, or null if there is none. A view that has a leader is preferred,
+  // and then the view with the highest term.
   const cluster::ClusterView* newest() const;
+  // Returns the number of ready nodes. whole() returns true if all nodes are ready.
   std::size_t ready() const;
   bool whole() const { return !nodes.empty() && ready() == nodes.size(); }
   // Returns true if there is no view and some node rejected the token or has an untrusted

@@ -1,5 +1,7 @@
 // Implements `mainstay time status` and `time reset`, which show the cluster time and recover from
-// wrong clocks.
+// wrong clocks. The "stored time" is the timestamp of the last write, and normally never decreases.
+// If the nodes' clocks were ahead, it therefore stays in the future after they are corrected. `time
+// reset` sets it back.
 #include "runtime/tool/cluster/cluster_time.hpp"
 
 #include <cstdlib>
@@ -18,11 +20,12 @@ namespace mainstay::tool {
 namespace {
 
 constexpr const char* cluster_time_target = "/v1/cluster/time";
-// The polling must last more than ten seconds. Nodes of release 0.5 report their clocks every five
-// seconds, and the cluster time moves back only after two reports.
+// The polling lasts 12 seconds, because corrected clocks can take ten seconds to change the cluster
+// time. Nodes of release 0.5 report their clocks every five seconds, and the cluster time moves
+// back only after two reports.
 constexpr int time_polls_max = 24;
 constexpr Millis time_poll_interval{500};
-// Every node notices a reset in its records within a second.
+// A reset is stored in the replicated records, where every node notices it within a second.
 constexpr Millis reset_spreads_within{1'500};
 
 struct TimeResetOptions {
@@ -35,6 +38,7 @@ std::string time_cell(const json::Value& object, std::string_view name, const ch
   return time.empty() ? otherwise : time;
 }
 
+// Reads a field that holds a signed number of milliseconds. A missing field gives 0.
 Millis span_at(const json::Value& status, std::string_view name) {
   const json::Value* number = json::find(status, name, json::Type::number);
   return Millis{number == nullptr ? 0 : std::strtoll(number->text().c_str(), nullptr, 10)};
@@ -72,7 +76,9 @@ Result<int> show_time_status(Run& run) {
   return print(run, status, time_status_text(status));
 }
 
-// The nodes need a few seconds to notice that their clocks were corrected.
+// Waits until the cluster time agrees with this machine's clock, and returns the time status. The
+// nodes need a few seconds to notice that their clocks were corrected. --force skips the
+// comparison.
 Result<json::Value> await_right_clocks(Run& run, const TimeResetOptions& options) {
   for (int polls = 1;; ++polls) {
     TRY_ASSIGN(json::Value status, get_time_status(run));
@@ -98,6 +104,8 @@ bool upgrade_is_open(Run& run) {
   return plan && plan->is_open();
 }
 
+// Raises the cluster version, which selects the data formats, to the lowest version that supports a
+// reset. Then waits for the change to take effect.
 Result<void> raise_version_for_reset(Run& run) {
   const auto is_raised = [&run]() -> Result<bool> {
     TRY_ASSIGN(const json::Value cluster, run.get("/v1/cluster"));

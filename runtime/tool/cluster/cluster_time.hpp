@@ -1,5 +1,5 @@
 // Gives other commands access to the state of the cluster time, which is the clock that the cluster
-// uses for timestamps.
+// uses for timestamps. The cluster derives it from the clocks of a majority of its nodes.
 #pragma once
 
 #include <optional>

@@ -9,8 +9,10 @@ doctor::ActionPlan plan_cluster_action(const ClusterStatus& seen, wire::AdminReq
   std::erase_if(own.nodes, [](const NodeStatus& node) { return node.of_another_cluster; });
   doctor::Evidence evidence;
   evidence.nodes = doctor::nodes_seen(own, own);
-  // A plan is often made before the added node runs, so its incarnation is unknown. Any value that
-  // differs from the current member's can substitute for it.
+  // The node to add may not be running yet, so its incarnation (the ID of its data directory) may
+  // be unknown. The plan only compares it with the incarnation of an existing member with the same
+  // node ID. A made-up value that differs from the member's is therefore enough: 1, or 2 if the
+  // member has 1.
   const cluster::ClusterView* view = own.newest();
   if (request.kind == wire::AdminRequest::Kind::add_member && !request.member.incarnation &&
       view != nullptr) {

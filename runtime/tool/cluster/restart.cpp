@@ -26,6 +26,7 @@ struct RestartStep {
   std::string command;
 };
 
+// Returns the node's boot ID, which changes at each start. It is 0 if the node does not report one.
 std::uint64_t boot_of(const NodeStatus& node) {
   return node.view ? node.view->boot.value : 0;
 }
@@ -97,6 +98,7 @@ Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
     TRY_ASSIGN(RestartStep step, restart_step(seen, member, options));
     steps.push_back(std::move(step));
   }
+  // If the command is unchanged, it had no placeholder.
   if (steps.size() > 1 && steps[0].command == options.command)
     return fail(Errc::invalid_argument,
                 "--command must contain {node} or {host}, so that it restarts one node at a time");
@@ -118,8 +120,9 @@ Result<void> run_restart_step(const RestartStep& step) {
                           code > 0 ? "exit code" : "signal", std::abs(code), step.command));
 }
 
-// Readiness does not prove a restart, because a command such as `reboot` returns while the old
-// process is still running and ready.
+// Returns true if the node's boot ID has changed. Without boot IDs, the node's uptime must not
+// exceed the time since the command started. Readiness does not prove a restart, because a command
+// such as `reboot` returns while the old process is still running and ready.
 bool has_restarted(const NodeStatus& node, std::uint64_t boot_before,
                    std::chrono::duration<double> since_command) {
   if (boot_before != 0 || boot_of(node) != 0) return boot_of(node) != boot_before;
@@ -152,8 +155,8 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
     return fail(Errc::not_ready,
                 fmt::format("node {} stopped responding before its restart. Run `mainstay doctor`",
                             step.node.value));
-  // Here, --accept-gap applies only to small clusters. It must not let the restart continue without
-  // a leader.
+  // Elsewhere, --accept-gap also allows a stop while the cluster has no leader. A rolling restart
+  // must not continue then, so the option is passed on only for fewer than three members.
   const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_safe_to_stop(run, step.node, wait, options.accept_gap && small));
   print_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));

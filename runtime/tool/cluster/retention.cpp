@@ -1,4 +1,5 @@
-// The commands `mainstay retention show` and `mainstay retention set`.
+// The commands `mainstay retention show` and `mainstay retention set`. The retention window is how
+// long the cluster keeps idempotency keys, the change feed and old record versions.
 #include "runtime/record/retention.hpp"
 
 #include <fmt/format.h>
@@ -37,6 +38,8 @@ Result<int> show_retention(Run& run) {
                   json::number_at(status, "window_hours"), oldest.empty() ? "none" : oldest));
 }
 
+// Parses a window such as "12h" or "7d". parse_duration() has no unit for days, so "7d" is parsed
+// as "7h" and multiplied by 24.
 Result<std::uint64_t> retention_hours_of(const std::string& window) {
   const bool in_days = window.ends_with('d');
   const auto length =

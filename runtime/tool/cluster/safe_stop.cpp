@@ -1,3 +1,11 @@
+// A voter is safe to stop if the other voters that "take part" still form a quorum, and enough of
+// them have free disk space. A voter takes part if it responds to the leader, has caught up and is
+// not draining.
+//
+// Since release 0.6.0, the leader reports these facts in its view, which is its response to GET
+// /v1/cluster. With an older leader, the tool derives them from the views of all nodes. The field
+// `voters` of a view tells the cases apart, because it is 0 unless a leader of 0.6.0 or later has
+// set it.
 #include "runtime/tool/cluster/safe_stop.hpp"
 
 #include <algorithm>
@@ -16,6 +24,7 @@ constexpr Millis leaderless_max{30'000};
 // indexes always differ under load.
 constexpr std::uint64_t entries_under_way_max = 32;
 
+// Returns the leader's own view, or null if the leader has not responded.
 const cluster::ClusterView* view_of_leader(const ClusterStatus& seen) {
   const cluster::ClusterView* newest = seen.newest();
   const NodeStatus* leader = newest == nullptr ? nullptr : responding_node(seen, newest->leader);
@@ -27,7 +36,9 @@ bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& lea
                       const cluster::MemberView& member) {
   const NodeStatus* node = responding_node(seen, member.id);
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
+  // The node's own response can rule it out. Another incarnation means that it has lost its data.
   if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
+  // A leader of release 0.6.0 or later reports the answer.
   if (leader.voters != 0) return member.takes_part;
   // Before release 0.6.0, the leader does not report whether a voter keeps up, and a node is ready
   // even if it lags far behind.
@@ -42,6 +53,8 @@ bool is_space_needed(const ClusterStatus& seen, const cluster::ClusterView& lead
   for (const cluster::MemberView& member : leader.members) {
     const NodeStatus* own = responding_node(seen, member.id);
     const bool is_low = own != nullptr && own->view && own->view->disk_low;
+    // A node that is short of space itself is never needed for its space. Otherwise, a positive
+    // report from the leader settles the question.
     if (member.id == node && (is_low || member.space_needed)) return !is_low;
     if (member.voter) ++voters;
     if (member.id != node && !is_low && voter_takes_part(seen, leader, member)) ++others_with_space;
@@ -62,6 +75,8 @@ struct CanStopOptions {
   bool accept_gap = false;
 };
 
+// Works like can_stop_safely(), but also refuses if any node's peer certificate has expired. Open
+// connections survive the expiry, but they could not be made again after a restart.
 cluster::StopSafety can_stop_and_rejoin(const Run& run, const ClusterStatus& seen, NodeId node) {
   cluster::StopSafety answer = can_stop_safely(seen, node);
   for (const NodeStatus& one : seen.nodes)
@@ -70,8 +85,9 @@ cluster::StopSafety can_stop_and_rejoin(const Run& run, const ClusterStatus& see
   return answer;
 }
 
-// Also checks that the node could start again with its certificate files. Only the node itself can
-// check those files.
+// Works like can_stop_and_rejoin(), and also checks that the node could start again with its
+// certificate files. Only the node itself can check those files, and it reports the result at
+// /sparez.
 Result<cluster::StopSafety> can_stop_and_restart(Run& run, const ClusterStatus& seen, NodeId node) {
   const cluster::StopSafety answer = can_stop_and_rejoin(run, seen, node);
   const NodeStatus* own = responding_node(seen, node);
@@ -85,6 +101,7 @@ Result<cluster::StopSafety> can_stop_and_restart(Run& run, const ClusterStatus& 
   return cluster::StopSafety{cluster::StopSafetyReason::quorum_at_risk, text_of(body, "detail")};
 }
 
+// Decides from the status of all nodes whether `node` can be stopped.
 Result<cluster::StopSafety> ask_cluster(Run& run, NodeId node) {
   TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
   const cluster::ClusterView* leader = view_of_leader(seen);
@@ -105,8 +122,9 @@ std::optional<cluster::StopSafetyReason> reason_named(std::string_view name) {
   return std::nullopt;
 }
 
-// Queries the single configured endpoint whether its own node can be stopped. This needs a token
-// only if release 0.5.x is involved.
+// Asks the node at the single configured endpoint whether it can be stopped, through GET /sparez.
+// That request needs no token. If the node or its leader runs release 0.5.x, there is no usable
+// answer. The function then falls back to ask_cluster(), which needs a token.
 Result<cluster::StopSafety> ask_endpoint(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() != 1)
@@ -167,6 +185,7 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) {
     const NodeStatus* own = responding_node(seen, node);
+    // The tool cannot reach the leader, but the node's own view may hold the leader's report.
     if (own != nullptr && own->view && own->view->voters != 0)
       return cluster::can_stop_safely(*own->view, node);
     return {cluster::StopSafetyReason::no_leader,
@@ -207,6 +226,7 @@ Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt) {
   const MonotonicTime began = run.world.clock.monotonic();
   for (Millis paused{};; paused += safe_stop_poll_interval) {
+    // The sum of the pauses is a lower bound, so that the loop also ends if the clock stands still.
     const Millis passed =
         std::max(paused, std::chrono::duration_cast<Millis>(run.world.clock.monotonic() - began));
     TRY_ASSIGN(const bool done, attempt(passed));

@@ -30,13 +30,15 @@ Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics = false);
 Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt);
 
-// decide_stop() calls `ask` until the node can be stopped or `longest` has passed, and returns the
-// last result. With `accept_gap`, the stop is also allowed when waiting cannot help. That is the
-// case if the cluster has fewer than three members, or has had no leader for 30 seconds.
+// The result of decide_stop(). `allowed` can be true for a negative `answer` because of
+// `accept_gap`.
 struct StopDecision {
   bool allowed = false;
   cluster::StopSafety answer;
 };
+// Calls `ask` until the node can be stopped or `longest` has passed, and returns the last result.
+// `accept_gap` accepts an interruption of service when waiting cannot help. That is the case if the
+// cluster has fewer than three members, or has had no leader for 30 seconds.
 Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
                                  const std::function<Result<cluster::StopSafety>()>& ask);
 

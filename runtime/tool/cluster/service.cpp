@@ -1,5 +1,9 @@
 // Implements `mainstay service`, which shows and controls the cluster's services and their dead
 // letters. The code calls a dead letter a "letter".
+//
+// A service that runs durable actors has letters with the field `method`, and their `key` names the
+// actor. If `method` is empty, the letter is a "report". A report is a warning for the operator,
+// and not a message that can be retried.
 #include <algorithm>
 #include <map>
 
@@ -21,8 +25,8 @@ struct ServiceOptions {
   bool all = false;
 };
 
-// Prepares the DETAIL column. A configuration error in the service's files is shown there, in place
-// of the reason for its last failure.
+// Prepares the DETAIL column, which normally holds the reason for the service's last failure. A
+// configuration error in the service's files (`mistakes`) replaces that reason.
 json::Value with_reason(json::Value service) {
   if (const std::string last_end = text_of(service, "detail");
       !last_end.empty() && text_of(service, "state") == "running")
@@ -119,6 +123,7 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
                               {"KEY", "key"}, {"VERSION", "version"}, {"ERROR", "error"}};
   if (!found.empty() && found.back().find("method") != nullptr)
     columns.insert(columns.end() - 1, {Column{"METHOD", "method"}, Column{"SENDER", "sender"}});
+  // The table omits the body, in which a report for the key "*" can have a list.
   const auto has_list = [](const json::Value& one) {
     return text_of(one, "key") == "*" && text_of(one, "body").starts_with('[');
   };
@@ -135,6 +140,7 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
     print_notice(run, "dead letter " + id + " stays, because it is a report. Read and discard it");
     return false;
   }
+  // Retrying a superseded letter would reorder a sender's messages, or deliver an outdated record.
   if (flag_at(letter, "superseded")) {
     print_notice(
         run, fmt::format(
@@ -144,6 +150,7 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
                  id, text_of(letter, "sender"), text_of(letter, "key")));
     return false;
   }
+  // An overtaken letter may run after the actor has handled a later message.
   if (flag_at(letter, "overtaken"))
     print_notice(run, fmt::format("dead letter {} may undo later turns of the actor {}. Check "
                                   "that actor's state afterwards",
@@ -153,7 +160,8 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
 
 // Groups the IDs of dead letters, so that each group is handled in one commit. An actor's letters
 // are retried together, because a timer that one of them sets could otherwise fire before the next
-// one is delivered.
+// one is delivered. In a discard or a dry run, and for services without actors, each letter is its
+// own group.
 std::vector<std::vector<std::string>> letter_groups(Run& run, const json::Array& letters,
                                                     bool is_retry) {
   std::vector<std::vector<std::string>> groups;
@@ -189,7 +197,8 @@ Result<bool> retry_letter_group(Run& run, const std::string& service,
   return true;
 }
 
-// `verb` is "retry" or "discard".
+// Retries or discards one dead letter, or all of them. `verb` is "retry" or "discard", and `result`
+// ends the success message.
 Result<int> change_service_letters(Run& run, const ServiceOptions& options, const std::string& verb,
                                    const char* result) {
   const auto change_one = [&](const std::string& id) {
@@ -197,6 +206,7 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
     return change_service(run, options, "letters/" + http::percent_encode(id) + "/" + verb, "",
                           verb + " " + what, what + " " + result);
   };
+  // Exactly one of the two must be given.
   if (options.all != options.letter.empty())
     return fail(Errc::invalid_argument, "give either the ID of a dead letter or --all");
   if (!options.all) return change_one(options.letter);

@@ -17,6 +17,7 @@ struct SlaOptions {
   bool budget = false;
 };
 
+// Reads the stored time spans in which the cluster was available.
 Result<std::vector<Span>> served_spans(Run& run) {
   std::vector<Span> served;
   const auto read = each_item(run, collection_target(levels::spans) + "/records?limit=1000",

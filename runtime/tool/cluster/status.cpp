@@ -1,4 +1,6 @@
-// Implements `mainstay status`, which shows every node of the cluster on one screen.
+// Implements `mainstay status`, which shows every node of the cluster on one screen. A node's
+// "view" is its own description of the cluster. The "state hash" is a hash of all records, which
+// the nodes compare to detect a diverged replica.
 #include <algorithm>
 #include <ostream>
 
@@ -49,6 +51,7 @@ std::string failing_of(const NodeStatus& node) {
   return failing;
 }
 
+// Returns the node's state, followed by the failing checks if it is not ready.
 std::string reason_of(const NodeStatus& node) {
   const std::string state = state_of(node), failing = failing_of(node);
   return state + (state == "not ready" && !failing.empty() ? ": " + failing : "");
@@ -86,7 +89,9 @@ bool is_storage_full(const ClusterStatus& seen) {
   return low != 0 && voters - low - down < cluster::quorum_of(voters);
 }
 
-// Returns only the columns that fit on a screen of 80 characters. --json shows the rest.
+// Returns the node's row of the table. `commit` is the highest commit index of any node, from which
+// the node's lag is computed. The row has only the columns that fit on a screen of 80 characters,
+// and --json shows the rest.
 Row row_of(const NodeStatus& node, std::uint64_t commit) {
   const std::string id = node.id ? to_string(node.id) : "?";
   if (!node.view) return {id, node.role, state_of(node), node.address, "-", "-", "-"};
@@ -138,7 +143,8 @@ std::string failing_actors_of(const NodeStatus& node) {
 // Describes a failing readiness check for the user.
 std::string cause_of(const cluster::Check& check) {
   if (check.name == "formed")
-    // Release 0.5 words the detail differently.
+    // The detail is used if it says what the node is waiting for. Release 0.5 has another text
+    // there.
     return check.detail.starts_with("waiting") ? "it is " + check.detail
                                                : "the cluster has not formed yet";
   if (check.name == "member") return "it is not a member of the cluster yet";
@@ -293,6 +299,8 @@ Result<int> show(Run& run, const StatusOptions& options) {
   TRY_ASSIGN(client::Session * session, run.session());
   for (std::uint64_t shown = 1;; ++shown) {
     ClusterStatus seen;
+    // A single status for a person waits briefly for the first hash comparison, so that the HASHES
+    // column does not show "-" for a node that has just started.
     const bool may_wait = !options.watch && !run.json;
     TRY(poll_until(run, may_wait ? std::min(deadline, first_comparison_wait) : Millis{0},
                    [&](Millis) -> Result<bool> {
@@ -300,6 +308,7 @@ Result<int> show(Run& run, const StatusOptions& options) {
                      return std::ranges::none_of(seen.nodes, awaits_first_comparison);
                    }));
     const std::string output = status_output(run, *session, seen, options.tree);
+    // This escape sequence clears the terminal.
     if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
     run.world.out << output << std::flush;
     print_expired_certificates(run, seen);

@@ -23,7 +23,9 @@ Row branch_row(const json::Value& actor, const std::string& indent) {
           text_of(actor, "state"), std::to_string(number_at(actor, "restarts")), last_end};
 }
 
-// A service may have the name of a supervisor, so each name is expanded only once.
+// Adds a row for each actor that `parent` supervises, followed by that actor's own children. Actors
+// name their supervisor only by its name, and a service may have the same name as a supervisor.
+// Each name is therefore expanded only once, which prevents duplicates and endless recursion.
 void add_branches(const json::Array& actors, const std::string& parent, const std::string& indent,
                   std::set<std::string>& expanded, std::vector<Row>& rows) {
   if (!expanded.insert(parent).second) return;
@@ -58,6 +60,8 @@ std::string supervision_text(const json::Value& listed) {
         {fmt::format("node {}", number_at(tree, "node")), actors.empty() ? "unknown" : "", "", ""});
     if (actors.empty()) continue;
     std::set<std::string> expanded;
+    // "replication" and "node" are the two top-level supervisors. The actors of "node" are shown
+    // directly below the node's row.
     rows.push_back({"  replication", "", "", ""});
     add_branches(actors, "replication", "    ", expanded, rows);
     add_branches(actors, "node", "  ", expanded, rows);

@@ -1,5 +1,7 @@
 // Implements `mainstay token`, `whoami` and `audit`, which manage API tokens and show the audit
-// log. A "subject" is the stable identifier of a person who signs in with OpenID Connect.
+// log. A "subject" is the stable identifier of a person who signs in with OpenID Connect. Each
+// sign-in creates a "session", which is a token with the field `subject`. A token that such a
+// person creates has the field `creator_subject`.
 #include <algorithm>
 #include <ostream>
 #include <set>
@@ -90,6 +92,7 @@ Result<int> remove(Run& run, const TokenOptions& options) {
   return print(run, result, "deleted token " + options.id);
 }
 
+// Returns true if `name` is `user` or ends in " (<user>)", in any letter case.
 bool names_user(const std::string& name, const std::string& user) {
   return lower(name) == lower(user) || lower(name).ends_with(" (" + lower(user) + ")");
 }
@@ -110,8 +113,8 @@ Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& use
   return subjects;
 }
 
-// Resolves a person's name to their subject. After the person's last session has ended, only the
-// audit log still links the two.
+// Resolves `user`, which is a person's name or subject, to the subject. After the person's last
+// session has ended, only the audit log still links the name to the subject.
 Result<std::string> subject_of_user(Run& run, const json::Array& tokens, const std::string& user) {
   std::set<std::string> subjects;
   for (const json::Value& token : tokens) {
@@ -138,6 +141,7 @@ void warn_of_named_tokens(Run& run, const json::Array& tokens, const std::string
                           const std::string& subject) {
   for (const json::Value& token : tokens) {
     const std::string name = text_of(token, "name");
+    // Returns true if one of the person's sessions has this token's name.
     const auto has_name = [&](const json::Value& session) {
       return text_of(session, "subject") == subject && names_user(text_of(session, "name"), name);
     };
@@ -163,7 +167,8 @@ Result<int> revoke_tokens(Run& run, TokenOptions options) {
   auto found = subject_of_user(run, tokens, options.user);
   warn_of_named_tokens(run, tokens, options.user, found.value_or(""));
   TRY_ASSIGN(const std::string subject, std::move(found));
-  // The sessions are revoked first, because they could create more tokens.
+  // The sessions are revoked first, because they could create more tokens. The list is then read
+  // again, to find all tokens that the person has created.
   for (const char* field : {"subject", "creator_subject"}) {
     TRY_ASSIGN(const json::Array left, all_tokens(run));
     for (const json::Value& token : left) {
@@ -214,6 +219,8 @@ Result<json::Array> audit_from_collection(Run& run, const TokenOptions& options)
   return json::Array{entries.rbegin(), entries.rend()};
 }
 
+// Returns up to `options.limit` audit entries, newest first. The field "id" is renamed to "key", so
+// that the output equals that of audit_from_collection().
 Result<json::Array> newest_audit_entries(Run& run, const TokenOptions& options) {
   json::Array entries;
   const std::size_t page = std::clamp<std::size_t>(options.limit, 1, limits::list_records_max);
@@ -240,6 +247,7 @@ Result<int> show_whoami(Run& run) {
   for (const json::Value& name : items_at(*identity, "read"))
     collections += (collections.empty() ? "" : ", ") + cell_of(&name) + " (read only)";
   if (collections.empty())
+    // An empty list grants no collection, and a missing list grants all.
     collections =
         json::find(*identity, "collections", json::Type::array) != nullptr ? "none" : "all";
   if (flag_at(*identity, "audit")) collections += ", and the audit log";

@@ -1,5 +1,15 @@
 // Implements `mainstay upgrade` and `mainstay downgrade`, which move the nodes to another release
-// one at a time.
+// one at a time. The cluster carries out the upgrade itself, and these commands only start, control
+// and observe it.
+//
+// GET /v1/upgrade returns the upgrade's stored state, called its "plan", and a Host for each node.
+// The plan's `why` is the reason for a pause or a rollback, so an ended upgrade without one has
+// succeeded. In the state "soaking", all nodes run the new release, but a rollback is still
+// possible.
+//
+// The "cluster version" selects the format of the stored data. Finalizing an upgrade raises it, and
+// a downgrade may first have to lower it (the state "lowering"). The result of a dry run is called
+// a plan too, and `run.plan` is true with --dry-run.
 #include <ostream>
 
 #include <fmt/format.h>
@@ -54,9 +64,10 @@ void print_plan_warnings(Run& run, const json::Value& plan) {
     if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
 }
 
-// Prints the warnings for a downgrade, and returns a node's plan for it. The plan must come from a
-// node, because the tool has no data about the other region's versions or about later releases. The
-// result is empty if this is not a downgrade, or if the token may not request a plan.
+// Prints the warnings for a downgrade, and returns the description from a node's dry run. The
+// description must come from a node, because the tool has no data about the other region's versions
+// or about later releases. The result is empty if this is not a downgrade, or if the dry run fails,
+// for example because the token may not request it.
 std::string preview_downgrade(Run& run, const std::string& from, const std::string& to) {
   if (!upgrade::is_older(to, from)) return "";
   const json::Value yes = json::Value::boolean(true);
@@ -71,6 +82,8 @@ std::string preview_downgrade(Run& run, const std::string& from, const std::stri
   return text_of(*plan, "plan");
 }
 
+// Implements `upgrade check` and the dry runs of `upgrade run` and `downgrade`. Prints the steps,
+// or fails with the reason why the change cannot start.
 Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
   if (const json::Value* last = answer.find("upgrade")) TRY(upgrade::check_ended(*last));
@@ -91,6 +104,7 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   return print_plan(run, steps);
 }
 
+// Describes the upgrade's progress in one line.
 std::string sentence_of(const json::Value& plan) {
   const std::string why = text_of(plan, "why");
   const std::string state = text_of(plan, "state");
@@ -104,15 +118,17 @@ std::string sentence_of(const json::Value& plan) {
   return text + (why.empty() ? "" : ": " + why);
 }
 
-// Prints the note unless it is the one that was printed last.
+// Prints the plan's note about the rehearsal, unless it equals `last`, the note printed before. The
+// rehearsal is a trial run of the new release on a copy of one node's log.
 void print_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
   const std::string note = text_of(plan, "rehearsal_note");
   if (!note.empty() && note != last) print_notice(run, note);
   last = note;
 }
 
-// Returns the cluster version to which `upgrade finalize` would raise the cluster outside a running
-// upgrade, if there is one. `answer` is the response to GET /v1/upgrade.
+// Returns the cluster version that all nodes support but the cluster does not use yet, if there is
+// one and no upgrade is running. `upgrade finalize` then raises the version directly. `answer` is
+// the response to GET /v1/upgrade.
 Result<std::optional<record::ClusterVersion>> version_to_finalize(Run& run,
                                                                   const json::Value& answer) {
   std::optional<upgrade::Plan> last;
@@ -193,6 +209,8 @@ json::Value unmeasured_row(const upgrade::Host& host, const std::string& to) {
        {"verdict", text(host.release == to ? "not measured long enough" : "not upgraded yet")}});
 }
 
+// Implements `upgrade report`, which compares each node's latency and memory under the two
+// releases.
 Result<int> compare_releases(Run& run) {
   TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
   const json::Value* plan = answer.find("upgrade");
@@ -204,6 +222,7 @@ Result<int> compare_releases(Run& run) {
   json::Array rows;
   for (const upgrade::Host& host : hosts) {
     const auto judgement = upgrade::judge(hosts, host.node, to);
+    // The verdicts before `as_good` mean that the node has no measurements to compare.
     if (judgement.verdict >= upgrade::Verdict::as_good)
       rows.push_back(report_row(host, judgement));
     else if (paused && !run.json)
@@ -244,6 +263,7 @@ Result<int> wait_for_upgrade(Run& run, Millis longest) {
               "the upgrade is still in progress. Run `mainstay upgrade status` to follow it");
 }
 
+// Sends a POST request to /v1/upgrade, followed by the path `what`.
 Result<json::Value> ask_upgrade(Run& run, const UpgradeOptions& options, const std::string& what,
                                 const json::Value& body) {
   Write write{http::Method::post, "/v1/upgrade" + what};
@@ -288,10 +308,12 @@ Result<int> run_downgrade(Run& run, const UpgradeOptions& options) {
   return run_upgrade(run, options);
 }
 
-// Finalizes a release that the nodes got without `upgrade run`.
+// Raises the cluster version directly. This finalizes a release that was installed on the nodes
+// without `upgrade run`.
 Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
   if (run.plan) {
-    // Planning the version change fails if the other region of a pair does not support the version.
+    // The query is made only for its error. It fails with `conflict` if this cluster is paired with
+    // another region that does not support the version.
     if (const auto change = lowering_to(run, version);
         !change && change.error().code == Errc::conflict)
       return Failure{change.error()};
@@ -361,6 +383,8 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
     if (run.plan)
       return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
                                   steering.plan);
+    // Before a rollback, print the warnings of a node's dry run. If there are none, print the
+    // warnings that this tool knows for the two releases.
     if (std::string_view{steering.name} == "rollback") {
       TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
       const json::Value* plan = state.find("upgrade");
