@@ -1,3 +1,10 @@
+// Each plan function proposes one command to a Planner, and then adds its own rejections, effects
+// and warnings. The state machine's check returns only an error, so the function predicts the
+// reason code from the status and passes it along with the command.
+//
+// The link is the replication between the regions, which sends commits in batches called pages. The
+// arbiter is an optional third cluster, whose consent allows an automatic take-over. A region's
+// duties are its adapters and services.
 #include "runtime/region/actions.hpp"
 
 #include <algorithm>
@@ -25,6 +32,7 @@ std::string homes_text(std::size_t count) {
   return fmt::format("{} {}", count, count == 1 ? "home" : "homes");
 }
 
+// Returns whether any node has a definition of the region service, which runs the link.
 bool has_link_service(const record::StateReader& view) {
   bool found = false;
   record::scan_rows(view, placement::services.nodes, "",
@@ -130,6 +138,7 @@ class Planner {
     return pairing().is_paired();
   }
 
+  // Adds a step to the description of what the action would do.
   void effect(const char* code, std::string text, json::Object params = {}) {
     plan_.effects.push_back(coded(code, std::move(text), std::move(params)));
   }
@@ -141,11 +150,13 @@ class Planner {
     return std::move(plan_);
   }
 
+  // Describes that the adapters and services move to `region`, and warns about each adapter that
+  // has a different directory in the two regions.
   void describe_adapter_move(const std::string& region) {
     effect("adapters_move", "run the adapters and services in region " + region,
            {{"to", json::Value::string(region)}});
-    // Two different paths can lead to the same network share, so a difference is only a warning in
-    // this plan.
+    // Two different paths can lead to the same network share, so different directories do not
+    // reject the action.
     const Duties others = read_report(view_, pairing()).peer_duties.value_or(Duties{});
     for (const auto& [name, own] : duties_of(view_)) {
       const std::string other = others.contains(name) ? others.at(name).directory : "";
@@ -154,11 +165,13 @@ class Planner {
            fmt::format("{} uses the directory {} here, but {} in region {}. Unless both are the "
                        "same share, its files will stay unread",
                        name, own.directory, other, peer_),
+           // `name` has the form "adapter shop", and the parameter is the part after the space.
            {{"adapter", json::Value::string(name.substr(name.find(' ') + 1))},
             {"own", json::Value::string(own.directory)},
             {"other", json::Value::string(other)}});
     }
   }
+  // Describes what happens when this region becomes the acting primary, unless it already is.
   void describe_promotion() {
     if (status_.is_primary() && status_.has_lease()) return;
     describe_adapter_move(self_);
@@ -166,7 +179,10 @@ class Planner {
            "look up each pending outbound operation in the external system before sending it");
   }
   // Warns about durable actors that may process the records they follow a second time after the
-  // move. runtime/actor/follow_position.hpp defines the rows that are read here.
+  // move. An actor kind stores its position in the change feed in two rows: a local row in
+  // "hub-service-positions", and a replicated row in "hub-follows"
+  // (runtime/actor/follow_position.hpp). The peer can continue from that position only if the
+  // replicated row exists and the peer's cluster version supports it.
   void warn_of_followers() {
     for (const std::string& kind : cluster::mail::stored_kinds(view_))
       if (record::find_value(view_, "hub-service-positions", kind) &&
@@ -178,6 +194,8 @@ class Planner {
                          kind),
              {{"kind", json::Value::string(kind)}});
   }
+  // Rejects giving homes to the peer unless the link works in both directions. If the default home
+  // moves, the peer must also be able to run all adapters and services.
   void require_able_peer(bool has_default_home) {
     if (has_default_home) {
       describe_adapter_move(peer_);
@@ -185,6 +203,7 @@ class Planner {
     }
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
     const auto fault =
+        // The final `true` marks the move as planned, so a program that cannot start blocks it.
         check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked, true});
     if (fault && fault->cause == Cause::outdated)
       refuse("link_down", Errc::conflict,
@@ -209,6 +228,7 @@ class Planner {
             check_receiver(view_, pairing(), {pairing().self, !status_.is_primary()}))
       warn("definitions_missing", fault->detail, {{"detail", json::Value::string(fault->detail)}});
   }
+  // Improves the rejection of a hand-over if this region reaches neither the peer nor the arbiter.
   void explain_isolation() {
     if (status_.link != LinkState::down || !status_.arbiter_fault ||
         status_.arbiter_fault->cause != Cause::arbiter_unreachable)
@@ -340,6 +360,8 @@ Plan plan_home(const record::StateReader& view, std::uint64_t now_millis,
   const record::Pairing& pairing = planner.pairing();
   const bool is_default = collection == record::default_home;
   const char* reason = planner.giving_obstacle();
+  // Each later test overrides the earlier ones, so the most basic mistake determines the code.
+  // Collections named "hub-…" are internal, and cannot have their own home.
   if (record::home_of(planner.status().homes, collection).holder != pairing.self)
     reason = "not_holder";
   if (!is_default && (collection.starts_with("hub-") || !view.find_collection(collection)))
@@ -368,6 +390,7 @@ Plan plan_hand_over(const record::StateReader& view, std::uint64_t now_millis, b
   planner.effect("give_homes", fmt::format("give {} to region {}", homes_text(count), peer),
                  number_param("count", count));
   const record::Home home = record::home_of(status.homes, record::default_home);
+  // The argument states whether the default home is among the homes that are given away.
   planner.require_able_peer(status.is_primary() && (!back || home.belongs == status.pairing.peer));
   return planner.finish(fmt::format("handed {} over to region {}", homes_text(count), peer));
 }

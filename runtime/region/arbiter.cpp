@@ -1,3 +1,7 @@
+// The replication progress in record::Pairing has two directions. `position` is the peer's revision
+// up to which this region has merged the peer's commits. `acknowledged` is this region's revision
+// up to which the peer has merged. Commits travel in batches called pages, and `beat_millis` is the
+// time of this region's last heartbeat.
 #include "runtime/region/arbiter.hpp"
 
 #include <algorithm>
@@ -20,7 +24,8 @@ constexpr std::size_t arbiter_id_bytes_max = 64;
 // automatic take-over, and an operator must decide. If the lease is longer, it is used as the limit
 // instead.
 constexpr std::uint64_t missed_work_ms_max = 30'000;
-// Storing InStep takes a commit, so it is updated only after this many renewals by the peer.
+// Storing `in_step_` takes a commit, so it is updated only after the peer's counter has advanced by
+// this much.
 constexpr std::uint64_t in_step_renewals = 4;
 
 // The arbiter's record, from the point of view of this region.
@@ -98,6 +103,7 @@ std::optional<ArbiterCall> ArbiterRounds::next_call(const Moment& moment) {
 // heartbeat, which is never later than the cluster time.
 std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
   const record::Pairing& pairing = moment.pairing;
+  // If the record does not exist yet, it gets an ID made of this region's number and revision.
   auto row = read_.version == 0
                  ? ArbiterRecord{fmt::format("{}-{}", pairing.self, pending_.asked_at)}
                  : parse_arbiter_record(read_.value, pairing);
@@ -127,12 +133,15 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
                                pairing.self_name, row->own_position, pairing.position)});
     return std::nullopt;
   }
+  // Record how far the peer has merged, so that the peer can detect its own rollback. Before the
+  // first acknowledgement, `acknowledged` holds only the start of the pairing.
   if (pairing.acknowledged > pairing.started_at)
     row->peer_position = std::max(row->peer_position, pairing.acknowledged);
   pending_.is_granted = true;
   pending_.must_take_over = is_gone;
   // The mark prevents the peer from renewing its lease at the arbiter until it has acknowledged the
-  // take-over.
+  // take-over. After that, the mark is cleared once the peer is no longer silent. A mark against
+  // this region reaches this point only after an operator's take-over, which also clears it.
   if (is_gone || pairing.awaits_return())
     row->lost = pairing.peer;
   else if (row->lost == pairing.self || !pairing.is_peer_silent(pairing.beat_millis))
@@ -169,6 +178,8 @@ bool ArbiterRounds::is_peer_gone(const Moment& moment, const std::string& arbite
 void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   const record::Pairing& pairing = moment.pairing;
   if (!in_step_) in_step_ = read_report(moment.view, pairing).in_step;
+  // Returns the number of the peer's heartbeats since this region was last up to date. If that is
+  // unknown, the result is the maximum.
   const auto missed = [this, &seen] {
     const bool is_known = in_step_->arbiter == seen.arbiter && in_step_->counter <= seen.counter;
     return is_known ? seen.counter - in_step_->counter : UINT64_MAX;
@@ -176,11 +187,14 @@ void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   if (missed() >= in_step_renewals && pairing.has_heard_peer() &&
       lag_ms_of(pairing, pairing.beat_millis) < pairing.times.lease_ms)
     in_step_ = seen;
+  // The limit on the missed work, converted from milliseconds to heartbeats.
   const std::uint64_t missed_max =
       std::max(std::min(missed_work_ms_max, pairing.times.hold_ms), pairing.times.lease_ms) /
       static_cast<std::uint64_t>(heartbeat_interval(pairing).count());
   obstacle_.reset();
   if (peer_holds_a_home(moment))
+    // The last two fields state whether the primary role would move to this region, and whether
+    // this region is recent enough.
     obstacle_ =
         check_receiver(moment.view, pairing,
                        {pairing.self, !record::is_primary(moment.view), missed() <= missed_max});
@@ -205,12 +219,15 @@ bool ArbiterRounds::is_peer_cut_off(const Moment& moment) const {
                                pairing.peer_has_merged && pairing.arbiter == last_arbiter_ &&
                                pairing.peer_arbiter == last_arbiter_ &&
                                moment.now - watched_at_ < lease_duration(pairing);
+  // The peer is cut off if neither its counter nor its acknowledgement has changed for a lease
+  // period.
   return could_take_over && pairing.acknowledged == renewals_.second &&
          watched_at_ - renewals_since_ >= lease_duration(pairing) && peer_holds_a_home(moment);
 }
 
 void ArbiterRounds::on_answer(Result<ArbiterAnswer> answer) {
   if (stage_ != Stage::reading && stage_ != Stage::writing) return;
+  // The peer has written the record since it was read, so the round starts again with a read.
   if (!answer && answer.error().code == Errc::precondition_failed) {
     stage_ = attempts_ < round_attempts_max ? Stage::due : Stage::idle;
   } else if (!answer) {
@@ -226,6 +243,7 @@ void ArbiterRounds::on_answer(Result<ArbiterAnswer> answer) {
 void ArbiterRounds::finish(std::optional<Fault> fault) {
   stage_ = Stage::idle;
   fault_ = std::move(fault);
+  // Being marked as lost is a fault, but it is also a verdict, which denies the lease.
   if (fault_ && fault_->cause != Cause::marked_lost) return;
   verdict_ = pending_;
   last_arbiter_ = pending_.arbiter;

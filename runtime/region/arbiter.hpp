@@ -1,7 +1,13 @@
 // A region's protocol with the arbiter, which is any Mainstay cluster at a third site. The arbiter
-// holds one record for the pair, and both regions update it with conditional writes. The record has
-// a liveness counter for each region, and can mark one region as lost. This class does no I/O, so
-// its caller makes the calls. The rules are in docs/decisions/0019-region-link.md.
+// holds one record for the pair of regions, and both regions update it with conditional writes. The
+// record has a liveness counter for each region, and can mark one region as lost.
+//
+// A region needs a lease to use its homes (rights to write). Incrementing its counter allows it to
+// renew that lease. If the other region (the peer) stops doing so, this region marks it as lost and
+// takes over its homes.
+//
+// This class does no I/O, so its caller makes the calls. The rules are in
+// docs/decisions/0019-region-link.md.
 #pragma once
 
 #include <cstdint>
@@ -30,14 +36,15 @@ struct ArbiterAnswer {
   std::string value = {};
 };
 
-// The result of one round.
+// The result of one round, which is one read and update of the arbiter's record.
 struct Verdict {
   // The ID of the arbiter's record. A record that is created again has a different ID.
   std::string arbiter;
   record::Revision asked_at = 0;  // This region's revision before the round.
   bool is_granted = false;        // False if the peer has marked this region as lost.
   bool must_take_over = false;    // True if this region has marked the peer as lost.
-  // True if the record has been updated to reflect an operator's take-over.
+  // True if an operator has forced a take-over, and this round has brought the arbiter's record in
+  // line with it. The row that overrides the arbiter can then be removed.
   bool ends_override = false;
 };
 
@@ -47,6 +54,8 @@ class ArbiterRounds {
  public:
   // Starts a round, unless one is running.
   void begin();
+  // Returns the call that the caller must make next, if there is one. Report its result with
+  // on_answer().
   std::optional<ArbiterCall> next_call(const Moment& moment);
   void on_answer(Result<ArbiterAnswer> answer);
 
@@ -57,22 +66,28 @@ class ArbiterRounds {
 
   // Returns each verdict only once.
   std::optional<Verdict> take_verdict() { return std::exchange(verdict_, std::nullopt); }
+  // Returns whether any round has ended with a verdict or a fault.
   bool has_result() const { return fault_ || !last_arbiter_.empty(); }
   const std::optional<Fault>& fault() const { return fault_; }
   // Returns Verdict::arbiter of the last round that had a verdict, or an empty string.
   const std::string& last_arbiter() const { return last_arbiter_; }
   // Returns the reason why this region would not take over from a lost peer, as of the last round.
   const std::optional<Fault>& obstacle() const { return obstacle_; }
-  // The caller stores this value in the Report, from which it is restored after a restart.
+  // Returns the peer's counter as of the last time when this region was up to date with the peer's
+  // writes. The caller stores it in the region service's Report (rows.hpp), from which it is
+  // restored after a restart.
   const std::optional<InStep>& in_step() const { return in_step_; }
 
  private:
+  // A round passes through these stages in order. In `due`, the read has yet to be sent. In `read`,
+  // the record has arrived and the write has yet to be decided.
   enum class Stage : std::uint8_t { idle, due, reading, read, writing };
 
   std::optional<ArbiterCall> decide(const Moment& moment);
   bool is_peer_gone(const Moment& moment, const std::string& arbiter, std::uint64_t peer_counter);
   void watch_renewals(const Moment& moment, std::uint64_t peer_counter);
   void check_fitness(const Moment& moment, const InStep& seen);
+  // Ends the round. It yields a verdict if there is no fault, or if this region is marked as lost.
   void finish(std::optional<Fault> fault);
 
   Stage stage_ = Stage::idle;

@@ -126,6 +126,7 @@ bool is_named_by_detail(Cause cause) {
          cause == Cause::definitions_missing;
 }
 
+// Interprets the error code with which the peer has rejected a page request.
 Cause cause_of_peer(Errc code) {
   switch (code) {
     case Errc::unauthorized:
@@ -179,6 +180,8 @@ Fault fault_of_peer(const Error& error) {
 
 Fault fault_of_arbiter(const Error& error) {
   if (error.code == Errc::not_found) return {Cause::arbiter_not_declared, error.message};
+  // A client error (HTTP 4xx) or a corrupt response needs an operator. Other errors count as an
+  // outage.
   const bool is_rejection = http_status_of(error.code) < 500 || error.code == Errc::corrupt;
   return {is_rejection ? Cause::arbiter_rejected : Cause::arbiter_unreachable, error.message};
 }

@@ -13,7 +13,8 @@
 
 namespace mainstay::region {
 
-// The names of these causes are stored and appear in the API, so they must not change.
+// The names of these causes are stored and appear in the API, so they must not change. The table in
+// fault.cpp has the description and the remedy of each cause.
 enum class Cause : std::uint8_t {
   not_joined,
   unreachable,
@@ -59,14 +60,15 @@ inline bool has_same_cause(const std::optional<Fault>& a, const std::optional<Fa
   return a && b ? a->cause == b->cause : a.has_value() == b.has_value();
 }
 
-// Returns the error response for a page request that reveals that one of the regions has lost
-// commits.
+// Returns the error for a request that reveals that one of the regions has lost commits. The peer
+// receives it in place of a page, which is a batch of replicated commits.
 Error history_error(const std::string& evidence);
 // Converts an error that the peer returned for a page request to a Fault.
 Fault fault_of_peer(const Error& error);
 Fault fault_of_arbiter(const Error& error);
-// Returns nullopt for a page that was only late, or that arrived while the link was paused or
-// unpaired. That is not a fault of the link.
+// Converts the reason why a page was not merged to a Fault. Returns nullopt for a page that was
+// only late, or that arrived while the link was paused or unpaired. That is not a fault of the
+// link.
 std::optional<Fault> fault_of(const record::PageRefusal& refusal);
 
 // Returns the description of a fault. `peer` is the name of the other region.

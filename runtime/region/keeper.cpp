@@ -1,3 +1,10 @@
+// Every heartbeat names the arbiter on which the lease depends, and that name is stored as
+// Pairing::arbiter. A heartbeat that names no arbiter extends a valid lease by itself. With an
+// arbiter, each heartbeat starts a round, which reads and updates the arbiter's record. The round's
+// result (the verdict) lets the next heartbeat renew the lease.
+//
+// An override is a row that an operator's `region resume` or `region take-over` writes. While it
+// exists, the heartbeats name no arbiter.
 #include "runtime/region/keeper.hpp"
 
 #include <utility>
@@ -21,8 +28,9 @@ bool renews_lease(const Verdict& verdict, const record::Pairing& pairing) {
   return verdict.is_granted && (is_shared || had_lease_at_heartbeat(pairing));
 }
 
-// The integration hub's delivery workers read this row to determine how long to wait for the peer's
-// outstanding calls to external systems.
+// Returns the command for a take-over that the arbiter has confirmed. The command also writes a row
+// that marks the take-over as automatic. The integration hub's delivery workers read that row to
+// determine how long to wait for the peer's outstanding calls to external systems.
 record::Command automatic_take_over(const record::Pairing& pairing) {
   using json::Value;
   return record::take_over(
@@ -43,13 +51,15 @@ std::optional<record::Command> Keeper::next_command(const Moment& moment) {
     if (auto command = end_override(moment)) return command;
   if (std::exchange(may_set_times_, false))
     if (auto command = follow_defaults(moment)) return command;
-  // The lease may have become shorter.
+  // Bring the next heartbeat forward if the lease, and with it the heartbeat interval, has become
+  // shorter.
   heartbeat_at_ = std::min(heartbeat_at_, moment.now + heartbeat_interval(pairing));
   if (moment.now < heartbeat_at_) return std::nullopt;
   heartbeat_at_ = moment.now + heartbeat_interval(pairing);
   is_beating_ = true;
   const std::optional<Verdict> verdict = std::exchange(verdict_, std::nullopt);
   if (read_override(moment.view, pairing) == Override::none) return heartbeat(moment, verdict);
+  // During an override, keep the verdict that end_override() is waiting for.
   if (verdict && verdict->ends_override) verdict_ = verdict;
   return record::region_heartbeat();
 }
@@ -93,6 +103,8 @@ std::optional<record::Command> Keeper::follow_defaults(const Moment& moment) con
   return record::set_times(wanted);
 }
 
+// Returns the next heartbeat while no override exists. If the settings no longer name the arbiter
+// that the region uses, the region first leaves that arbiter.
 record::Command Keeper::heartbeat(const Moment& moment, const std::optional<Verdict>& verdict) {
   const record::Pairing& pairing = moment.pairing;
   const std::string& configured = rounds_.last_arbiter();
@@ -102,11 +114,14 @@ record::Command Keeper::heartbeat(const Moment& moment, const std::optional<Verd
   changing_at_ = 0;
   if (verdict && renews_lease(*verdict, pairing))
     return record::renew_lease(verdict->arbiter, verdict->asked_at);
-  // A region that is marked as lost stops extending its own lease.
+  // A region that is marked as lost must stop extending its own lease. Naming the arbiter in the
+  // heartbeat has that effect.
   if (verdict && !verdict->is_granted) return record::region_heartbeat(verdict->arbiter);
   return record::region_heartbeat(pairing.arbiter);
 }
 
+// Returns a heartbeat that names `changing_arbiter` until the peer has acknowledged that value, and
+// then a heartbeat that names no arbiter.
 record::Command Keeper::leave_arbiter(const Moment& moment) {
   if (moment.pairing.arbiter != changing_arbiter)
     changing_at_ = 0;
@@ -124,6 +139,8 @@ void Keeper::fill(Report& report, const record::Pairing& pairing) const {
   else if (rounds_.fault())
     report.arbiter = rounds_.fault();
   else if (rounds_.has_result())
+    // The last round succeeded. If the region still uses another arbiter, it is not enrolled with
+    // this one. Otherwise, report any obstacle to an automatic take-over.
     report.arbiter = pairing.arbiter.empty() || pairing.arbiter == rounds_.last_arbiter()
                          ? rounds_.obstacle()
                          : std::optional{Fault{Cause::not_enrolled}};

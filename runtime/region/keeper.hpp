@@ -1,6 +1,7 @@
-// Maintains a region's lease. It commits the heartbeats, consults the arbiter, and takes over when
-// the arbiter confirms that the peer is lost. It does no I/O itself, and link.hpp describes how it
-// is driven.
+// Maintains a region's lease, which is its time-limited permission to use its homes (rights to
+// write). It commits the heartbeats that extend the lease. If the pair of regions has an arbiter (a
+// third cluster), it also consults the arbiter, and takes over when the arbiter confirms that the
+// other region (the peer) is lost. It does no I/O itself, and link.hpp describes how it is driven.
 #pragma once
 
 #include <optional>
@@ -19,11 +20,14 @@ class Keeper {
  public:
   explicit Keeper(bool has_arbiter) : has_arbiter_{has_arbiter} {}
 
-  // Call this only while no earlier command is outstanding, and report the outcome of each.
+  // Returns the next command to commit, if one is due. Call this only while no earlier command is
+  // outstanding, and report the outcome of each with on_committed().
   std::optional<record::Command> next_command(const Moment& moment);
   void on_committed(const Result<record::Outcome>& outcome);
   MonotonicTime wake_at() const { return heartbeat_at_; }
 
+  // These three functions pass the calls to the arbiter, and their results, to and from
+  // ArbiterRounds.
   std::optional<ArbiterCall> next_call(const Moment& moment) { return rounds_.next_call(moment); }
   void on_arbiter(Result<ArbiterAnswer> answer) { rounds_.on_answer(std::move(answer)); }
   bool is_peer_cut_off(const Moment& moment) const { return rounds_.is_peer_cut_off(moment); }
@@ -42,6 +46,8 @@ class Keeper {
   std::optional<Verdict> verdict_;  // The arbiter's verdict, to be used by the next heartbeat.
   MonotonicTime heartbeat_at_{};
   bool is_beating_ = false;  // True if the outstanding command is a heartbeat.
+  // Each committed heartbeat sets these two flags, so that end_override() and follow_defaults() are
+  // tried once per heartbeat.
   bool may_end_override_ = false;
   bool may_set_times_ = false;
   // A revision at which Pairing::arbiter was already `changing_arbiter`, or 0.

@@ -14,8 +14,9 @@ namespace {
 constexpr Millis unpaired_interval{250};
 // The sleep is limited, because nothing wakes the link when an operator shortens the lease.
 constexpr Millis link_sleep_max{2'000};
-// Each report costs a commit, so changes of details are stored rarely, and small clock changes not
-// at all.
+// Each report costs a commit. A change that affects only a fault's detail text is therefore stored
+// at most once per `detail_interval`. A change of the clock offset is stored only if it reaches
+// `clock_offset_step_ms`.
 constexpr Millis detail_interval{60'000};
 constexpr std::int64_t clock_offset_step_ms = 100;
 constexpr Millis cleanup_interval{60'000};
@@ -80,6 +81,7 @@ std::optional<record::Command> Link::next_upkeep(const Moment& moment) {
   return next_cleanup(moment);
 }
 
+// Returns the command that stores the report, if the report has changed enough.
 std::optional<record::Command> Link::next_report(const Moment& moment) {
   if (moment.now < report_at_) return std::nullopt;
   const Replicator& replicator = parts_->replicator;
@@ -99,6 +101,8 @@ std::optional<record::Command> Link::next_report(const Moment& moment) {
   return record::single(put_report(moment.pairing, report));
 }
 
+// Returns the command that deletes expired conflicts, which are the losing versions of concurrent
+// writes. Only the primary region deletes them. After a deletion, it soon looks for more.
 std::optional<record::Command> Link::next_cleanup(const Moment& moment) {
   if (moment.now < cleanup_at_) return std::nullopt;
   auto command = record::is_primary(moment.view)

@@ -1,6 +1,11 @@
 // The logic of one region's end of the replication link between two regions. It does no I/O and
 // reads no clock, so the `region` service and the simulator run the same code.
 //
+// A Replicator fetches pages (batches of commits) from the other region, the peer, and merges them
+// into this region's records. A Keeper renews this region's lease, with the help of an optional
+// third cluster, the arbiter. The link also stores its own state in a row, the report, so that
+// every node can show it.
+//
 // Call step() initially, after each on_…() call, and at Work::wake_at. Start all work that it
 // returns, and report each result exactly once. Report an error if a deadline passes. The view must
 // include all commits whose outcomes have been reported. The caller sets the commands' idempotency
@@ -28,8 +33,8 @@ struct Work {
   // A heartbeat, report or cleanup command. Report with on_upkeep().
   std::optional<record::Command> upkeep;
   std::optional<ArbiterCall> arbiter;  // Report with on_arbiter().
-  // Asks the caller to request the peer's adapters and services from the endpoint of `fetch`. Call
-  // on_duties() only if that request succeeds.
+  // Asks the caller to request the list of the peer's adapters and services (its duties) from the
+  // endpoint of `fetch`. Call on_duties() only if that request succeeds.
   bool wants_duties = false;
   MonotonicTime wake_at{};
 };
@@ -49,7 +54,7 @@ class Link {
   void on_duties(Duties duties);
 
  private:
-  // The state for one pairing.
+  // The state for one pairing. It is replaced if the regions are paired again.
   struct Parts {
     Parts(std::string id, const LinkOptions& options)
         : pairing{std::move(id)}, replicator{options.endpoints}, keeper{options.has_arbiter} {}
@@ -57,8 +62,8 @@ class Link {
     std::string pairing;
     Replicator replicator;
     Keeper keeper;
-    // The pairing as of the last step, set only while the peer is cut off (see
-    // ArbiterRounds::is_peer_cut_off()).
+    // The pairing as of the last step. It is set only while the peer is cut off, which means that
+    // the peer has reached neither this region nor the arbiter for a full lease period.
     std::optional<record::Pairing> cut_off;
     std::optional<Duties> peer_duties;
   };
@@ -70,9 +75,11 @@ class Link {
   const LinkOptions options_;
   std::optional<Parts> parts_;
   std::size_t outstanding_ = 0;  // The number of results that the caller has yet to report.
+  // True while a Work::upkeep command is outstanding. Only one may run at a time.
   bool is_in_upkeep_ = false;
   MonotonicTime report_at_{};  // The earliest time for the next report.
-  MonotonicTime detail_at_{};  // The earliest time for a report that changes only details.
+  // The earliest time for a report that changes only the detail texts of faults.
+  MonotonicTime detail_at_{};
   MonotonicTime cleanup_at_{};
   MonotonicTime duties_at_{};
 };

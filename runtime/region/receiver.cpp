@@ -17,8 +17,9 @@ namespace mainstay::region {
 
 namespace {
 
-// The standby region also assigns its adapters and services to nodes, although it does not start
-// them.
+// Adds the adapters or services (depending on `tables`) that `node` can run. It omits those that
+// are assigned to another node, and those that run in each region separately. The assignments also
+// exist in the standby region, although that region does not start its duties.
 void add_duties(const record::StateReader& view, const placement::Tables& tables,
                 const placement::Node& node, Duties& duties) {
   for (const placement::Candidate& one : node.candidates) {
@@ -31,12 +32,15 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
   }
 }
 
+// Returns whether the duty is a shard other than the first. Its name then has a suffix such as
+// ".1".
 bool is_further_shard(const std::string& duty) {
   return placement::definition_name(duty) != duty;
 }
 
-// Checks the replicated pause directly. It can arrive before the peer's next report, which a lost
-// peer never sends.
+// Returns whether an operator has paused the duty for both regions. Such a pause is a replicated
+// row, which is read directly here. The peer's list of duties shows the pause only later, or never
+// if the peer is lost.
 bool is_paused_in_both(const record::StateReader& view, const std::string& duty) {
   for (const placement::Tables& tables : {placement::adapters, placement::services})
     if (const std::string prefix = fmt::format("{} ", tables.one); duty.starts_with(prefix))
@@ -70,11 +74,14 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
   std::optional<Duties> offered = read_report(view, pairing).peer_duties;
   if (!move.has_default_home || !offered) return std::nullopt;
   Duties needed = duties_of(view);
+  // `needed` holds the duties of the giving region, and `offered` those of the receiving region.
+  // They are swapped if this region is the receiver.
   if (move.to == pairing.self) needed.swap(*offered);
   std::vector<std::string> missing;
   for (const auto& [name, content] : needed) {
-    // Additional shards are skipped. The number of shards is part of the hash, and a different hash
-    // does not block a move.
+    // Only the first shard of a service is compared, because the regions may have different numbers
+    // of shards. That number is part of the definition's hash, and a different hash does not block
+    // a move.
     if (is_further_shard(name) || content.is_paused || is_paused_in_both(view, name)) continue;
     const auto offer = offered->find(name);
     if (offer == offered->end() || offer->second.is_paused)

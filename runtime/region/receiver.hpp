@@ -25,8 +25,8 @@ struct Move {
   // If true, the primary role moves, and with it the adapters and services.
   bool has_default_home = true;
   bool is_receiver_current = true;  // Whether `to` has kept receiving the other region's writes.
-  // True for a hand-over, which a program that cannot start blocks. A take-over proceeds anyway, so
-  // that the remaining work can run.
+  // True for a hand-over, and false for a take-over. A hand-over is rejected if an adapter or
+  // service cannot start in `to`. A take-over proceeds anyway, so that the remaining work can run.
   bool is_planned = false;
 };
 // Returns the reason why the homes must not move, if there is one. The duties are compared only if

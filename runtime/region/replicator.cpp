@@ -48,7 +48,8 @@ std::optional<record::Command> Replicator::next_merge(const Moment& moment) {
   merge_end_millis_ = page.end_millis;
   records_in_merge_ = 0;
   for (const record::PageCommit& commit : page.commits) records_in_merge_ += commit.changes.size();
-  // The page goes into the log, which nodes with an earlier release may read.
+  // A merged page goes into the log, where nodes with an earlier release may read it. They do not
+  // know the field `author`, so it is removed until the cluster version supports it.
   if (moment.here.version < record::authors_version)
     for (record::PageCommit& commit : page.commits) commit.author = {};
   return record::merge_page(page);
@@ -64,9 +65,12 @@ void Replicator::settle_merge(const Moment& moment) {
   fetched_.reset();
 }
 
+// Checks a fetched page, and records the success or failure of its endpoint. Returns whether the
+// page should be merged.
 bool Replicator::accept(const Moment& moment, record::Page& page) {
-  // This node may not have applied the acknowledged revision yet, so that part of the check is left
-  // to the merge.
+  // `page.acknowledged` is this region's revision up to which the peer has merged. A lagging node
+  // may not have applied that revision yet. The value is therefore capped for this check, and the
+  // merge checks the real value.
   const record::Revision acknowledged = page.acknowledged;
   page.acknowledged = std::min(acknowledged, moment.view.counters().revision);
   const auto refusal = record::check_page(moment.view, moment.here, page);
@@ -75,8 +79,8 @@ bool Replicator::accept(const Moment& moment, record::Page& page) {
     if (auto fault = fault_of(*refusal)) note_failure(*std::move(fault));
     return false;
   }
-  // Even a late page ends at or after the merged position, so it cannot acknowledge less than
-  // before, unless the peer was rolled back.
+  // A page that continues from this region's position is at least as recent as all pages merged so
+  // far. If it acknowledges less than they did, the peer was rolled back.
   if (page.after == moment.pairing.position &&
       is_before_acknowledged(moment.pairing, acknowledged)) {
     note_failure({Cause::history_changed,
@@ -109,7 +113,8 @@ std::optional<Fetch> Replicator::next_fetch(const Moment& moment) {
   fetch.request.bytes = requested_page_bytes;
   if (fetch.request.after == merge_end_) fetch.after_millis = merge_end_millis_;
   asked_after_ = fetch.request.after;
-  // Two commits are required, because the first may have started before the rejection.
+  // A commit of the link proves that this node has caught up. Two are required, because the first
+  // may have started before the peer rejected the position.
   is_position_confirmed_ = disputed_ == asked_after_ && commits_ >= 2;
   return fetch;
 }
@@ -132,6 +137,8 @@ void Replicator::on_fetch_failed(std::uint64_t ticket, Fault fault) {
   is_fetching_ = false;
   if (fault.cause != Cause::history_changed || is_position_confirmed_)
     return note_failure(std::move(fault));
+  // The peer reports a rollback, but this node may only be lagging. Remember the position, restart
+  // the count of commits if the position is different, and ask again later.
   if (std::exchange(disputed_, asked_after_) != asked_after_) commits_ = 0;
   must_back_off_ = true;
 }
@@ -153,6 +160,8 @@ void Replicator::note_failure(Fault fault) {
   if (++failures_ < endpoints_) return;
   failures_ = 0;
   fetch_fault_ = std::exchange(worst_failure_, std::nullopt);
+  // No page arrives that could clear a temporary merge fault, and that fault would hide the fetch
+  // fault.
   if (merge_fault_ && !needs_operator(merge_fault_->cause)) merge_fault_.reset();
   has_result_ = must_back_off_ = true;
 }

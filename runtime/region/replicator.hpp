@@ -1,6 +1,10 @@
-// The receiving side of the link between regions. It fetches pages of commits from the peer, checks
-// them, and returns the commands that merge them. It fetches the next page while the previous page
-// is being merged. It does no I/O itself, and link.hpp describes how it is driven.
+// The receiving side of the link between two regions. It fetches pages from the other region (the
+// peer), checks them, and returns the commands that merge them into this region's records. A page
+// is a consecutive range of the peer's commits. This region's position is the peer's revision up to
+// which it has merged.
+//
+// The next page is fetched while the previous page is being merged. The class does no I/O itself,
+// and link.hpp describes how it is driven.
 #pragma once
 
 #include <cstddef>
@@ -24,6 +28,7 @@ struct Moment {
 // A request for a page. Its result must be reported exactly once, with on_page() or
 // on_fetch_failed().
 struct Fetch {
+  // Identifies this request when its result is reported.
   std::uint64_t ticket = 0;
   std::size_t endpoint = 0;  // The index of the peer's node to send it to.
   record::PageRequest request;
@@ -39,7 +44,8 @@ class Replicator {
 
   explicit Replicator(std::size_t endpoints) : endpoints_{endpoints} {}
 
-  // Call both after each of the events below, in this order, and at wake_at().
+  // These functions return the next merge command and the next request, if one is due. Call both,
+  // in this order, after each of the on_…() calls below and at wake_at().
   std::optional<record::Command> next_merge(const Moment& moment);
   std::optional<Fetch> next_fetch(const Moment& moment);
   MonotonicTime wake_at() const;
@@ -78,13 +84,16 @@ class Replicator {
   std::optional<record::Page> fetched_;  // A page that is waiting for the previous merge to finish.
   bool must_sample_clock_ = false;       // True if `fetched_` has just arrived and is small.
   Stage merge_ = Stage::idle;
+  // The peer's last revision in the page of the latest merge, and the time of that revision.
   record::Revision merge_end_ = 0;
   std::uint64_t merge_end_millis_ = 0;
   std::size_t records_in_merge_ = 0;
 
-  // If this node lags, it requests an old position, and the peer reports that this region was
-  // rolled back. That report is accepted only if the position is still the same after this node has
-  // caught up.
+  // The following fields prevent a false alarm about a rollback. A node that lags behind its own
+  // cluster requests an old position, and the peer then reports that this region was rolled back.
+  // That report is believed only if the position is still the same after this node has caught up.
+  //
+  // `asked_after_` is the position in the latest request.
   record::Revision asked_after_ = 0;
   std::optional<record::Revision> disputed_;  // The position that the peer has rejected.
   std::uint64_t commits_ = 0;                 // The number of commits since that rejection.

@@ -44,6 +44,9 @@ std::optional<Fault> stored_fault(const json::Value& row, const char* name, Caus
 }  // namespace
 
 std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis) {
+  // The lag is the sum of two spans: the time since the last merge of the peer's commits, and how
+  // far the merged position was behind the peer's clock at that merge. std::min keeps each span
+  // from becoming negative.
   return now_millis - std::min(now_millis, pairing.heard_millis) + pairing.peer_clock_millis -
          std::min(pairing.peer_clock_millis, pairing.position_millis);
 }
@@ -67,6 +70,7 @@ std::optional<Duties> duties_in(const json::Value& object) {
     if (item.is(json::Type::string)) duties.try_emplace(item.text());
   if (const json::Value* contents = json::find(object, "contents", json::Type::object))
     for (const auto& [duty, content] : contents->members())
+      // A duty is paused if it appears in `contents` but not in the list `duties`.
       duties.insert_or_assign(duty, Duty{placement::content_of(content), !duties.contains(duty)});
   return duties;
 }

@@ -1,5 +1,9 @@
 // The records that the region service stores in the local collection `_regions`, in addition to the
 // state machine's records. Does no I/O.
+//
+// The region service runs the replication link to the other region of a pair, the peer. It also
+// renews this region's lease (its permission to write), optionally through a third cluster, the
+// arbiter.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +19,8 @@ namespace mainstay::region {
 
 inline constexpr const char* service_kind = "region";
 
-// Returns the time between two heartbeats, which is also how long a page request waits for changes.
+// Returns the time between two heartbeats, for example 2 s for a lease of 15 s. A request for the
+// peer's commits also waits this long for changes.
 inline Millis heartbeat_interval(const record::Pairing& pairing) {
   return Millis{static_cast<Millis::rep>(pairing.times.lease_ms * 2 / 15)};
 }
@@ -44,8 +49,8 @@ struct Duty : placement::Content {
 };
 // The duties by type and name, such as "adapter shop".
 using Duties = std::map<std::string, Duty>;
-// These functions write and read the JSON fields `duties` and `contents`. Release 0.7 has only
-// `duties`.
+// These functions write and read two JSON fields. `duties` lists the names of the duties that are
+// not paused. `contents` maps the name of every duty to its hashes. Release 0.7 has only `duties`.
 void set_duties(json::Value& object, const Duties& duties);
 std::optional<Duties> duties_in(const json::Value& object);
 
@@ -60,9 +65,12 @@ struct InStep {
 
 // The state that only the region service can observe. It is stored so that every node can show it.
 struct Report {
+  // The reason why the link does not work, if there is one.
   std::optional<Fault> link;
   std::optional<std::int64_t> clock_offset_ms;  // The peer's time minus this region's time.
   bool has_arbiter = false;                     // Whether the service's settings name an arbiter.
+  // The reason why the arbiter cannot be used or would allow no automatic take-over, if there is
+  // one.
   std::optional<Fault> arbiter;
   // As last reported by the peer. Release 0.6 reports none.
   std::optional<Duties> peer_duties = {};

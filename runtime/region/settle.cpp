@@ -32,6 +32,7 @@ std::string with_member(std::string object, std::string_view name, std::string_v
   return fmt::format("{},\"{}\":{}}}", object, name, value);
 }
 
+// Returns the description of a step on the conflict's record, such as "delete orders/17".
 cluster::CodedText record_effect(const char* code, const record::Conflict& conflict,
                                  std::string_view verb) {
   return {code,
@@ -104,6 +105,7 @@ Plan plan_take(const record::StateReader& view, const record::Conflict& conflict
   plan.result =
       fmt::format("{}/{} {}, and the conflict is settled", conflict.collection, conflict.key,
                   conflict.loser.deleted ? "is deleted" : "now has the version that had lost");
+  // A collection that has a mailbox collection holds the state of durable actors.
   if (view.find_collection(cluster::mail::collection_of(conflict.collection))) {
     plan.warnings.push_back(record_effect(
         "state_only", conflict,

@@ -1,5 +1,6 @@
-// Formats conflicts between regions for the API, and plans an operator's resolution of them. Does
-// no I/O.
+// Formats conflicts between regions for the API, and plans an operator's resolution of them. A
+// conflict arises if both regions change a record concurrently. One version wins, and the conflict
+// keeps the losing version. Does no I/O.
 #pragma once
 
 #include <optional>

@@ -7,8 +7,10 @@
 
 namespace mainstay::region {
 
-// A long run of commits without replicated changes is also sent early. Otherwise the next real
-// change could be delayed by several empty pages.
+// Returns whether to respond before the wait has ended. That is the case if the page has replicated
+// changes, or if more commits are waiting after it. A long run of commits without replicated
+// changes is also sent early. Otherwise the next real change could be delayed by several empty
+// pages.
 bool PageSource::is_worth_sending(const record::Page& page) const {
   return !page.commits.empty() || page.end < page.newest ||
          page.end - request_.after > request_.commits / 2;
@@ -26,10 +28,13 @@ Result<void> PageSource::check_history(const record::StateReader& view,
                     pairing.peer_name, pairing.acknowledged, after))};
   bool is_lost = false;
   if (after > view.counters().revision) {
-    // This node may only be lagging, unless the link has already reported the rollback.
+    // The peer has merged a revision that this node does not have. This node may only be lagging,
+    // unless the link has already reported the rollback.
     const std::optional<Fault> fault = read_report(view, pairing).link;
     is_lost = fault && fault->cause == Cause::history_changed;
   } else if (after_millis_ != 0 && after > view.counters().floor) {
+    // If the commit `after` has another time than the peer remembers, this region has lost that
+    // commit and reused its revision number.
     view.scan_commits(after - 1, [&](const record::Commit& commit) {
       is_lost = commit.revision == after && commit.stamp.millis != after_millis_;
       return false;
@@ -50,6 +55,7 @@ Result<std::optional<record::Page>> PageSource::poll(const record::StateReader& 
                 "the link is paused in region " + pairing.self_name + " until " +
                     time_text(WallTime{} + Millis{pairing.paused_until_millis}));
   TRY(check_history(view, pairing));
+  // While the request waits, only the commits that are not yet scanned are read.
   record::PageRequest rest = request_;
   if (!is_over) rest.after = scanned_;
   TRY_ASSIGN(record::Page page, record::make_page(view, here, rest));
@@ -57,6 +63,7 @@ Result<std::optional<record::Page>> PageSource::poll(const record::StateReader& 
     scanned_ = page.end;
     return std::optional<record::Page>{};
   }
+  // The response must start where the peer asked, so the page is built again from there.
   if (rest.after != request_.after) {
     TRY_ASSIGN(page, record::make_page(view, here, request_));
   }

@@ -18,6 +18,7 @@ std::uint64_t millis_between(std::uint64_t earlier, std::uint64_t later) {
   return later - std::min(later, earlier);
 }
 
+// Returns whether the region service has committed a heartbeat within the last lease period.
 bool is_service_running(const Status& status) {
   return millis_between(status.pairing.beat_millis, status.now_millis) <
          status.pairing.times.lease_ms;
@@ -29,6 +30,7 @@ std::optional<Fault> link_fault_of(const Status& status, const Report& report) {
   const record::Pairing& pairing = status.pairing;
   if (status.now_millis < pairing.paused_until_millis) return Fault{Cause::paused};
   if (!is_service_running(status)) return Fault{Cause::service_not_running};
+  // An unreachable peer is not a fault until the peer is known to exist.
   if (report.link && (peer_exists(pairing) || report.link->cause != Cause::unreachable))
     return report.link;
   if (!pairing.has_heard_peer())
@@ -45,6 +47,8 @@ LinkState link_state_of(const std::optional<Fault>& fault) {
   return needs_operator(fault->cause) ? LinkState::stopped : LinkState::down;
 }
 
+// Returns the reason why this region could not take over automatically, if there is one. A region
+// is enrolled once its heartbeats name the arbiter.
 std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report) {
   const record::Pairing& pairing = status.pairing;
   if (!is_service_running(status)) return Fault{Cause::service_not_running};
@@ -52,6 +56,8 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
   if (!report.has_arbiter || pairing.arbiter.empty() || pairing.arbiter == changing_arbiter)
     return Fault{Cause::not_enrolled};
   if (pairing.peer_arbiter != pairing.arbiter) return Fault{Cause::peer_not_enrolled};
+  // With default times, the pair switches to shorter times once both regions use the arbiter. The
+  // standby counts as enrolled only when it has these times.
   const bool awaits_times =
       record::home_of(status.homes, record::default_home).times.are_defaults &&
       pairing.peer_version >= record::region_times_version &&
@@ -60,6 +66,8 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
   return std::nullopt;
 }
 
+// Returns the age of the oldest commit that the peer has not acknowledged. If that commit has
+// already been discarded (it is at or below `floor`), the result is at least the hold.
 std::uint64_t unacknowledged_ms_of(const record::StateReader& view, const Status& status) {
   const record::Revision after = std::max(status.pairing.acknowledged, status.pairing.started_at);
   std::uint64_t age = 0;
@@ -169,6 +177,8 @@ class ProblemFinder {
                       "taken over, run `mainstay region resume`",
                       peer_));
     const std::size_t borrowed = status_.borrowed_homes();
+    // Borrowed homes are a problem only if they come from a take-over, and the peer has returned
+    // since.
     const bool is_from_take_over = status_.pairing.taken_at != 0 && status_.is_primary() &&
                                    status_.pairing.taken_at >= status_.pairing.primary_since;
     if (borrowed == 0 || !is_from_take_over || status_.pairing.awaits_return()) return;
@@ -203,6 +213,7 @@ class ProblemFinder {
     }
   }
 
+  // Checks that the region that is not the primary could run the same adapters and services.
   void check_standby(const record::StateReader& view) {
     const record::Pairing& pairing = status_.pairing;
     if (const auto fault =
@@ -239,6 +250,8 @@ class ProblemFinder {
         "Synchronize the clocks of both regions with NTP");
   }
 
+  // Versions of records are dated by a clock that never goes back (`stamp_floor`). It stays ahead
+  // of the cluster time after a clock of either region was ahead.
   void check_version_clock() {
     constexpr std::uint64_t ahead_seconds_max = 5;
     const std::uint64_t seconds =
@@ -317,6 +330,7 @@ Status status_of(const record::StateReader& view, std::uint64_t now_millis, bool
   status.link = link_state_of(status.link_fault);
   status.problems = ProblemFinder{status}.find(view);
   if (!status.problems.empty())
+    // Selects the first critical problem, or the first problem if none is critical.
     status.cause = std::ranges::max_element(status.problems, {}, &Problem::is_critical)->what.code;
   return status;
 }

@@ -1,5 +1,10 @@
 // Derives the status and the problems of a pair of regions from one region's records. The API, the
 // metrics and `mainstay doctor` all show this status. Does no I/O.
+//
+// The link replicates commits, in batches called pages, between this region and its peer. A home is
+// the right to write to a collection, and a region can use its homes only while it has a lease. The
+// hold is how long a region keeps commits that the peer has not acknowledged. The arbiter is an
+// optional third cluster that allows an automatic take-over.
 #pragma once
 
 #include <cstddef>
@@ -14,10 +19,14 @@
 
 namespace mainstay::region {
 
+// A lag or a clock offset above these limits is reported as a problem.
 inline constexpr std::uint64_t lag_ms_max = 60'000;
 inline constexpr std::int64_t clock_offset_ms_max = 500;
 inline constexpr std::uint64_t counted_conflicts_max = 10'000;
 
+// `waiting` means that the peer has not joined yet. A link that is `down` recovers by itself,
+// whereas a `stopped` link needs an operator. The state is `unknown` if this node's records may be
+// outdated.
 enum class LinkState : std::uint8_t { up, waiting, down, stopped, paused, unknown };
 std::string_view to_string(LinkState state);
 

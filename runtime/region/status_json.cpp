@@ -54,6 +54,8 @@ Value link_value(const Status& status) {
 Value lease_value(const Status& status) {
   const record::Pairing& pairing = status.pairing;
   const std::uint64_t until = std::max(pairing.lease_until_millis, status.now_millis);
+  // No arbiter means that the region renews its own lease. While it stops using an arbiter, only
+  // the peer's acknowledgements renew the lease.
   const char* renewed_by = "arbiter";
   if (pairing.arbiter.empty()) renewed_by = "self";
   if (pairing.arbiter == changing_arbiter) renewed_by = "peer";
@@ -90,6 +92,7 @@ Value homes_value(const Status& status) {
   json::Array homes;
   for (const auto& [collection, home] : status.homes) {
     const bool is_default = collection == record::default_home;
+    // The default home, which covers all collections without their own home, is listed first.
     homes.insert(is_default ? homes.begin() : homes.end(),
                  Value::object({{"collection", is_default ? Value{} : Value::string(collection)},
                                 {"home", Value::string(status.pairing.name_of(home.belongs))},
@@ -99,6 +102,8 @@ Value homes_value(const Status& status) {
 }
 
 Value conflicts_value(const record::ConflictCounts& counts) {
+  // In the API, "open" counts all stored conflicts. `counts.open` counts only those that a person
+  // must decide, which the API calls "undecided". "more" means that a count has reached its limit.
   return Value::object(
       {{"open", Value::number(counts.open + counts.expiring)},
        {"undecided", Value::number(counts.open)},

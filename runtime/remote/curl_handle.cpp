@@ -101,6 +101,8 @@ int CurlHandle::watch(void* self, curl_off_t, curl_off_t down, curl_off_t up_tot
 }
 
 void CurlHandle::limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max) {
+  // `bytes_max >> 10` is the size in KiB, so the division by 1024 yields the time for the size in
+  // MiB.
   const Millis more =
       more_for_a_mib * slowness_max * static_cast<Millis::rep>(bytes_max >> 10) / 1024;
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call.count()));

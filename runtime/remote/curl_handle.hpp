@@ -61,6 +61,7 @@ class CurlHandle {
   // stay valid until the handle is reset or destroyed.
   void limit(Millis timeout, const std::stop_token& stop) const;
 
+  // The result of a transfer. `why` is the error message.
   struct Done {
     CURLcode code = CURLE_OK;
     std::string why;
@@ -79,8 +80,13 @@ class CurlHandle {
   void reset();
 
  private:
+  // Stores the first rejected option in `rejected_`.
   void check(CURLoption option, CURLcode code) const;
+  // Remembers the path of a certificate or key file, so that a failed transfer can report a file
+  // that is saved as UTF-16.
   void note_pem_file(CURLoption option, const char* path) const;
+  // libcurl's callbacks. give() supplies the data to upload, take() collects the received data, and
+  // watch() aborts a stalled transfer.
   static std::size_t give(char* to, std::size_t size, std::size_t count, void* self);
   static std::size_t take(char* from, std::size_t size, std::size_t count, void* self);
   static int watch(void* self, curl_off_t, curl_off_t down, curl_off_t, curl_off_t up);

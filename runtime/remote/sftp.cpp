@@ -70,8 +70,9 @@ std::vector<std::string_view> lines_in(std::string_view text) {
 }
 
 // Parses the text before the name in a listing line, such as "-rw-r--r-- 1 user group 1234 Nov 28
-// 07:12". It is read from the end, because owner names may contain spaces. Text in another format
-// is used unchanged as the stamp.
+// 07:12". It is read from the end, because owner names may contain spaces. The example yields the
+// size 1234 and the stamp "1234-Nov.28.07:12.". Text in another format is used unchanged as the
+// stamp.
 SftpFile file_of(std::string_view name, std::string_view before) {
   std::string_view rest = before;
   std::string time;
@@ -80,6 +81,8 @@ SftpFile file_of(std::string_view name, std::string_view before) {
   const auto bytes = config::parse_integer(size);
   const bool is_folder = before.starts_with('d');
   if (!bytes) return {std::string{name}, 0, std::string{before}, is_folder, false};
+  // The size is exact only if the line looks like `ls -l`: the date starts with a three-letter
+  // month, and the type letter is 'd' (folder) or '-' (plain file).
   const bool starts_with_month = !is_digit(time[0]) && time.find('.') == 3;
   return {std::string{name}, *bytes, size + "-" + time, is_folder,
           starts_with_month && (is_folder || before.starts_with('-'))};
@@ -124,6 +127,7 @@ Result<void> check_sftp_url(std::string_view url) {
   url.remove_prefix(7);
   const std::size_t slash = url.find('/');
   const std::string_view host = url.substr(0, slash);
+  // The URL needs a directory, a user and a host. A colon before the '@' would start a password.
   if (slash == std::string_view::npos || host.find('@') == std::string_view::npos ||
       host.front() == '@' || host.back() == '@' || host.find(':') < host.find('@'))
     return wrong();
@@ -135,6 +139,7 @@ std::vector<SftpFile> files_of(std::string_view lines, std::string_view names) {
   const std::set<std::string_view> known{all.begin(), all.end()};
   std::vector<SftpFile> files;
   for (const std::string_view line : lines_in(lines)) {
+    // Skip symbolic links (l), block and character devices (b, c), pipes (p) and sockets (s).
     if (std::string_view{"lbcps"}.find(line.front()) != std::string_view::npos) continue;
     // Use the longest suffix of the line that is a known name. Names can contain spaces, so a
     // shorter suffix may be a name too.
@@ -150,6 +155,8 @@ std::vector<SftpFile> files_of(std::string_view lines, std::string_view names) {
   return files;
 }
 
+// An in-memory known_hosts file (`selected`) that holds only this server's keys, in the order in
+// which libcurl should try them.
 struct Sftp::KnownHosts {
   std::string text;  // The content of the configured file at the time when `selected` was built.
   HostKeys keys;
@@ -160,6 +167,7 @@ Sftp::Sftp(SftpOptions options)
     : options_{std::move(options)},
       handle_{std::make_unique<CurlHandle>()},
       known_hosts_{std::make_unique<KnownHosts>()} {
+  // The search starts after "sftp://".
   const std::size_t slash = options_.url.find('/', 7);
   base_ = options_.url.substr(0, slash);
   root_ = options_.url.substr(slash);
@@ -172,6 +180,7 @@ std::string Sftp::url_of(const std::string& path) const {
   return base_ + percent_encode(below_root(path), "/");
 }
 
+// If the configured file cannot be read or filtered, its own path is returned.
 std::string Sftp::known_hosts_file() {
   auto text = sys::read_text_file(options_.known_hosts, key_file_bytes_max);
   if (!text) return options_.known_hosts;
@@ -277,6 +286,8 @@ Result<std::vector<SftpFile>> Sftp::list(const std::string& directory, bool exac
   for (const SftpFile& file : files) described.insert(file.name);
   for (const std::string_view name : lines_in(names)) {
     if (described.contains(name)) continue;
+    // Special files are only reported in `others`. So are symbolic links (l), unless `exactly` is
+    // set.
     if (has_type(lines, name, exactly ? "bcps" : "lbcps")) {
       if (others != nullptr) others->emplace_back(name);
       continue;
@@ -287,6 +298,8 @@ Result<std::vector<SftpFile>> Sftp::list(const std::string& directory, bool exac
       continue;
     }
     const Errc code = file.error().code;
+    // A broken or unreadable link may be skipped only in the top directory. Any other name may be
+    // skipped if it has been deleted since the listing.
     const bool can_skip =
         has_type(lines, name, "l")
             ? directory.empty() && (code == Errc::not_found || code == Errc::io_error)
@@ -322,11 +335,13 @@ Result<std::int64_t> Sftp::changed(const std::string& path) {
 }
 
 Result<std::uint64_t> Sftp::size(const std::string& path) {
+  // This request for the file's status also makes libcurl store the size.
   TRY(changed(path));
   curl_off_t bytes = -1;
   handle_->get(CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &bytes);
   if (bytes > 0) return static_cast<std::uint64_t>(bytes);
   // libcurl reports an unknown size both for an empty file and when the connection has just broken.
+  // A read with a limit of 0 bytes succeeds only if the file is empty.
   const auto content = read(path, 0);
   if (content) return 0;
   if (content.error().code != Errc::too_large) return Failure{content.error()};

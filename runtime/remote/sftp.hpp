@@ -38,7 +38,8 @@ Result<void> check_sftp_url(std::string_view url);
 struct SftpFile {
   std::string name;
   std::uint64_t size = 0;
-  // Changes with the file's size and modification time, at the resolution that the server reports.
+  // A version tag that changes with the file's size and modification time, at the resolution that
+  // the server reports.
   std::string stamp;
   bool is_folder = false;
   // False if the listing line was not in the format of `ls -l`, so that `size` is only a guess.
@@ -90,6 +91,8 @@ class Sftp {
 
  private:
   struct KnownHosts;
+  // The upload that failed last, with the size at which it stopped, and how often in a row it did
+  // so.
   struct FailedWrite {
     std::string path;
     std::uint64_t stored_bytes = 0;
@@ -100,12 +103,15 @@ class Sftp {
   std::string below_root(const std::string& path) const { return root_ + "/" + path; }
   // Creates each directory along `path`, starting after the offset `begin`.
   Result<void> make_all(const std::string& path, std::size_t begin);
+  // Runs the transfer that is set up in `handle_`. `what` describes it for the error message, and
+  // `bytes_max` extends its timeout.
   Result<void> perform(const std::string& what, std::size_t bytes_max = 0);
   // Returns the path of the known_hosts file that libcurl should read.
   std::string known_hosts_file();
   // These two functions return advice for the operator about a rejected login or host key.
   std::string login_advice() const;
   std::string host_key_advice() const;
+  // Runs one SFTP command, such as "rm PATH".
   Result<void> command(const std::string& text);
   // Returns the server's listing, with one line per file. With `names_only`, each line has only the
   // name.

@@ -65,6 +65,8 @@ bool matches_pattern(std::string_view pattern, const std::string& name) {
   return ::fnmatch(escaped.c_str(), name.c_str(), 0) == 0;
 }
 
+// Returns whether the host field of a known_hosts line covers `name`. The field is a hash, or a
+// list of patterns in which a leading '!' excludes a name.
 bool names_host(std::string_view patterns, const std::string& name) {
   if (patterns.starts_with('|')) return matches_hash(patterns, name);
   bool found = false;
@@ -83,6 +85,8 @@ std::pair<std::string, std::string> known_names_of(std::string_view address) {
   return {host, port == "22" ? host : "[" + host + "]:" + port};
 }
 
+// Returns the keys that are listed for `name` (with the port) or `host` (without it), except for
+// revoked keys. A line has the form "[@marker] hosts type key".
 std::vector<KnownKey> keys_of_host(std::string_view text, const std::string& host,
                                    const std::string& name) {
   std::vector<KnownKey> keys;
@@ -103,6 +107,7 @@ std::vector<KnownKey> keys_of_host(std::string_view text, const std::string& hos
 }  // namespace
 
 HostKeys host_keys_of(std::string_view known_hosts, std::string_view address) {
+  // Skip a UTF-8 byte order mark.
   if (known_hosts.starts_with("\xEF\xBB\xBF")) known_hosts.remove_prefix(3);
   const auto [host, name] = known_names_of(address);
   std::vector<KnownKey> keys = keys_of_host(known_hosts, lower(host), lower(name));
@@ -132,6 +137,8 @@ std::string private_key_problem(std::string_view key) {
   // OpenSSH's format starts with its name, the cipher and the public key, which are not encrypted.
   const std::string start = bytes_of_base64(encoded).substr(0, 96);
   const bool is_openssh = start.starts_with("openssh-key-v1");
+  // An OpenSSH key without a passphrase has the cipher "none". A PEM key with a passphrase contains
+  // the word "ENCRYPTED".
   if (is_openssh ? start.find("none") == start.npos : key.find("ENCRYPTED") != key.npos)
     return "The key has a passphrase, which is not supported. " + create;
   // The object identifier of RSA in a PKCS #8 key.

@@ -1,6 +1,6 @@
-// Detects that the applier has stalled, for example in a read from a failed disk. Raft cannot
-// detect this, because the log is written by a separate thread. The class does no I/O and is not
-// thread-safe.
+// Detects that the applier, which applies committed log entries to the records, has stalled, for
+// example in a read from a failed disk. Raft cannot detect this, because the log is written by a
+// separate thread. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +22,7 @@ class ApplyWatch {
     applied_ = index;
     waited_ = 0;
   }
+  // `periods` is the number of ticks that have passed.
   void tick(std::uint32_t periods) {
     if (applied_ < handed_ && !is_stalled()) waited_ += periods;
   }

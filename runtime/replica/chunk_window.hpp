@@ -58,6 +58,7 @@ class ChunkWindow {
     return from == source_ && chunk.id == snapshot_.id && chunk.offset == staged_ &&
            !chunk.data.empty();
   }
+  // Records that the caller has written the expected chunk, of size `bytes`, to disk.
   void staged(std::size_t bytes, MonotonicTime now) {
     staged_ += bytes;
     // Normally, only the last chunk is short. After any other short chunk, request again from its
@@ -83,9 +84,12 @@ class ChunkWindow {
   ChunkWindowOptions options_;
   consensus::SnapshotMeta snapshot_;
   NodeId source_;
+  // The offsets up to which the file has been staged and requested.
   std::uint64_t staged_;
   std::uint64_t asked_;
+  // The bytes that the rate limit still allows before the next wake(). It can be negative.
   std::int64_t allowed_ = static_cast<std::int64_t>(options_.bytes_per_wake);
+  // The time of the last chunk or repeated request, and the time of the last chunk.
   MonotonicTime heard_;
   MonotonicTime progressed_;
 };

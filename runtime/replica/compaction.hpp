@@ -18,7 +18,8 @@ struct CompactionPolicy {
   // The log entries that a catching-up member needs are kept, until the log reaches this size.
   std::uint64_t pinned_bytes_max = 4ULL << 30;
   // A snapshot takes time proportional to the size of the records. If the records exceed
-  // `bytes_max`, the log must first grow by this fraction of the excess, up to `room_max`.
+  // `bytes_max`, the next snapshot waits until the log has grown by `records_share` of the excess,
+  // or by `room_max` if that is less. For example, an excess of 2 GiB requires 512 MiB of log.
   // Otherwise the total cost of snapshots would be quadratic in the data written to a growing
   // store.
   double records_share = 0.25;

@@ -32,11 +32,15 @@ bool Deferral::may_wait(NodeId node) const {
 bool Deferral::defers_sending(NodeId to, std::span<const consensus::Message> messages) const {
   const auto node = nodes_.find(to);
   if (node == nodes_.end() || !may_wait(to)) return false;
+  // The follower needs each entry at once if commits depend on it. In every `race_every_ticks`-th
+  // tick, all followers get that treatment.
   const bool needs_entries = node->second.is_in_quorum || now_ % race_every_ticks == 0;
   std::size_t bytes = 0;
   for (const consensus::Message& message : messages) {
     if (message.type != consensus::MessageType::append) return false;
     if (message.reject) continue;  // An append with `reject` set only announces the commit index.
+    // An append without entries, or one that starts before the commit index, serves a follower that
+    // is catching up.
     const bool catches_up = message.entries.empty() || message.index < message.commit;
     if (needs_entries || catches_up) return false;
     for (const consensus::Entry& entry : message.entries) bytes += entry.bytes();

@@ -1,5 +1,6 @@
 // Decides which work of a replica can wait for the next tick because no client is waiting for it.
-// Otherwise, each log entry would wake three threads on every node
+// That work is sending entries to a follower that the quorum does not need, and applying entries on
+// a node without clients. Otherwise, each log entry would wake three threads on every node
 // (docs/decisions/0015-fewer-messages.md). To the Raft core, a deferred message is the same as a
 // slow network, so safety does not depend on this class. Does no I/O.
 #pragma once
@@ -27,12 +28,13 @@ class Deferral {
   // In one of this many ticks, all followers get each entry immediately, so that a faster follower
   // can be discovered.
   static constexpr std::uint32_t race_every_ticks = 32;
-  // The limit for each follower.
+  // Messages for a follower are sent at once when their entries reach this size.
   static constexpr std::size_t deferred_bytes_max = 64 * limits::kib;
 
   explicit Deferral(const DeferralOptions& options) : options_{options} {}
 
-  // Nothing is deferred from a tick until the end of the driver's next run.
+  // Advances the time by `periods` ticks. The deferred work is then due, so nothing is deferred
+  // until end_run(), which the Driver calls when it has processed the Raft core's output.
   void tick(std::uint32_t periods);
   void end_run() { is_due_ = false; }
   // Stops deferring until the next tick.
@@ -63,7 +65,9 @@ class Deferral {
   std::uint64_t now_ = 0;      // In ticks.
   std::size_t committed_ = 0;  // The entries committed since the last tick.
   consensus::Index commit_ = 0;
+  // True if the last tick committed enough entries to make deferring worthwhile.
   bool is_active_ = false;
+  // True from a tick until end_run().
   bool is_due_ = false;
 };
 

@@ -1,3 +1,8 @@
+// Besides passing inputs and outputs, this file compares the replicas. The leader regularly
+// proposes a check entry, at which every node computes its state hash and sends it to the others. A
+// node whose hash differs from the majority's is quarantined: it neither votes nor campaigns, and
+// must replace its data. The applier is the component that applies committed entries to the
+// records.
 #include "runtime/replica/driver.hpp"
 
 #include <algorithm>
@@ -31,6 +36,8 @@ constexpr std::uint32_t founding_ticks_max = 30'000 / limits::tick_ms;
 // An index that is never committed. Proposals that wait for it wait until the next tick.
 constexpr consensus::Index never_committed = std::numeric_limits<consensus::Index>::max();
 
+// Estimates the encoded size of a message, with a fixed allowance for the fields other than
+// entries.
 std::size_t bytes_of(const Message& message) {
   std::size_t bytes = 256;
   for (const Entry& entry : message.entries) bytes += entry.bytes();
@@ -52,6 +59,7 @@ Driver::Driver(const DriverOptions& options, const consensus::InitialState& init
       effects_{effects},
       core_{options.core, initial, log, random},
       suspect_ticks_{options.suspect ? options.suspect_ticks_max : 0},
+      // Only a founding member of a new cluster starts with a membership but an empty log.
       founding_ticks_{
           log.last_index() == 0 && !initial.membership.members.empty() ? founding_ticks_max : 0} {
   if (!options.lost_writes.empty()) keep_lost_writes(options.lost_writes);
@@ -110,6 +118,7 @@ void Driver::receive(NodeId from, wire::Body body) {
   else if (const auto* joiner = std::get_if<wire::JoinRequest>(&body))
     join(from, joiner->member);
   else if (const auto* clock = std::get_if<wire::ClockReport>(&body))
+    // Releases before 0.6.0, which report less often, send 0 in `sent_micros`.
     reach_.heard(from, clock->sent_micros == 0);
 }
 
@@ -147,6 +156,7 @@ void Driver::ask_read_point(std::uint64_t context) {
 std::vector<NodeId> Driver::responsive_nodes(const consensus::Status& status) const {
   std::vector<NodeId> nodes{status.id};
   for (const consensus::MemberStatus& member : status.members) {
+    // `releases_` has every peer that has ever connected, so this peer has disconnected.
     const bool link_lost = releases_.contains(member.id) && !connected_.contains(member.id);
     if (member.id != status.id && member.recently_active && member.match > 0 && !link_lost)
       nodes.push_back(member.id);
@@ -460,6 +470,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof&
     batching_until_ = pace_.one_a_tick() ? never_committed : *index;
     for (const Bytes& batch : batches) learner_pace_.count_written(batch.size());
     for (const Proposal& proposal : entry)
+      // `true` means that the batch was accepted, so the error code is only a placeholder.
       answer(proposal.from, {proposal.id, true, Errc::internal, core_->term(), *index});
     if (core_->has_ready()) take_ready();
   }
@@ -498,6 +509,8 @@ void Driver::watch_leader() {
   effects_.leader_changed(known_leader_);
 }
 
+// Acts on the comparison of the state hashes at one log index. It quarantines this node if the node
+// has diverged from the majority, or if it is suspect and the majority does not need it.
 void Driver::judge(const std::optional<record::Verdict>& verdict) {
   // During a log conflict, the hashes differ for a known reason, and this node's data may be the
   // only copy.
@@ -514,6 +527,7 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
     return std::find(nodes.begin(), nodes.end(), options_.core.id) != nodes.end();
   };
   const bool differs = names_this(verdict->differing);
+  // A suspect node can discard its data if a majority agrees without it.
   const bool is_dispensable = suspect() && !no_majority_ && !names_this(verdict->agreeing);
   if (quarantined_ || (!differs && !is_dispensable)) return;
   if (!is_dispensable && !damaged_ && differs_by_release(*verdict)) {

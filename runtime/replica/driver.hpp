@@ -38,11 +38,13 @@ class Effects {
   virtual void apply(std::vector<consensus::Entry> entries) = 0;  // Completed by Driver::applied().
   // Completed by Driver::applied().
   virtual void install(const consensus::SnapshotMeta& snapshot) = 0;
+  // Downloads a snapshot from `source`.
   virtual void pull(const consensus::SnapshotMeta& snapshot,
                     NodeId source) = 0;  // Completed by Driver::snapshot_received().
   virtual void send(NodeId to, Incarnation incarnation, wire::Body body) = 0;
   // Responds to this node's gateway.
   virtual void batch_answered(const wire::ProposeReply& reply) = 0;
+  // Delivers the results of Driver::ask_read_point().
   virtual void read_points(std::vector<consensus::ReadState> points) = 0;
   // Responds to this node's admin actor.
   virtual void administered(const wire::AdminReply& reply) = 0;
@@ -59,6 +61,8 @@ struct DriverOptions {
   std::size_t persists_in_flight_max = 2;
   // Once this many bytes are queued, they are proposed without waiting for the previous entry.
   std::size_t gathered_bytes_max = 64 * limits::kib;
+  // The check period, which is the time between two comparisons of the nodes' state hashes. A state
+  // hash covers all records of a node.
   std::uint32_t check_ticks = limits::state_check_ms / limits::tick_ms;
   // The state hashes are compared after this many check periods even if nothing has changed.
   std::uint32_t idle_checks_max = 60;
@@ -69,7 +73,8 @@ struct DriverOptions {
   // - `suspect_ticks_max` passes without a decision.
   // - A snapshot replaces the records, or a scrub finds them intact.
   bool suspect = false;
-  // View::lost_writes of an earlier process. If it is set, the node stays out of service.
+  // The explanation, saved by an earlier process, why this node holds writes that the cluster has
+  // lost. If it is not empty, the node stays out of service.
   std::string lost_writes;
   std::uint32_t suspect_ticks_max = 10'000 / limits::tick_ms;
   // The newest cluster version that this node can apply.
@@ -93,21 +98,27 @@ class Driver {
   Driver(const DriverOptions& options, const consensus::InitialState& initial,
          const consensus::LogReader& log, Random& random, Effects& effects);
 
-  // `lateness` is how long the tick waited before it was handled.
+  // Advances the time by `periods` ticks. `lateness` is how long the tick waited before it was
+  // handled.
   void tick(std::uint32_t periods, Micros lateness = {});
   // Handles a message from a peer: Raft messages, proposals, state hashes, administrative requests,
   // and clock reports, which serve as liveness signals.
   void receive(NodeId from, wire::Body body);
+  // Passes Raft messages from peers to the core.
   void step(std::vector<consensus::Message> messages);
   // Proposes an encoded record::Batch. An empty `from` means this node's gateway.
   void propose(NodeId from, std::uint64_t id, Bytes batch);
   // Signals that clients of this node are waiting for entries to be applied, for example for writes
   // that were forwarded to the leader.
   void expect_outcomes() { deferral_.note_client(options_.core.id); }
+  // Requests the commit index for linearizable reads (Raft's ReadIndex). `context` identifies the
+  // request in Effects::read_points().
   void ask_read_point(std::uint64_t context);
   // An empty `from` means this node's admin actor.
   void administer(NodeId from, const wire::AdminRequest& request);
+  // Handles a node's request to join the cluster.
   void join(NodeId from, const consensus::Member& member);
+  // Reports that the log writes up to and including `sequence` are durable.
   void stored(std::uint64_t sequence);
   // Reports the applier's progress. `checks` holds the state hashes that it computed. `work_left`
   // is true if the state machine has background work that needs further log entries, even empty
@@ -115,7 +126,10 @@ class Driver {
   void applied(consensus::Index index, const std::vector<store::ApplyResult::Check>& checks = {},
                bool work_left = false);
   void snapshot_received(const consensus::SnapshotMeta& snapshot, bool ok);
+  // Call this instead of snapshot_received() if the snapshot lacks a write that this node has
+  // applied.
   void snapshot_lacks_writes(const consensus::SnapshotMeta& snapshot);
+  // Reports the state hash that node `from` computed at the log entry `index`.
   void state_hash(NodeId from, consensus::Index index, const Hash128& hash);
   // Reports that a scrub has read all stored data. `whole` is true if the data is intact.
   void scrubbed(bool whole);
@@ -181,11 +195,14 @@ class Driver {
   void answer(NodeId to, const wire::ProposeReply& reply);
   void refuse_all(Errc why);
   void watch_applier(std::uint32_t periods);
+  // Tells the core how many voters this node has recently heard from.
   void watch_reach(std::uint32_t periods);
   void watch_leader();
+  // Sends this node's state hash to all members, and enters it into the comparison.
   void report(consensus::Index index, Hash128 hash);
   void judge(const std::optional<record::Verdict>& verdict);
   bool differs_by_release(const record::Verdict& verdict) const;
+  // Declares this node's data intact, so that it is neither damaged nor suspect.
   void trust();
   std::vector<NodeId> responsive_nodes(const consensus::Status& status) const;
   // Defined in driver_version.cpp.
@@ -240,6 +257,7 @@ class Driver {
   bool has_proposed_ = false;  // Whether writes were proposed since a hash check was last due.
   std::uint32_t postponed_ticks_ = 0;  // For how many ticks the due hash check has been postponed.
   std::uint64_t last_entry_millis_ = 0;  // The time in the last entry that this node proposed.
+  // The last log index at which a majority had the same state hash.
   consensus::Index checked_index_ = 0;
   bool hashes_agree_ = true;
   bool no_majority_ = false;

@@ -52,6 +52,8 @@ void Driver::answer_admin(const AdminWait& wait, Result<void> result) {
     effects_.administered(reply);
 }
 
+// Returns whether a leadership transfer has succeeded, or nullopt while it is running or no leader
+// is known. If this node is still the leader afterwards, the transfer has failed.
 std::optional<Result<void>> Driver::result_of_transfer(const AdminWait& wait,
                                                        const consensus::Status& status) {
   if (!status.leader || (status.transferring && status.term == wait.term)) return std::nullopt;
@@ -81,6 +83,8 @@ std::optional<Result<void>> Driver::result_of_change(const AdminWait& wait,
               "the leader changed while the request was in progress. Retry the request");
 }
 
+// Responds to each waiting request whose result is known. An `index` of 0 marks a leadership
+// transfer.
 void Driver::finish_admin() {
   if (admin_.empty()) return;
   const consensus::Status status = core_->status();

@@ -10,6 +10,7 @@ namespace mainstay::replica {
 
 namespace {
 
+// Returns the explanation of the conflict for the operator.
 std::string evidence_of(const consensus::Conflict& conflict, NodeId self) {
   using Kind = consensus::Conflict::Kind;
   if (conflict.kind == Kind::rolled_back)
@@ -37,12 +38,16 @@ void Driver::snapshot_lacks_writes(const consensus::SnapshotMeta& snapshot) {
   core_.snapshot_lacks_writes(snapshot);
 }
 
+// Takes this node out of service but keeps its data, because the data contains acknowledged writes
+// that the rest of the cluster has lost. A quarantined node neither votes nor campaigns.
 void Driver::keep_lost_writes(const std::string& evidence) {
   lost_writes_ = evidence;
   quarantined_ = true;
   core_.set_quarantined(true);
 }
 
+// Logs a conflict once per term. The conflict is confirmed when the leader has shown that it has a
+// quorum without this node, and this node is then quarantined.
 void Driver::watch_conflict() {
   const std::optional<consensus::Conflict>& conflict = core_->conflict();
   if (!conflict || quarantined_) return;

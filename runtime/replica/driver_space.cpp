@@ -9,11 +9,14 @@
 
 namespace mainstay::replica {
 
-// Keeps the log's entries within storage.log_map_max, although its file may be larger. Entries are
-// discarded only after the next checkpoint of the records, so a burst of writes must wait for that.
-// Entries held for other members are released when the log is half full (log_keeper.cpp), which is
-// below both limits here. A follower's limit is higher than the leader's, because it must have room
-// for all entries that the leader may leave uncommitted.
+// Returns whether the log can take more writes. A leader may fill 9/16 of storage.log_map_max, and
+// a follower 11/16. The follower's limit is higher, because it must have room for all entries that
+// the leader may leave uncommitted. The limits apply to the entries, although the log's file may be
+// larger.
+//
+// Entries are discarded only after the next checkpoint of the records, so a burst of writes must
+// wait for that. Entries that are kept for lagging members cannot use up the room, because they are
+// released when the log is half full (log_keeper.cpp).
 bool Driver::log_has_room() const {
   if (!options_.log_usage) return true;
   const store::StoreUsage usage = options_.log_usage();
@@ -23,8 +26,8 @@ bool Driver::log_has_room() const {
   return bytes < usage.map_bytes / 16 * sixteenths;
 }
 
-// Returns false to drop an append with further writes if the log has no room. This is like a lost
-// message, and the leader sends the entries again.
+// Returns false if a received message must be dropped, because it would append writes to the end of
+// a log that has no room. This is like a lost message, and the leader sends the entries again.
 bool Driver::admit(const consensus::Message& message) {
   std::size_t bytes = 0;
   for (const consensus::Entry& entry : message.entries)
@@ -34,8 +37,10 @@ bool Driver::admit(const consensus::Message& message) {
   return true;
 }
 
-// While expired rows are overdue, a check entry is due at every tick, and each removes a large step
-// of rows. Client writes would wait for each step, so a check yields to them for a few ticks.
+// Returns whether the next check entry should wait for another tick. A check entry makes all nodes
+// compute their state hash, and also removes a large batch of expired rows. While such rows are
+// overdue, a check is due at every tick, and client writes would wait for each batch. A check is
+// therefore postponed for a few ticks if writes have just been proposed.
 bool Driver::postpones_check() {
   constexpr std::uint32_t postponed_ticks_max = 3;
   const bool postpones = std::exchange(has_proposed_, false) &&
@@ -45,8 +50,10 @@ bool Driver::postpones_check() {
   return postpones;
 }
 
-// Proposes an empty entry after a long time without writes, so that rows keep expiring. Only time
-// that this leader has observed counts, so neither a restart nor a clock jump causes an entry.
+// Proposes an empty entry after a long time without writes. Rows expire according to the times in
+// log entries, so they would otherwise stop expiring. The idle time counts only from
+// `proof.steady_since`, since when this leader has seen the clock advance steadily. Neither a
+// restart nor a clock jump therefore causes an entry.
 void Driver::advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof) {
   last_entry_millis_ = std::min(last_entry_millis_, wall_millis);
   if (version_ < record::spread_expiry_version || !proof.confirmed ||

@@ -7,10 +7,11 @@
 namespace mainstay::replica {
 
 std::uint32_t Driver::ticks_to_sleep() const {
-  // The node stays awake this long, so that its view is published and a busy node keeps measuring
-  // the lateness of its ticks.
+  // The node skips ticks only after it has been idle for this many. Its latest status is then
+  // published, and a busy node keeps measuring how late its ticks arrive.
   constexpr std::uint32_t idle_ticks_min = 6;
-  // A follower that receives every heartbeat is woken by them before its own timer fires.
+  // The longest sleep. It is long enough that the leader's heartbeats wake a follower before its
+  // own timer fires.
   constexpr std::uint32_t sleep_ticks_max = 8;
   const bool is_idle = idle_ticks_ >= idle_ticks_min && in_flight_.empty() && held_.empty() &&
                        proposals_.empty() && admin_.empty() && ticks_to_check_ > 0;
@@ -18,21 +19,24 @@ std::uint32_t Driver::ticks_to_sleep() const {
   return std::min(core_->ticks_until_due(), sleep_ticks_max);
 }
 
-// Starts an election at once if a pre-vote comes from a node with a shorter log. That node has lost
-// contact with the leader but cannot win, whereas this node can. This node may already have sent a
-// pre-vote, which was rejected because the other node still followed the leader. It repeats that
-// pre-vote only if the two nodes form a quorum. Otherwise, a node that cannot win could disrupt
-// every round of a viable candidate.
+// Starts an election at once if a pre-vote comes from a node with a shorter log, and this node also
+// misses the leader. The sender cannot win the election, whereas this node can.
+//
+// This node may already have sent its own pre-vote, which the sender rejected because it still
+// followed the leader. This node then tries again only if the two nodes form a quorum. In a larger
+// cluster, a node that cannot win could otherwise disrupt every round of a viable candidate.
 void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
   const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate &&
                          consensus::majority(core_->membership().voters().size()) <= 2;
   const bool follows = core_->role() == consensus::CoreRole::follower && core_->leader();
   if (!options_.saves_wakeups || !(has_asked || follows) || pre_vote.term <= core_->term()) return;
   const consensus::ElectionTimer timer = core_->election_timer();
+  // The core shortens the timeout below the normal minimum when the link to the leader is lost.
   const bool has_lost_link = timer.timeout < options_.core.election_ticks_min;
   const bool misses_leader =
       has_asked || has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
   if (!misses_leader || pre_vote.index >= core_->status().last) return;
+  // Run the election timer down, which makes the core campaign.
   for (std::uint32_t tick = timer.elapsed; tick < timer.timeout; ++tick) core_.tick();
 }
 

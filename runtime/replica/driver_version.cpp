@@ -5,8 +5,10 @@
 
 namespace mainstay::replica {
 
-// `version_` is the applied version. It may be out of date until the leader has applied its own
-// last change and the entries of earlier leaders, so the request has to be retried after that.
+// Handles an operator's request to change the cluster version. The change is based on `version_`,
+// which is the version that this node has applied. That value may be out of date until this leader
+// has applied its own last change and the entries of earlier leaders. Until then, the request fails
+// with `busy`.
 Result<consensus::Index> Driver::request_version(record::ClusterVersion to) {
   if (known_leader_.term != core_->term() || known_leader_.leader != options_.core.id ||
       core_->status().applied < version_known_at_)
@@ -27,8 +29,9 @@ Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
   return version_known_at_;
 }
 
-// Proposes the first cluster version of a new cluster. The founding node that becomes the leader
-// does this as soon as it is connected to all other members.
+// Proposes the first cluster version of a new cluster. `founding_ticks_` is nonzero only for a
+// short time after this node has created the cluster with its initial members. The proposal is
+// tried on each call until it succeeds, which requires a connection to all other members.
 void Driver::give_first_version() {
   if (founding_ticks_ == 0 || core_->role() != consensus::CoreRole::leader) return;
   if (version_ >= options_.first_version || change_version(options_.first_version))

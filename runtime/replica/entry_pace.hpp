@@ -12,6 +12,8 @@ namespace mainstay::replica {
 
 class EntryPace {
  public:
+  // Counts one read round, which is a request for the commit index that serves a group of
+  // linearizable reads.
   void count_read_round() { ++read_rounds_; }
   void count_writes(std::size_t writes) { writes_ += writes; }
 

@@ -1,3 +1,6 @@
+// The throttle is a token bucket. Each throttled learner has a credit in bytes, which grows with
+// the clients' writes and with time. A held append is released while the credit is not negative,
+// and its size is then subtracted.
 #include "runtime/replica/learner_pace.hpp"
 
 #include <algorithm>
@@ -49,9 +52,10 @@ bool LearnerPace::applies_to(const consensus::Message& message,
          (learners_.contains(message.to) || paces(message.to, members));
 }
 
-// An append that does not continue the held appends replaces them. When the core restarts at
-// another index, it no longer counts them in its window. It also repeats a probe after each
-// heartbeat, so probes would otherwise queue up faster than they are sent.
+// An append that does not continue the held appends replaces them. In that case the Raft core has
+// restarted replication at another index, and no longer counts the held appends as in flight. The
+// core also repeats its probe for the learner's last index after each heartbeat, so these probes
+// would otherwise queue up faster than they are sent.
 void LearnerPace::hold(consensus::Message message) {
   Learner& learner = learners_[message.to];
   if (!learner.held.empty() && !continues_append(learner.held.back(), message))

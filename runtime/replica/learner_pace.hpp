@@ -18,12 +18,14 @@ namespace mainstay::replica {
 
 class LearnerPace {
  public:
-  // A learner receives this multiple of the clients' write rate, plus the base rate. It therefore
-  // always catches up.
+  // A learner may receive `write_factor` times the clients' write rate, plus the base rate. It
+  // therefore always catches up.
   static constexpr std::size_t write_factor = 2;
   static constexpr std::size_t base_bytes_per_second = 2 * limits::mib;
+  // From this write rate on, the clients count as writing heavily.
   static constexpr std::size_t heavy_bytes_per_second = limits::mib / 2;
 
+  // Records that the leader has proposed this many bytes of writes.
   void count_written(std::size_t bytes);
   // `lateness` is how long this tick waited before it was handled.
   void tick(std::uint32_t periods, Micros lateness);
@@ -43,6 +45,7 @@ class LearnerPace {
     std::int64_t credit = 0;              // In bytes. It is negative after a large message.
   };
 
+  // Returns whether `node` is a learner that must currently be throttled.
   bool paces(NodeId node, const consensus::Membership& members) const;
   void grant(std::size_t bytes);
 

@@ -8,8 +8,10 @@ namespace mainstay::replica {
 
 namespace {
 
-// The retained size is accurate to this fraction of RetentionPolicy::bytes_min.
+// A mark is taken after each 1/64 of RetentionPolicy::bytes_min, so the retained size is accurate
+// to that amount.
 constexpr std::uint64_t marks_per_retention = 64;
+// The log retains one byte for this many bytes in the record store.
 constexpr std::uint64_t store_per_retained_byte = 16;
 
 }  // namespace
@@ -66,7 +68,9 @@ void LogKeeper::serve_older_releases(bool wanted, consensus::Index applied) {
     older_from_ = applied;
 }
 
-// Returns the last entry that the policy does not retain.
+// Returns the last entry that the policy does not retain. It is the latest of three limits: the
+// size limit, the limit on the number of entries, and the cut for older releases once that is
+// durable.
 consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
   const std::uint64_t kept_bytes = std::clamp(needs.record_bytes / store_per_retained_byte,
                                               policy_.bytes_min, policy_.bytes_max);
@@ -83,6 +87,8 @@ consensus::Index LogKeeper::first_held(const LogNeeds& needs) const {
       std::clamp(needs.record_bytes, policy_.held_bytes_min, policy_.held_bytes_max))
     return 0;
   consensus::Index first = 0;
+  // There are three holds: for a member or a service, for recomputing the records, and for the
+  // entries after a snapshot copy that is in progress.
   for (const consensus::Index from : {needs.held_from, needs.replayable ? replayable_from() : 0,
                                       copied_from_ ? *copied_from_ + 1 : 0})
     if (from != 0 && (first == 0 || from < first)) first = from;

@@ -41,6 +41,7 @@ struct KeptLog {
   consensus::Index version_changed = 0;  // The last entry that changed the cluster version.
 };
 
+// The current needs and sizes that determine how much of the log can be discarded.
 struct LogNeeds {
   consensus::Index durable = 0;    // The records are durable on disk up to this entry.
   consensus::Index held_from = 0;  // The first entry that a member or a service needs, or 0.
@@ -58,10 +59,11 @@ class LogKeeper {
   // progress becomes useless.
   void installed(const consensus::SnapshotMeta& snapshot);
 
-  // Prepares the log for a rollback to an older release. `wanted` is true if such a release
-  // supports the records' cluster version, and could run if it could read the log. If the log still
-  // contains a version change, it is then discarded up to `applied`, regardless of the policy. An
-  // older snapshot becomes obsolete.
+  // Prepares the log for a rollback to an older release, which cannot read an entry that changes
+  // the cluster version. `wanted` is true if such a release supports the records' cluster version,
+  // so that only the log could keep it from running. If the log still contains a version change, it
+  // is then discarded up to `applied`, regardless of the policy. A snapshot from before `applied`
+  // becomes obsolete.
   void serve_older_releases(bool wanted, consensus::Index applied);
 
   // Returns the index up to which the log must be discarded, or 0 if no further entries can be.
@@ -71,7 +73,7 @@ class LogKeeper {
   // snapshot, or the first entry of a complete log. Returns 0 if they cannot be recomputed.
   consensus::Index replayable_from() const;
 
-  // Returns whether a copy of the records may be started, if a snapshot file is needed.
+  // Returns whether there is no snapshot file and one can be created, by copying the records.
   bool lacks_snapshot() const;
   // Records that the records are being copied to a snapshot file, as of `applied` or later. Entries
   // continue to be applied meanwhile.
@@ -90,7 +92,8 @@ class LogKeeper {
   void withdraw_snapshot() { snapshot_ = {}; }
 
  private:
-  // The value of `applied_bytes_` after an entry.
+  // The value of `applied_bytes_` after the entry `index`. Marks are taken at intervals, and
+  // translate a limit in bytes into a log index.
   struct Mark {
     consensus::Index index = 0;
     std::uint64_t bytes = 0;

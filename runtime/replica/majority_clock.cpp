@@ -1,3 +1,7 @@
+// Every clock in this file is an offset: its wall time minus this node's monotonic time. An offset
+// stays constant while its clock runs normally, so readings from different moments can be compared,
+// and a jump appears as a change. Each update() finds the range of offsets that a quorum supports,
+// and follow() moves the cluster time (`offset_`) into that range.
 #include "runtime/replica/majority_clock.hpp"
 
 #include <algorithm>
@@ -15,6 +19,7 @@ using std::chrono::abs;
 using std::chrono::duration_cast;
 
 constexpr Millis clock_tolerance{record::time_tolerance_ms};
+// Before cluster version 3, a jump of the clocks by more than this is not followed.
 constexpr Millis unfollowed_jump_min{record::time_gap_ms_min};
 // A report is usually delayed by less than this.
 constexpr Millis report_delay_max{500};
@@ -61,6 +66,8 @@ void MajorityClock::report(NodeId peer, std::uint64_t wall_millis, MonotonicTime
   const auto [at, is_first] = peers_.try_emplace(peer);
   Peer& known = at->second;
   const bool repeats = known.earlier && abs(offset - *known.earlier) <= report_delay_max;
+  // Accept the report unless its time is unexpectedly early. An early time is accepted only when a
+  // later report confirms it, and the two arrived too far apart to share one delay.
   if (is_first || offset >= known.offset - report_delay_max ||
       (repeats && now - known.earlier_since >= report_delay_max) ||
       MUTANT(time_delayed_report_believed)) {
@@ -152,6 +159,8 @@ Micros MajorityClock::guess(const std::vector<Micros>& clocks, Micros low, Micro
   return possible == clocks.end() ? high : std::min(*possible, high);
 }
 
+// Sets the cluster time to `offset`, and records the change if it is a jump. If the cluster version
+// cannot survive a large jump, the time is left unchanged, and the jump is stored in `held_`.
 void MajorityClock::follow(Micros offset, MonotonicTime now) {
   const Micros step = offset_ ? offset - *offset_ : Micros{};
   const bool holds = confirmed_ && !stored_.survives_jumps && abs(step) > unfollowed_jump_min;
@@ -171,6 +180,7 @@ EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
   // earlier leader saw.
   if (term != term_) steady_since_ = now;
   term_ = term;
+  // Without a quorum of clocks, the entry repeats the time of the last write.
   if (!offset_) {
     const std::uint64_t unchanged = stored_.millis != 0 ? stored_.millis : millis_at(own_, now);
     return {unchanged, {.steady_since = unchanged}};

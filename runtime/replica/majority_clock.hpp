@@ -60,9 +60,9 @@ class MajorityClock {
   // known.
   std::optional<Micros> offset() const { return offset_; }
   ClockStatus status(MonotonicTime now) const;
-  // Returns how much earlier than the cluster time this leader dates its entries. status() omits
-  // this, because before cluster version 3 it happens after every long outage, even with correct
-  // clocks.
+  // Returns how much earlier than the cluster time this leader dates its entries. Before cluster
+  // version 3, the entries' time may advance only gradually (WallBound), so it lags after every
+  // long outage. That is no sign of a wrong clock, so status() omits it.
   Millis held_back() const { return held_back_; }
 
  private:
@@ -87,13 +87,15 @@ class MajorityClock {
   const NodeId self_;
   std::map<NodeId, Peer> peers_;
   StoredTime stored_;
+  // The offsets of this node's wall clock and of the cluster time.
   Micros own_{};
   std::optional<Micros> offset_;
   // True if a majority has agreed at least once since the process started.
   bool confirmed_ = false;
   Micros held_{};  // The size of a clock jump that is not being followed.
   Micros jump_{};  // The size of the last jump that was followed.
-  // False if only the entries' time jumped, at the end of held_back().
+  // True if `jump_` was a jump of the clocks. False if only the entries' time jumped, because the
+  // limit of held_back() was lifted.
   bool clocks_jumped_ = false;
   MonotonicTime jumped_at_{};
   WallBound bound_;

@@ -13,6 +13,7 @@ using consensus::MemberRole;
 using consensus::Membership;
 using Change = Result<std::optional<Membership>>;
 
+// Returns the membership with `member` added, or replacing the member that has the same ID.
 Membership with(Membership membership, Member member) {
   auto& members = membership.members;
   const auto at = std::lower_bound(members.begin(), members.end(), member.id,
@@ -50,6 +51,8 @@ Change plan_add(const Membership& current, const Member& wanted) {
     return fail(Errc::invalid_argument,
                 "the request must include the new member's 'incarnation' (the ID of its data "
                 "directory). To find it, send GET /v1/cluster to the new node");
+  // The ID exists with another incarnation, so the node has a different data directory. It must
+  // catch up as a learner before it can vote.
   if (known != nullptr) {
     return with(current, as_learner(wanted));
   }

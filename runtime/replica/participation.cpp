@@ -10,6 +10,7 @@ void CatchUp::committed(consensus::Index commit, MonotonicTime at) {
 }
 
 void CatchUp::applied(consensus::Index index, MonotonicTime now) {
+  // Find the newest commit index that the node has applied. The node is current as of its time.
   const auto reached = std::find_if(pending_.rbegin(), pending_.rend(),
                                     [index](const auto& report) { return report.first <= index; });
   if (reached != pending_.rend()) {
@@ -39,13 +40,15 @@ void ParticipationTracker::observe(const consensus::Message& message, MonotonicT
   if (message.term != heard.term) heard = LeaderReport{.term = message.term};
   heard.at = now;
   if (message.type == Type::append) {
-    // A new leader learns the commit index only when its first entry is committed.
+    // A new leader learns the commit index only when its first entry is committed, so
+    // `message.commit` may be too low. The end of the first append is used as the initial estimate.
     const consensus::Index end = message.index + message.entries.size();
     heard.commit = std::max(heard.commit.value_or(end), message.commit);
   } else if (message.type == Type::snapshot) {
     heard.snapshot = message.snapshot.index;
     heard.commit = std::max(heard.commit.value_or(0), heard.snapshot);
   } else if (message.hint_term != 0) {
+    // This heartbeat carries the leader's report, in the fields that participation.hpp lists.
     heard.commit = std::max(heard.commit.value_or(0), message.applied);
     heard.voters = message.hint_term;
     heard.voters_taking_part = message.hint_index;
@@ -109,6 +112,8 @@ void ParticipationTracker::lead(const View& view, consensus::Index applied, Mono
   }
   std::erase_if(members_,
                 [&status](const auto& known) { return !status.membership.is_voter(known.first); });
+  // A new leader's commit index may be too low, so all entries that it started with count as
+  // committed.
   state_.leader_commit = std::max(status.commit, term_start_);
   self_.committed(state_.leader_commit, now);
   self_.applied(applied, now);
@@ -128,13 +133,15 @@ void ParticipationTracker::find_needed_space(const consensus::Status& status) {
   for (const consensus::MemberStatus& member : status.members)
     if (member.disk_low) std::erase(with_space, member.id);
   const std::size_t quorum = state_.voters / 2 + 1;
+  // No voter is needed for its space if none lacks space, or if more than a quorum has space.
   if (with_space.size() == state_.voters_taking_part || with_space.size() > quorum) return;
   state_.space_needed = std::ranges::count(with_space, status.id) != 0;
   state_.members_space_needed = std::move(with_space);
 }
 
-// The core drops the messages of any other incarnation, so a node with a new or an outdated data
-// directory is never active here, even though its link is up.
+// Returns whether a voter takes part, as seen by the leader. The Raft core drops messages from any
+// other incarnation (data directory) than the member's. A node with a new or an outdated directory
+// is therefore never `recently_active`, even though its link is up.
 bool ParticipationTracker::member_takes_part(const View& view,
                                              const consensus::MemberStatus& member,
                                              MonotonicTime now) {

@@ -1,5 +1,6 @@
 // Tracks whether this node has caught up with the leader, and which voters take part in the quorum.
-// Readiness, change feeds and the check whether a node is safe to stop all depend on this.
+// A voter takes part if it is connected, has caught up, and is not draining. Readiness, change
+// feeds and the check whether a node is safe to stop all depend on this.
 //
 // Only the leader has its commit index and the progress of each voter. It reports both in heartbeat
 // fields that Raft does not use, and that releases before 0.6.0 ignore:
@@ -27,7 +28,8 @@ namespace mainstay::replica {
 // entries, because even a healthy node always lags by some entries under load.
 class CatchUp {
  public:
-  // The gap between these limits prevents the result from flapping.
+  // A node becomes caught up when its lag is at most `lag_to_enter`, and stays so until the lag
+  // exceeds `lag_to_leave`. The gap prevents the result from flapping.
   static constexpr Millis lag_to_enter{2'000};
   static constexpr Millis lag_to_leave{5'000};
 
@@ -43,6 +45,7 @@ class CatchUp {
   std::optional<MonotonicTime> current_as_of() const { return current_as_of_; }
 
  private:
+  // The commit indexes that the node has not applied yet, each with its time, oldest first.
   std::deque<std::pair<consensus::Index, MonotonicTime>> pending_;
   std::optional<MonotonicTime> current_as_of_;
   bool caught_up_ = false;
@@ -74,6 +77,8 @@ class ParticipationTracker {
   };
 
   void observe(const consensus::Message& message, MonotonicTime now);
+  // These two functions fill in `state_`. A follower copies the leader's report, and the leader
+  // computes it.
   void follow(const consensus::Status& status, consensus::Index applied);
   void lead(const View& view, consensus::Index applied, MonotonicTime now);
   void find_needed_space(const consensus::Status& status);

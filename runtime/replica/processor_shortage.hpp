@@ -12,7 +12,7 @@ class ProcessorShortage {
  public:
   explicit ProcessorShortage(int ticks_averaged) : ticks_averaged_{ticks_averaged} {}
 
-  // `lateness` is how long this tick waited.
+  // Adds a sample to the moving average. `lateness` is how long this tick waited.
   void tick(Micros lateness) { sum_ += std::min(lateness, counted_max) - sum_ / ticks_averaged_; }
   bool is_short() const { return sum_ >= short_from * ticks_averaged_; }
 

@@ -19,6 +19,7 @@ class Reach {
   // Release 0.5 reports only every five seconds.
   static constexpr std::uint32_t old_release_silence_ticks_max = 6'000 / limits::tick_ms;
 
+  // Records a clock report from `peer`.
   void heard(NodeId peer, bool runs_old_release = false) {
     counts_until_[peer] =
         now_ + (runs_old_release ? old_release_silence_ticks_max : silence_ticks_max);
@@ -26,7 +27,7 @@ class Reach {
   void lost(NodeId peer) { counts_until_.erase(peer); }
   void tick(std::uint32_t periods) { now_ += periods; }
 
-  // The result includes `self` if it is a voter.
+  // Returns the number of voters that this node hears. The result includes `self` if it is a voter.
   std::uint8_t voters(const consensus::Membership& membership, NodeId self) const {
     return static_cast<std::uint8_t>(
         std::ranges::count_if(membership.members, [this, self](const consensus::Member& member) {
@@ -42,6 +43,7 @@ class Reach {
   }
 
   std::uint64_t now_ = 0;  // In ticks.
+  // For each peer, the tick until which it counts as heard.
   std::map<NodeId, std::uint64_t> counts_until_;
 };
 

@@ -1,3 +1,7 @@
+// The source reads its rows as one sequential stream of bytes, and cuts it into chunks of equal
+// size. The receiver requests a few chunks ahead by their offsets. A stream cannot be rewound, so
+// the source keeps as many recent chunks as can be in flight, in order to answer a repeated
+// request.
 #include "runtime/replica/row_transfer.hpp"
 
 #include <algorithm>
@@ -44,8 +48,10 @@ std::optional<wire::SnapshotChunk> RowServer::answer(NodeId to,
   }
   const std::size_t bytes = std::min<std::size_t>(request.bytes_max, limits::snapshot_chunk_bytes);
   if (!streams_.contains(key)) {
+    // The receiver is past its first chunks, so its stream has been closed and cannot be resumed.
     if (request.offset >= chunks_kept * bytes) return refusal_of(request);
-    // The first request was lost and will be repeated.
+    // This is one of the first requests, but the request for offset 0 was lost. It will be
+    // repeated.
     if (request.offset != 0) return std::nullopt;
     if (const auto opened = open(key, bytes); !opened) return refuse(key, request, opened.error());
   }
@@ -79,6 +85,7 @@ Result<Bytes> RowServer::read(Stream& stream, std::uint64_t offset) {
     stream.recent.emplace_back(std::move(chunk));
     if (stream.recent.size() > chunks_kept) stream.recent.pop_front();
   }
+  // The chunk that was read last has the age 1.
   const std::uint64_t age = stream.chunks_read - number;
   return age > stream.recent.size() ? Bytes{} : stream.recent[stream.recent.size() - age];
 }

@@ -16,6 +16,7 @@
 
 namespace mainstay::replica {
 
+// Returns the response that rejects a request.
 wire::SnapshotChunk refusal_of(const wire::SnapshotRequest& request);
 
 // Serves this node's rows to the members that ask for them.
@@ -45,6 +46,7 @@ class RowServer {
     std::uint64_t chunks_read = 0;
     MonotonicTime asked_at;
   };
+  // The receiver and the ID in its requests.
   using Key = std::pair<NodeId, std::string>;
 
   Result<void> open(const Key& key, std::size_t chunk_bytes);
@@ -66,7 +68,8 @@ class RowFetch {
 
   NodeId source() const { return window_.source(); }
   std::vector<wire::SnapshotRequest> requests() { return window_.requests(); }
-  // See ChunkWindow::wake().
+  // Must be called at regular intervals. Refills the rate limit, and repeats unanswered requests.
+  // Returns false if the transfer has made no progress for too long.
   bool wake(MonotonicTime now) { return window_.wake(now); }
   // Stages a received chunk, and returns the number of bytes used. An error ends the transfer.
   // Errors: unavailable (the source rejected the request), and those of

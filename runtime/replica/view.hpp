@@ -21,12 +21,14 @@ struct LeaderChanged {
 // How well this node and the voters keep up with the leader (participation.hpp).
 struct Participation {
   bool caught_up = false;
+  // True if the leader has offered a snapshot that this node has not installed yet.
   bool needs_snapshot = false;
   consensus::Index leader_commit = 0;  // 0 if unknown.
   // This node has applied everything that was committed at this time. Initially, it is the node's
   // start time.
   MonotonicTime current_as_of{};
-  // The counts that the leader reported. `voters` is 0 if there is no leader, or if the leader runs
+  // The number of voters, and of those that are connected, caught up and not draining (they "take
+  // part"), as the leader reported them. `voters` is 0 if there is no leader, or if the leader runs
   // a release before 0.6.0.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
@@ -34,7 +36,8 @@ struct Participation {
   std::vector<NodeId> members_taking_part;  // Set only on the leader.
   // True if, without this node, the participating voters with free disk space are not a quorum.
   bool space_needed = false;
-  std::vector<NodeId> members_space_needed;  // Set only on the leader.
+  // Set only on the leader. The voters for which `space_needed` is true.
+  std::vector<NodeId> members_space_needed;
 };
 
 struct View {
@@ -48,9 +51,12 @@ struct View {
   MonotonicTime leader_contact{};      // The last time at which a leader was known.
   // When this view was created. An old value means that the replica is not running.
   MonotonicTime published{};
+  // The next three fields describe the comparison of the nodes' state hashes. `checked_index` is
+  // the last log index at which a majority agreed. `no_majority` means that no hash had a majority.
   consensus::Index checked_index = 0;
   bool hashes_agree = true;
   bool no_majority = false;
+  // True if this node's data is not trusted, so that it neither votes nor campaigns.
   bool quarantined = false;
   // If not empty, this node holds writes that the cluster has lost, and the text explains why.
   std::string lost_writes;

@@ -3,9 +3,15 @@
 //
 // The replicated time never goes back, and idempotency keys expire when it passes their retention.
 // One leader with a clock far in the future could therefore expire all of them at once. To prevent
-// this, the proposed time is capped at the replicated time plus the elapsed monotonic time, a
-// margin and a catch-up allowance. After an outage of the whole cluster, the time is soon correct
-// again. With a wrong clock, retries still have time to arrive.
+// this, the proposed time is capped at the sum of:
+//
+//   the replicated time before this node became the leader
+//   the monotonic time that has elapsed since then
+//   a margin of one hour
+//   a catch-up allowance of 24 times the time spent as the leader
+//
+// After the whole cluster was down for a day, the time is thus correct again within an hour. With a
+// wrong clock, the keys expire gradually, so retries still have time to arrive.
 #pragma once
 
 #include <algorithm>

@@ -11,12 +11,13 @@ namespace mainstay::requests {
 class FeedPace {
  public:
   static constexpr Millis interval{100};
-  // A node is busy from this many revisions per interval.
+  // A node is busy if it applies at least this many revisions per interval.
   static constexpr record::Revision busy_revisions = 50;
 
   FeedPace(record::Revision revision, MonotonicTime now) : revision_{revision}, began_{now} {}
 
-  // `revision` is the newest applied revision.
+  // Returns whether the readers may be woken. `revision` is the newest applied revision. The first
+  // call after the end of an interval always returns true, and decides whether the node is busy.
   bool may_wake(record::Revision revision, MonotonicTime now) {
     const auto intervals = static_cast<record::Revision>((now - began_) / interval);
     if (intervals == 0) return !is_busy_;

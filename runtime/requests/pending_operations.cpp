@@ -12,6 +12,7 @@ namespace mainstay::requests {
 
 namespace {
 
+// The queue may hold about this many IDs of finished operations before they are removed.
 constexpr std::size_t queued_dead_max = 1024;
 constexpr const char* disk_full_text =
     "a majority of the nodes have less free disk space than the setting 'storage.free_min' "
@@ -44,6 +45,7 @@ std::optional<OutgoingBatch> PendingOperations::next_batch(MonotonicTime now,
   std::size_t bytes = 0;
   while (!queue_.empty() && flight.operations.size() < limits::batch_commands_max) {
     const auto at = operations_.find(queue_.front());
+    // Skip an operation that has finished, or that is already in another flight.
     if (at == operations_.end() || at->second.flight != 0) {
       queue_.pop_front();
       continue;
@@ -72,6 +74,7 @@ std::optional<OutgoingBatch> PendingOperations::next_batch(MonotonicTime now,
   out.batch.origin = options_.node;
   out.batch.origin_boot = options_.boot;
   out.batch.sequence = out.sequence;
+  // The batch states the cluster version under which its commands were written.
   out.batch.version = static_cast<std::uint16_t>(MUTANT(command_before_version) ? 2 : version);
   flights_.emplace(out.sequence, std::move(flight));
   ++unanswered_;
@@ -188,9 +191,13 @@ bool PendingOperations::hold(OperationId id, Operation& operation) {
   return true;
 }
 
-// A leader before release 0.7.0 also rejects writes of Mainstay's control and status rows for lack
-// of space. These must fail here too. If they were sent again, the deletes in the same batch would
-// never be accepted.
+// Handles a batch that the leader has rejected for lack of disk space. An operation fails if it
+// needs space and was sent only in this batch. The other operations are sent again.
+//
+// A leader before release 0.7.0 has a stricter rule, and also rejects writes of Mainstay's control
+// and status rows. Such a leader is recognized by its rejection of a batch in which no operation
+// needs space. Those writes must then fail too. If they were sent again, the deletes in the same
+// batch would never be accepted.
 void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t sequence) {
   const bool is_older_leader = std::ranges::all_of(flight.operations, [this](OperationId id) {
     const auto at = operations_.find(id);
@@ -208,7 +215,9 @@ void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t seq
   }
 }
 
-// The rejection is definite, because any earlier copy of the operation was just as invalid.
+// Handles a batch that the leader has rejected as invalid. If it had several operations, each is
+// marked to be sent alone. A single operation fails. It was certainly not applied, because any
+// earlier copy of it was just as invalid.
 void PendingOperations::refuse_as_invalid(const Flight& flight, std::uint64_t sequence) {
   for (const OperationId id : flight.operations) {
     const auto at = operations_.find(id);
@@ -234,6 +243,7 @@ void PendingOperations::requeue(std::uint64_t sequence, Flight& flight) {
   }
 }
 
+// Returns whether all operations of the flight have finished.
 bool PendingOperations::idle(const Flight& flight) const {
   return std::none_of(flight.operations.begin(), flight.operations.end(),
                       [this](OperationId id) { return operations_.count(id) != 0; });
@@ -248,6 +258,9 @@ void PendingOperations::forget_idle_flights() {
   }
 }
 
+// Finishes the flight's operations with their outcomes, and returns how many were finished. An
+// operation with the outcome `busy` is queued again, unless it is already queued or in a later
+// flight.
 std::size_t PendingOperations::complete(Flight& flight, const record::BatchOutcome& outcome) {
   std::size_t completed = 0;
   const std::size_t count = std::min(flight.operations.size(), outcome.outcomes.size());

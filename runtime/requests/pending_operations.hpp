@@ -1,12 +1,12 @@
-// Tracks the writes that are waiting on this node (P3 and P4 in docs/guarantees.md). It batches
-// them for the leader, and resends them with the same idempotency keys after an election or a lost
-// reply. A write completes when this node's own applier reports its outcome, or fails at its
-// deadline. The class does no I/O: time and events arrive as calls, and batches are returned as
-// values. The gateway actor owns it, and it is not thread-safe.
+// Tracks the writes that are waiting on this node (P3 and P4 in docs/guarantees.md). Each write is
+// called an operation. The class batches them for the leader, and resends them with the same
+// idempotency keys after an election or a lost reply. A write completes when this node has applied
+// it from the log, or fails at its deadline. The class does no I/O: time and events arrive as
+// calls, and batches are returned as values. The gateway actor owns it, and it is not thread-safe.
 //
-// Commands are identified by their position in a batch, not by their idempotency key. A fence of a
-// waiting write goes to the log as a separate command with the same key. The first of the two in
-// the log determines the outcome of both.
+// Commands are identified by their position in a batch, because idempotency keys are not unique
+// here. A fence (a request that cancels a write) goes to the log as a separate command with the key
+// of that write. The first of the two in the log determines the outcome of both.
 //
 // A batch that has been sent is a Flight, with these states:
 //
@@ -78,6 +78,7 @@ class PendingOperations {
   // the cluster version that this node has applied.
   std::optional<OutgoingBatch> next_batch(MonotonicTime now, record::ClusterVersion version = 1);
 
+  // Reports that the leader has appended the batch `sequence` to its log at `term` and `index`.
   void accepted(std::uint64_t sequence, std::uint64_t term, std::uint64_t index, MonotonicTime now);
   // Handles the leader's rejection of a batch, whose operations are normally sent again. There are
   // two exceptions:
@@ -128,6 +129,7 @@ class PendingOperations {
     MonotonicTime since;
     std::uint64_t term = 0;
     std::uint64_t index = 0;
+    // `superseded` means that its operations were queued again, although it may still be applied.
     enum class State { unanswered, accepted, superseded } state = State::unanswered;
   };
 
@@ -145,6 +147,7 @@ class PendingOperations {
   std::uint64_t applied_index_ = 0;
   std::uint64_t applied_term_ = 0;
   OperationId next_operation_ = 1;
+  // No batch is sent before this time.
   MonotonicTime not_before_{};
   MonotonicTime full_until_{};  // Until this time, most nodes are assumed to lack disk space.
   std::size_t unanswered_ = 0;
@@ -152,6 +155,7 @@ class PendingOperations {
   std::deque<OperationId> queue_;  // May contain finished operations, which are skipped.
   // Operations that next_batch() skips and then returns to the front of the queue.
   std::vector<OperationId> held_;
+  // The flights by sequence number.
   std::map<std::uint64_t, Flight> flights_;
 };
 

@@ -79,6 +79,7 @@ std::size_t ReadBatcher::waiting() const {
   return count;
 }
 
+// Abandons the outstanding round, and queues its reads again.
 void ReadBatcher::take_back() {
   if (!asked_) return;
   Round round = std::move(*asked_);
@@ -93,6 +94,8 @@ void ReadBatcher::again(std::vector<Read> reads) {
                 std::make_move_iterator(reads.end()));
 }
 
+// Completes the reads of a round whose index has been applied. If the round was requested too long
+// ago, its reads go through one more round, but only once.
 void ReadBatcher::serve(Round round, MonotonicTime now) {
   const bool fresh = now - round.asked < options_.fresh_for;
   std::vector<Read> second_round;
@@ -107,6 +110,7 @@ void ReadBatcher::serve(Round round, MonotonicTime now) {
   if (!second_round.empty()) again(std::move(second_round));
 }
 
+// Fails and removes the reads that are past their deadline.
 void ReadBatcher::give_up(std::vector<Read>& reads, MonotonicTime now) {
   const auto late = std::stable_partition(reads.begin(), reads.end(),
                                           [now](const Read& read) { return now < read.deadline; });

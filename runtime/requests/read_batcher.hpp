@@ -25,8 +25,8 @@ struct ReadBatcherOptions {
   // request.
   std::uint64_t first_context = 1;
   // A round without a response for this long counts as lost. After a lost or slow round, the
-  // timeout becomes twice that round's duration. Otherwise no read could finish where every round
-  // takes longer than this.
+  // timeout becomes twice that round's duration. Otherwise no read could ever finish on a network
+  // on which every round takes longer than this.
   Millis round_timeout{100};
   Millis retry_pause{10};  // The pause after a rejection.
   // If a round's result is used later than this after its request, its reads need a second round.
@@ -69,6 +69,7 @@ class ReadBatcher {
   std::size_t waiting() const;
   // Returns whether a round is outstanding. A read that arrives meanwhile must wait for it to end.
   bool is_asking() const { return asked_.has_value(); }
+  // The number of rounds that were started, and how often reads had to be queued for another round.
   std::uint64_t rounds() const { return rounds_; }
   std::uint64_t repeated() const { return repeated_; }
 
@@ -97,7 +98,9 @@ class ReadBatcher {
   std::uint64_t repeated_ = 0;
   Millis round_timeout_;  // The timeout of the outstanding round.
   MonotonicTime not_before_{};
+  // The reads that wait for the next round.
   std::vector<Read> queue_;
+  // The outstanding round.
   std::optional<Round> asked_;
   std::multimap<std::uint64_t, Round> confirmed_;  // Keyed by read index.
 };

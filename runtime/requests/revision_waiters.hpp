@@ -64,6 +64,7 @@ class RevisionWaiters {
   // Removes a waiter from all tables and returns its handler. This must precede the call, because a
   // handler may call add().
   RevisionHandler take(Waiters::iterator at);
+  // Completes a waiter whose deadline has passed.
   void give_up(std::uint64_t id);
 
   record::Revision revision_ = 0;

@@ -6,7 +6,8 @@ namespace mainstay::requests {
 
 namespace {
 
-// Returns the part of `work` that is done within `span`, if all of it takes the time `took`.
+// Returns the part of `work` that is done within `span`, if all of it takes the time `took`. For
+// example, half of the work that takes 200 ms is done within 100 ms.
 double work_within(Millis span, std::size_t work, std::chrono::duration<double> took) {
   return static_cast<double>(work) * (took > span ? span / took : 1);
 }
@@ -14,6 +15,8 @@ double work_within(Millis span, std::size_t work, std::chrono::duration<double> 
 }  // namespace
 
 void WritePace::queued(std::size_t work, MonotonicTime now) {
+  // An empty queue restarts the detection of overload. During an overload, it does so only after
+  // `calm_time`.
   if (queued_ == 0 && (!is_overloaded() || now - last_saturated_ > calm_time)) reset();
   if (period_) count_empty_time(now);
   queued_ += work;
@@ -45,10 +48,13 @@ void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime n
   if (period_ && is_full()) period_->was_full = true;
 }
 
+// If the queue is empty, adds the time since it became empty to the period's total.
 void WritePace::count_empty_time(MonotonicTime now) {
   if (queued_ == 0) period_->empty_for += now - std::max(last_sent_, period_->began);
 }
 
+// Evaluates a period. If the queue was mostly non-empty, the period's throughput sets the queue's
+// limit. If the queue also grew or was full, the period counts towards an overload.
 void WritePace::end_period(MonotonicTime now) {
   count_empty_time(now);
   const Period ended = *std::exchange(period_, std::nullopt);
@@ -72,6 +78,8 @@ void WritePace::reset() {
 }
 
 bool WritePace::is_full() const {
+  // Without an overload, the burst limit applies only while a period is running, which means that
+  // writes are finishing.
   return is_overloaded() ? queued_ >= queue_max_ : period_ && queued_ >= burst_work_max;
 }
 

@@ -1,18 +1,19 @@
 // Admission control for one class of writes. It decides how much work may be in the log, and when
-// the class's queue is too long.
+// the class's queue is too long. The unit of work is one small write.
 //
 // A write in the log must be applied even if its client has gone, and all later reads and writes
-// wait for it. Excess work therefore waits in a queue before it enters the log. The window of
-// allowed work is the work that finished within the last `log_time`, plus a constant. It doubles
-// with each round trip until the log holds about `log_time` of work. The constant guarantees every
-// node and class a minimum share.
+// wait for it. Excess work therefore waits in a queue before it enters the log. The work that may
+// be in the log is called the window. It is the work that finished within the last `log_time` (the
+// credit), plus `window_min`. Under load, the window thus grows with each round trip until the log
+// holds about `log_time` of work. `window_min` guarantees every node and class a minimum share.
 //
-// The class is overloaded if its queue grows during two periods although writes are finishing, and
-// is never empty in between. After an election or a stall, the queue shrinks instead, so these do
-// not count as overload. An overloaded queue admits `queue_time` of work. Throughput is measured
-// only while work is waiting, so an earlier, lighter load does not distort it.
+// The class is overloaded if its queue grows during two measurement periods although writes are
+// finishing, and is never empty in between. After an election or a stall, the queue shrinks
+// instead, so these do not count as overload. An overloaded queue admits as much work as can be
+// done in `queue_time`. Throughput is measured only while work is waiting, so an earlier, lighter
+// load does not distort it.
 //
-// The unit of work is one small write. The class does no I/O and is not thread-safe.
+// The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -36,9 +37,12 @@ class WritePace {
   // memory.
   static constexpr std::size_t burst_work_max = 16'384;
 
+  // `queue_min` is the lowest limit that the queue can get during an overload.
   WritePace(std::size_t window_min, std::size_t queue_min)
       : window_min_{window_min}, queue_min_{queue_min} {}
 
+  // Report each write with queued() when it arrives, and with sent() or dropped() when it leaves
+  // the queue. may_send() returns whether the window has room.
   void queued(std::size_t work, MonotonicTime now);
   void dropped(std::size_t work) { queued_ -= work; }
   bool may_send(MonotonicTime now);
@@ -46,10 +50,12 @@ class WritePace {
   // Each unit of sent work must be reported with either applied() or lost().
   void applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now);
   void lost(std::size_t work) { in_flight_ -= work; }
-  // The pause of an election neither starts nor ends an overload.
+  // Discards the current measurement, so that the pause of an election neither starts nor ends an
+  // overload.
   void leader_changed();
 
   bool is_overloaded() const { return growing_periods_ >= 2; }
+  // Returns whether further writes should be rejected.
   bool is_full() const;
 
  private:
@@ -79,6 +85,7 @@ class WritePace {
 // Measures how long a node has been rejecting writes. It is not thread-safe.
 class OverloadSpell {
  public:
+  // The rejections count as ended after this long without one.
   static constexpr Millis gap_max{10'000};
 
   void rejected(MonotonicTime now) {

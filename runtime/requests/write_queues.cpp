@@ -16,6 +16,7 @@ static_assert(2 * bytes_per_write * WritePace::burst_work_max <= limits::gateway
 // queue.
 constexpr Millis finishing_time{500};
 
+// Returns the cost of a write in WritePace's unit, which is one small write.
 std::size_t work_of(const QueuedWrite& write) {
   return std::max<std::size_t>(1, write.command.actions.size()) + write.bytes / bytes_per_write;
 }
@@ -63,7 +64,8 @@ void WriteQueues::send(WritePace& pace, QueuedWrite write, MonotonicTime now) {
                   });
 }
 
-// An abandoned write keeps its slot until its batch is settled. Otherwise, clients with short
+// Returns the slots of applied writes to their windows. An abandoned write, whose client has timed
+// out, keeps its slot until its batch has been applied or given up. Otherwise, clients with short
 // deadlines could fill the log.
 void WriteQueues::free_slots(MonotonicTime now) {
   for (; !abandoned_.empty() && operations_.is_settled_before(abandoned_.front().sequence_end);

@@ -63,8 +63,9 @@ class WriteQueues {
   void send(WritePace& pace, QueuedWrite write, MonotonicTime now);
   void free_slots(MonotonicTime now);
 
-  // The queues, in the order of WriteClass. Under overload, the classes share the log in proportion
-  // to their minimum windows.
+  // The queues, in the order of WriteClass: small, bulk, hosted, control. The two numbers of each
+  // are its minimum window and its minimum queue limit, in units of one small write. Under
+  // overload, the classes share the log in proportion to their minimum windows.
   std::array<Queue, write_classes> queues_{
       {{WritePace{256, 512}}, {WritePace{128, 64}}, {WritePace{128, 64}}, {WritePace{256, 512}}}};
   std::deque<Slot> applied_;    // The writes applied since the last release().

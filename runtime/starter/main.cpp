@@ -2,6 +2,10 @@
 // and replaces itself with that release's program. The releases are in `../lib/mainstay/releases`.
 // A file in the node's data directory selects one (runtime/upgrade/releases.hpp), and the default
 // is the newest.
+//
+// That file names the settled release, which is the permanent one. During an upgrade, it also names
+// a trial release. If the trial fails, the launcher takes it back and starts the settled release
+// again.
 #include <cstdlib>
 
 #include "runtime/base/journal.hpp"
@@ -35,9 +39,9 @@ bool is_in_use(const sys::Path& directory) {
   return !lock && lock.error().code == Errc::conflict;
 }
 
-// Returns the release for this start. A release on trial after an upgrade must first accept the
-// configuration, because the service manager does not restart a node that exits with a
-// configuration error.
+// Returns the release for this start, and records the start in `file`. A trial release is first
+// asked to check the configuration. If it were started and exited with a configuration error, the
+// service manager would not restart the node, and the trial could not be rolled back.
 std::string choose(const sys::Path& releases, const std::vector<std::string>& installed,
                    const sys::Path& file, const std::vector<std::string>& arguments) {
   const std::string boot = upgrade::boot_of_host();
@@ -51,6 +55,7 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
     // The settled release rejects the configuration too. The trial release will report the error,
     // and this does not count as one of its starts.
     if (good && !*good) return release;
+    // An error means that only the trial release rejects the configuration, so it is rolled back.
     if (!good) {
       upgrade::take_back(choice, good.error().message);
       release = upgrade::next_start(choice, installed, boot);
@@ -62,12 +67,14 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
   if (!choice.failed.empty() && choice.failed != before.failed)
     report(LogLevel::warn,
            "rolling back from release " + choice.failed + " to " + release + ": " + choice.why);
+  // A trial that has never become ready gets a time limit, after which the process is ended.
   const bool must_be_ready = release == choice.trial && !choice.ready;
   sys::end_after(must_be_ready ? upgrade::trial_ready_max : Millis{0});
   return release;
 }
 
-// The container image sets these variables to [::].
+// Replaces the IPv6 wildcard address [::], which the container image sets in these variables, with
+// 0.0.0.0.
 void listen_on_ipv4_only() {
   constexpr std::string_view everywhere = "[::]";
   for (const char* variable : {"MAINSTAY_API_LISTEN", "MAINSTAY_PEER_LISTEN"})
@@ -76,7 +83,9 @@ void listen_on_ipv4_only() {
       ::setenv(variable, ("0.0.0.0" + std::string{value + everywhere.size()}).c_str(), 1);
 }
 
-// Lets an earlier release run under the current systemd unit and in the current image.
+// Lets a release before 0.6.0 run under the current systemd unit and in the current image. It
+// avoids IPv6 if the host has none, and notifies systemd in place of the release once the API port
+// is open.
 void support_earlier_release(const config::Invocation& asked) {
   if (!sys::has_ipv6_address()) listen_on_ipv4_only();
   const auto api = config::parse_endpoint(asked.loaded.config.api_listen);
@@ -106,6 +115,8 @@ int main(int argc, char** argv) {
   if (!asked.data_directory.empty()) {
     const sys::Path file = sys::Path{asked.data_directory} / upgrade::choice_file;
     upgrade::Choice kept = upgrade::read_choice(file);
+    // A configuration check, an upgrade rehearsal, or a second process during a trial must not
+    // count as a start. The release is then selected without saving the choice.
     const bool starts_no_node =
         asked.check || asked.rehearse || (!kept.trial.empty() && is_in_use(asked.data_directory));
     release = starts_no_node ? upgrade::next_start(kept, installed, "")

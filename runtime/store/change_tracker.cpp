@@ -122,8 +122,8 @@ std::optional<ChangedRows> ChangeTracker::between(Index from, Index to) {
     if (!notes) return std::nullopt;
     changed.notes = std::make_unique<std::string>(*std::move(notes));
   }
-  // The notes have a gap if a snapshot was installed, or if a flush began before the tracker was
-  // created.
+  // Each flush must start at the entry where the previous one ended. The notes have a gap if a
+  // snapshot was installed, or if a flush began before the tracker was created.
   Index reached = from;
   for (NoteReader in{*changed.notes}; in.has_more() && reached < to;) {
     const auto before = in.number<Index>();

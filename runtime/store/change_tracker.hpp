@@ -1,6 +1,7 @@
 // Tracks which rows of the record store change, so that a differential backup reads only these
-// rows. The flusher passes a note for each change in memory, and the tracker's owner moves the
-// notes to an unlinked temporary file. The notes do not survive a restart. Their format is:
+// rows. The flusher (flusher.hpp) writes batches of changed rows to LMDB, and each batch is a
+// flush. It passes a note about each row to the tracker's inbox in memory. The tracker's owner
+// moves the notes to an unlinked temporary file, so they do not survive a restart. Their format is:
 //
 //   notes := flush …
 //   flush := entry before:u64 ∙ last entry:u64 ∙ bytes of the rows:u64 ∙ row …
@@ -47,8 +48,8 @@ class ChangeTracker {
   void flush();
   bool is_running() const;
   // Returns the rows that the log entries after `from`, up to and including `to`, have changed.
-  // Both indexes must come from a LiveRows object. Returns nullopt if some of these changes were
-  // not tracked.
+  // Both indexes must be the last entry of a flush, as the applied index of a LiveRows object is.
+  // Returns nullopt if some of these changes were not tracked.
   std::optional<ChangedRows> between(consensus::Index from, consensus::Index to);
 
  private:
@@ -70,10 +71,11 @@ class ChangeTrackers {
   // Begins a flush. `applied` is the last entry before the flush. Returns whether any tracker needs
   // notes.
   bool begin(consensus::Index applied);
-  // `old` is empty if the row did not exist.
+  // Records that the flush changes a row. `old` is the row's previous value, or empty if the row
+  // did not exist.
   void note(std::uint8_t table, std::string_view key, std::string_view old);
-  // Must be called before the flush's last commit, so that the notes exist for every state that a
-  // backup can copy.
+  // Ends a flush whose last entry is `applied`, and delivers its notes. Must be called before the
+  // flush's last commit, so that the notes exist for every state that a backup can copy.
   void end(consensus::Index applied);
 
  private:

@@ -96,6 +96,7 @@ Result<void> write_again(SealedFile& file, const Slot& slot) {
   return write_slot(file, slot.sequence, encode(slot));
 }
 
+// Restores the slot's header pages in the data file, which returns LMDB to that checkpoint.
 Result<void> put_back(const std::filesystem::path& directory, const Slot& slot) {
   TRY_ASSIGN(sys::File data, sys::File::open(directory / "data.mdb", sys::File::Mode::write));
   TRY(data.write_at(0, slot.pages));
@@ -163,6 +164,7 @@ CheckpointedEnv& CheckpointedEnv::operator=(CheckpointedEnv&& other) noexcept {
   return *this;
 }
 
+// Opens a read transaction, which keeps LMDB from reusing the pages of the current state.
 Result<CheckpointedEnv::Pin> CheckpointedEnv::pin_now() const {
   TRY_ASSIGN(lmdb::Txn txn, lmdb::Txn::begin(env_, lmdb::Txn::Kind::read));
   return Pin{txn.release()};

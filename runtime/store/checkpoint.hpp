@@ -41,8 +41,9 @@ inline constexpr const char* checkpoint_name = "checkpoint";
 inline constexpr std::uint64_t checkpoint_slot_sectors = 512;
 inline constexpr std::size_t checkpoint_note_bytes_max = 4096;
 
-// Identify the owner and the purpose of a checkpoint file in its sector checksums. The numbers 0
-// and 1 are used by the two journal files.
+// These functions return the IDs that go into the sector checksums of the two checkpoint files, so
+// that a file of another node or purpose is rejected. The numbers 0 and 1 are used by the two
+// journal files.
 inline SealedFile::FileId log_checkpoint_of(Incarnation owner) {
   return {owner.value, 2};
 }

@@ -20,6 +20,8 @@ std::string note_of(Incarnation incarnation, consensus::Index index, consensus::
 consensus::Index noted_index(NodeStore& store) {
   const auto text = sys::read_file(store.directory() / commit_note_name, limits::kib);
   if (!text || text->size() < 2 * note_digits + 1) return 0;
+  // The index is the second field. The note is then verified by formatting it again with the log's
+  // term for that index.
   const char* digits = text->data() + note_digits + 1;
   consensus::Index index = 0;
   std::from_chars(digits, digits + note_digits, index, 16);

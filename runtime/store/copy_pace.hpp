@@ -15,6 +15,8 @@ namespace mainstay::store {
 // Each copy needs its own object.
 class CopyPace {
  public:
+  // The thread is checked after each `work_time`. If it must be throttled, it sleeps `rest_factor`
+  // times as long as it has run, but at most `rest_max`.
   static constexpr Millis work_time{4};
   static constexpr int rest_factor = 7;  // The copy then uses an eighth of a CPU.
   static constexpr Millis rest_max{250};
@@ -40,8 +42,10 @@ class CopyPace {
   int rest_factor_ = rest_factor;
   std::optional<sys::ThreadTimes> previous_;
   sys::ThreadTimes recent_;  // Exponentially decaying sums of the thread's times.
+  // The total CPU time of the copy.
   Micros worked_{0};
   std::uint64_t applied_ = 0;
+  // Clients count as writing until this time.
   MonotonicTime written_until_;
   MonotonicTime next_check_;
 };

@@ -6,6 +6,7 @@
 
 namespace mainstay::store {
 
+// The exception that carries the fatal error from throw_damage() to or_damage().
 struct DamageMet {
   Error error;
 };

@@ -110,6 +110,9 @@ Result<void> move_to_evidence(const path& directory, Incarnation incarnation,
   return sys::remove_durably(directory / snapshots_name);
 }
 
+// An installation has three steps. The snapshot is staged in records.next/, the log is reset to
+// start at it, and switch_records() renames records/ away and records.next/ into its place.
+// `way_out` is the standard advice for corrupted data.
 Result<void> settle_records(const RecordStoreOptions& options, Index log_start) {
   const path& directory = options.data_directory;
   const bool staged = present(directory / next_records_name);
@@ -124,6 +127,7 @@ Result<void> settle_records(const RecordStoreOptions& options, Index log_start) 
   if (!present(directory / records_name / checkpoint_name))
     return missing(directory / records_name / checkpoint_name);
   TRY_ASSIGN(const Index applied, applied_of(options, records_name));
+  // The records reach the log's start, so no installation is needed, and any remains are removed.
   if (applied >= log_start) {
     TRY(sys::remove_durably(directory / next_records_name));
     return sys::remove_durably(directory / old_records_name);

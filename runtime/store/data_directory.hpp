@@ -9,6 +9,7 @@
 
 namespace mainstay::store {
 
+// The subdirectory in which a node keeps the data that it has discarded, for later inspection.
 inline constexpr const char* evidence_name = "evidence";
 using sys::lock_name;  // Programs written for release 0.5.0 expect this name here.
 // This file exists while a restore is writing (row_import.hpp). It marks the directory as
@@ -23,20 +24,23 @@ RecordStoreOptions record_options_of(const StoreOptions& options, const Identity
 Result<void> check_fresh(const std::filesystem::path& directory);
 
 // Removes the temporary files that backup services were writing when the last process ended. These
-// can include a copy of all records. The digest files are kept.
+// can include a copy of all records. Files named *.digest are kept.
 void clear_backups(const std::filesystem::path& directory);
 
-// Removes the remains of an interrupted initialisation. REQUIRES: the phase is `initialising`.
+// Removes the remains of an interrupted initialisation. REQUIRES: the phase in identity.json is
+// `initialising`.
 Result<void> clear_parts(const std::filesystem::path& directory);
 
-// Moves the log and the records of this incarnation into evidence/, and deletes older evidence and
-// all snapshots. It is safe to repeat after a crash. REQUIRES: the phase is `starting_over`.
+// Moves the log and the records of this incarnation (this use of the directory) into evidence/, and
+// deletes older evidence and all snapshots. It is safe to repeat after a crash. REQUIRES: the phase
+// in identity.json is `starting_over`.
 Result<void> move_to_evidence(const std::filesystem::path& directory, Incarnation incarnation,
                               const std::string& reason);
 
-// Finishes or discards a snapshot installation that a crash interrupted. It is finished if the log
-// already starts at that snapshot. Neither records directory may be open. Errors: corrupt if a part
-// is missing, or if the records end before the log starts.
+// Finishes or discards a snapshot installation that a crash interrupted. `log_start` is the index
+// just before the log's first entry. The installation is finished if the log already starts at that
+// snapshot. Neither the current nor the staged records may be open. Errors: corrupt if a part is
+// missing, or if the records end before the log starts.
 Result<void> settle_records(const RecordStoreOptions& options, consensus::Index log_start);
 
 }  // namespace mainstay::store

@@ -58,8 +58,9 @@ Result<void> EarlierRows::update(const std::string& position) {
   return status_;
 }
 
-// Only the first note of a row after `moment_` is kept, because it has the value that the copy
-// needs.
+// Moves the notes to `rows_`. Only the first note of a row after `moment_` is kept, because it has
+// the value that the copy needs. Rows that the copy has passed, or that sort after the table's last
+// row, are not needed.
 void EarlierRows::take_notes() {
   std::vector<Note> notes;
   {
@@ -92,7 +93,8 @@ Result<void> EarlierRows::open_file() {
   return {};
 }
 
-// The transactions are short, because each row can make LMDB copy a page.
+// Moves all of `rows_` to the file. The transactions are short, because each row can make LMDB copy
+// a page, which stays in memory until the commit.
 Result<void> EarlierRows::move_to_file() {
   constexpr std::size_t rows_per_commit = 1024;
   TRY_ASSIGN(const std::uint64_t free, options_.free_bytes(options_.data_directory));

@@ -1,6 +1,8 @@
-// Stores the values that rows had when a copy of the records began, for the rows that have changed
-// since (frozen_rows.hpp). They are kept in memory up to a limit, and then in an unlinked temporary
-// file. The class is thread-safe and private to runtime/store.
+// Supports a copy of the records that runs while the node keeps writing (frozen_rows.hpp). For each
+// row that changes during the copy, this class stores the value that the row had when the copy
+// began. The flusher, which writes changed rows to LMDB, passes each old value as a note. The
+// values are kept in memory up to a limit, and then in an unlinked temporary file. The class is
+// thread-safe and private to runtime/store.
 #pragma once
 
 #include <cstddef>
@@ -15,6 +17,7 @@
 
 namespace mainstay::store {
 
+// Returns the name of a row. Names sort by table and then by key, which is the order of the copy.
 inline std::string row_name(std::uint8_t table, std::string_view key) {
   return std::string(1, static_cast<char>(table)).append(key);
 }
@@ -29,9 +32,9 @@ class EarlierRows {
   EarlierRows(const RecordStoreOptions& options, std::size_t memory_bytes)
       : options_{options}, memory_bytes_{memory_bytes} {}
 
-  // Records the value of `row` before the flusher changes it, in a flush that follows the log entry
-  // `after`. The call blocks on the reader or the disk only if more than `memory_bytes` of notes
-  // are unprocessed.
+  // Records the value of `row` before the flusher changes it. `after` is the last log entry of the
+  // previous flush. The call blocks on the copying thread or the disk only if more than
+  // `memory_bytes` of notes are unprocessed.
   void note(consensus::Index after, Row row);
   // Frees all storage. Afterwards, update() and first_from() return `why`.
   void cancel(Error why);
@@ -42,6 +45,7 @@ class EarlierRows {
   // Processes the flusher's notes, and discards the rows before `position`, which the copy has
   // passed. Errors: storage_full, io_error.
   Result<void> update(const std::string& position);
+  // Returns the first stored row whose name is not less than `name`.
   Result<std::optional<Row>> first_from(const std::string& name);
 
  private:

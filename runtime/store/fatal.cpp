@@ -10,7 +10,8 @@
 namespace mainstay::store {
 
 FatalHandler stop_process(std::filesystem::path data_directory) {
-  // A fault in one of LMDB's memory maps raises a signal instead of returning an error.
+  // A read error in one of LMDB's memory maps raises a signal instead of returning an error, so the
+  // signal handler must write the note in that case.
   if (!data_directory.empty()) sys::note_map_faults(data_directory / damage_note_name);
   return [directory = std::move(data_directory)](const Error& error) {
     if (error.code == Errc::wrong_version) {

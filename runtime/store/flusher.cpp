@@ -1,3 +1,7 @@
+// Progress is counted in steps, one for each publish(). A step's rows are first in the active
+// table, then in the frozen table, then in LMDB, and finally in a checkpoint. To request work, a
+// caller sets `flush_wanted_` or `checkpoint_wanted_` to a step. A flushed table is retired: it
+// stays in memory only while read views still use it. A tick is one call of tick(), about a second.
 #include "runtime/store/flusher.hpp"
 
 #include <algorithm>
@@ -12,11 +16,13 @@ namespace mainstay::store {
 
 namespace {
 
-// With this many rows, the list of pages that a piece frees fits into one page. For a longer list,
-// LMDB would have to search for adjacent free pages.
+// The maximum number of rows in one piece, which is one LMDB commit. With this many, the list of
+// pages that the commit frees fits into one page. For a longer list, LMDB would have to search for
+// adjacent free pages.
 constexpr std::size_t flush_piece_rows = 320;
 constexpr std::size_t flush_piece_bytes = limits::mib;
-// The smallest row takes about 64 bytes in memory, and can cost a page on the disk.
+// The worst case for a flush. The smallest row takes about 64 bytes in memory, and can cost a page
+// of 4 KiB on the disk.
 constexpr std::uint64_t disk_bytes_per_table_byte = 64;
 // A table that gains `busy_keys_per_tick` keys in each tick stays active for up to
 // `active_ticks_max` ticks.
@@ -24,11 +30,13 @@ constexpr std::size_t busy_keys_per_tick = 128, active_ticks_max = 5;
 // If a flush makes no progress for this many ticks, the applier is blocked. This is how the replica
 // detects a failed disk.
 constexpr std::size_t stalled_ticks_max = 2;
-// Once scans have skipped this many erased rows, a flush is cheaper than further scans.
+// Erased rows stay in the active table, and scans must step over them. Once scans have skipped
+// `erased_passed_min` of them, plus `erased_passed_per_key` for each key in the table, a flush is
+// cheaper than further scans.
 constexpr std::size_t erased_passed_min = 32'000, erased_passed_per_key = 4;
-// A checkpoint below this size runs at low disk priority, so that the journal's writes go first. A
-// larger checkpoint would then lag, pin more and more pages, and end with a flush so large that the
-// journal stalls.
+// A checkpoint below this size runs at low disk priority, so that the writes of the Raft log's
+// journal go first. A larger checkpoint must not. At low priority it would lag, pin more and more
+// pages, and end with a flush so large that the journal stalls.
 constexpr std::size_t leisurely_bytes_max = limits::mib;
 constexpr Millis checkpoint_poll_interval{100};
 
@@ -72,8 +80,9 @@ std::size_t Flusher::active_bytes_max() const {
   return half + half * rows_flushed_ / (published_.frozen.table->keys() + 1);
 }
 
-// All nodes apply the same rows. The first table under load therefore gets a different size on each
-// node, so that the nodes do not flush at the same time.
+// All nodes apply the same rows, and should not flush at the same time. The first table of a burst
+// of writes therefore counts as full a little early, by an amount that depends on the node ID. The
+// following tables keep that offset.
 bool Flusher::is_active_full() const {
   const std::size_t early =
       follows_full_table_ ? 0 : phase_of(store_.options.owner.node, table_bytes());
@@ -146,7 +155,8 @@ Result<void> Flusher::tick() {
 // --- readers ---
 
 // The transaction began before this call, so it contains nothing newer than the published rows. It
-// may, however, lack the rows of a table that has since been flushed and retired.
+// may, however, lack the rows of a table that has since been flushed and retired. In that case it
+// is renewed.
 Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   const Guard guard{mutex_};
   if (mdb_txn_id(txn.get()) < flushed_commit_) {
@@ -157,8 +167,8 @@ Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   return published_;
 }
 
-// The limit is slightly more than two full tables, so that a single view holding two tables does
-// not slow down the other views.
+// The limit is slightly more than two full tables (17/8), so that a single view holding two tables
+// does not slow down the other views.
 bool Flusher::may_pin() {
   const Guard guard{mutex_};
   std::size_t pinned = 0;
@@ -186,7 +196,8 @@ Result<void> Flusher::after_flush(const Action& action) {
   return between_flushes(action);
 }
 
-// Tables that are already large are first flushed in pieces.
+// First limits the size of new tables, and flushes the existing tables in pieces, because they may
+// be large. Only then does each flush become a single commit.
 Result<void> Flusher::with_whole_commits(const Action& action) {
   const auto set = [this](bool small, bool whole) {
     const Guard guard{mutex_};
@@ -205,6 +216,8 @@ Result<void> Flusher::with_whole_commits(const Action& action) {
 
 // --- flushing ---
 
+// Waits until `is_reached` returns true. The applier waits without a limit. Other callers fail
+// after `view_wait_ms` without progress.
 Result<void> Flusher::await(Guard& guard, Caller caller, const std::function<bool()>& is_reached) {
   const Millis patience{store_.options.view_wait_ms};
   while (status_ && !is_reached()) {
@@ -225,7 +238,8 @@ Result<void> Flusher::flush(Guard& guard, Caller caller) {
   return await(guard, caller, [this, wanted] { return flushed_step_ >= wanted; });
 }
 
-// An apply that failed never publishes, so its half-written table is never frozen.
+// Freezes the active table if a flush has been requested and can start. An apply that failed never
+// publishes, so its half-written table is never frozen.
 void Flusher::freeze_if_wanted() {
   if (flush_ || is_applying_ || flush_wanted_ <= flushed_step_) return;
   follows_full_table_ = is_active_full();
@@ -238,6 +252,8 @@ void Flusher::freeze_if_wanted() {
   progress_.notify_all();
 }
 
+// A flush that has begun may always continue. A new flush must wait for the callers in
+// between_flushes().
 bool Flusher::can_write() const {
   return status_ && flush_ && !is_writing_ && (is_flushing_ || holders_ == 0);
 }
@@ -285,6 +301,7 @@ bool Flusher::can_checkpoint() const {
   return !is_flushing_ && checkpoint_step_ < std::min(checkpoint_wanted_, flushed_step_);
 }
 
+// Completes the running checkpoint if it has ended, and starts the next one if it is due.
 void Flusher::advance_checkpoint(Guard& guard) {
   Result<void> result;
   if (store_.env.running()) {

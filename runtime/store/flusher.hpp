@@ -1,10 +1,12 @@
-// Writes applied rows from the memory tables to LMDB, and takes checkpoints of LMDB. This header is
-// private to runtime/store. docs/decisions/0007-checkpoints.md gives the reasons and the limits.
+// Writes applied rows from the memory tables to LMDB, and takes checkpoints of LMDB. A checkpoint
+// makes the flushed rows durable. This header is private to runtime/store.
+// docs/decisions/0007-checkpoints.md gives the reasons and the limits.
 //
-// The applier writes to the active memory table. When that table is full or old enough, it is
-// frozen and flushed in pieces (table_flush.hpp), while the applier fills the next table. Readers
-// overlay both tables on LMDB, so the progress of a flush does not affect them. Any work that uses
-// LMDB alone, such as a checkpoint or a copy, must begin between two flushes.
+// The applier, which applies log entries, writes to the active memory table and then publishes its
+// rows to readers. When that table is full or old enough, it is frozen and flushed in pieces
+// (table_flush.hpp), while the applier fills the next table. Readers overlay both tables on LMDB,
+// so the progress of a flush does not affect them. Any work that uses LMDB alone, such as a
+// checkpoint or a copy, must begin between two flushes.
 //
 // A serving node flushes on a background thread. Without that thread, a caller that would have to
 // wait writes the pieces itself. After a failure, nothing more is written, and every call from the
@@ -51,6 +53,7 @@ class Flusher {
   // Returns the table to write to, which stays active until publish(). Blocks while the flush lags
   // too far.
   Result<Room> begin_applying();
+  // Makes the rows written since begin_applying() visible to readers.
   void publish(const record::Counters& counters, const RecordVersion& version);
 
   // Writes all published rows to LMDB.
@@ -66,7 +69,8 @@ class Flusher {
   // Returns the published rows to overlay on the read transaction `txn`. It renews `txn` if that is
   // too old.
   Result<MemoryRows> rows_over(const lmdb::Txn& txn);
-  // Returns false while open views keep too many flushed tables in memory.
+  // Returns whether a new read view may keep the memory tables alive (pin them). The result is
+  // false while open views keep too many flushed tables in memory.
   bool may_pin();
 
   using Action = std::function<Result<void>()>;
@@ -113,6 +117,7 @@ class Flusher {
   consensus::Index becoming_durable_ = 0;
 
   std::mutex mutex_;  // Guards the following fields. It is not held while LMDB writes.
+  // `work_` wakes the flusher thread, and `progress_` wakes the callers that wait for it.
   std::condition_variable work_, progress_;
   Result<void> status_;
   bool has_thread_ = false;
@@ -122,12 +127,16 @@ class Flusher {
   RecordVersion version_;  // The version that belongs to `published_`.
   std::shared_ptr<MemoryTable> active_;
   bool is_applying_ = false;
+  // True if the previous table was frozen because it was full.
   bool follows_full_table_ = false;
+  // The largest table that the free disk space allows.
   std::size_t fitting_bytes_ = small_table_bytes;
   std::size_t active_ticks_ = 0;  // The age of the active table.
   std::size_t keys_at_tick_ = 0;  // The active table's key count at the last tick.
 
+  // The last step that was published, frozen, flushed, and included in a checkpoint.
   Step published_step_ = 0, frozen_step_ = 0, flushed_step_ = 0, checkpoint_step_ = 0;
+  // The steps up to which a flush and a checkpoint have been requested.
   Step flush_wanted_ = 0, checkpoint_wanted_ = 0;
 
   std::unique_ptr<TableFlush> flush_;  // The flush of the frozen table.
@@ -136,6 +145,7 @@ class Flusher {
   std::size_t rows_flushed_ = 0;
   std::size_t stalled_ticks_ = 0;  // The ticks since the last piece was written.
   std::size_t holders_ = 0;        // The number of callers in between_flushes().
+  // Both are set only during with_whole_commits().
   bool keeps_tables_small_ = false, commits_whole_ = false;
 
   record::Counters flushed_;        // The counters as of the last complete flush.

@@ -61,6 +61,8 @@ Result<std::unique_ptr<FrozenRows>> FrozenRows::open(RecordStore& records,
   return rows;
 }
 
+// Reads the state at the start of the copy: the counters, each table's size and last row, and the
+// "meta" rows.
 Result<void> FrozenRows::load(const lmdb::Txn& view) {
   const MDB_dbi meta = store_.tables.meta;
   TRY_ASSIGN(moment_.counters, get_counters(view, meta));
@@ -103,8 +105,12 @@ Result<std::vector<FrozenRows::Row>> FrozenRows::next(std::size_t bytes) {
   return rows;
 }
 
-// Merges the current and the earlier rows. The rows are counted, because the state hash would not
-// reveal a missing index row.
+// Appends about `bytes` of rows from the table `table_`, and moves on to the next table at its end.
+// It merges the current and the earlier rows in key order. An earlier value replaces the current
+// one, and an empty earlier value means that the row did not exist yet.
+//
+// The table must yield as many rows as it had at the start. The state hash would not reveal a
+// missing row of an index, but this count does.
 Result<void> FrozenRows::read_piece(const lmdb::Txn& view, std::size_t bytes,
                                     std::vector<Row>& rows) {
   const std::string_view last = std::string_view{last_names_[table_]}.substr(1);
@@ -114,6 +120,7 @@ Result<void> FrozenRows::read_piece(const lmdb::Txn& view, std::size_t bytes,
   TRY_ASSIGN(auto current, key_.empty() ? cursor.first() : cursor.at_or_after(key_));
   for (std::size_t read = 0; rows_read_ < moment_.counts[table_];) {
     if (read >= bytes) return {};
+    // An earlier row's name is its table number in one byte, followed by its key.
     const bool is_earlier = earlier && earlier->name <= last_names_[table_] &&
                             (!current || std::string_view{earlier->name}.substr(1) <= current->key);
     Row row;
@@ -123,6 +130,7 @@ Result<void> FrozenRows::read_piece(const lmdb::Txn& view, std::size_t bytes,
       row = {table_, std::string{current->key}, std::string{current->value}};
     if (row.key.empty() || row.key < key_ || row.key > last)
       return fail(Errc::corrupt, "the records are corrupted: a row is missing or out of order");
+    // Appending a zero byte gives the smallest key after this one.
     key_.assign(row.key).push_back('\0');
     if (is_earlier) {
       TRY_ASSIGN(earlier, earlier_->first_from(row_name(table_, key_)));

@@ -1,9 +1,11 @@
 // Reads the rows of a running node as they were at one moment, for a backup or for another node.
+// Such a reading is called a copy.
 //
 // One long read transaction would do that too, but LMDB could then reuse no pages, and the record
 // file would grow with every write. Instead, each call opens a short view of the current rows, and
-// corrects it with the earlier values that the flusher has recorded (earlier_rows.hpp). The flusher
-// records a value before it commits the change, so every change that a view can show is covered.
+// corrects it with the values that changed rows had earlier (earlier_rows.hpp). The flusher, which
+// writes changes to LMDB, records the old value before it commits a change. Every change that a
+// view can show is therefore covered.
 //
 // This header is private to runtime/store. An object must be used by one thread, and destroyed
 // before the store.
@@ -67,7 +69,8 @@ class FrozenRows {
   RecordStore::Impl& store_;
   const std::shared_ptr<EarlierRows> earlier_;
   Moment moment_;
-  // The name of each table's last row. Rows after these were added later.
+  // The name (table number and key) of each table's last row at the moment of the copy. Rows after
+  // these were added later.
   std::vector<std::string> last_names_;
   std::uint8_t table_ = 0;  // With `key_`, the first row that next() may still return.
   std::string key_;

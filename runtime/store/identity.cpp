@@ -61,6 +61,7 @@ Result<IdentityFile> parse_fields(const boost::json::object& object) {
   if (!phase) return corrupted_identity("the field 'phase' has an unknown value");
   IdentityFile file;
   TRY_ASSIGN(file.identity.cluster.words, words_of_hex({cluster->data(), cluster->size()}));
+  // words_of_hex() parses 128 bits, so the 64-bit incarnation is padded with zeros.
   TRY_ASSIGN(const auto life, words_of_hex("0000000000000000" +
                                            std::string{incarnation->data(), incarnation->size()}));
   file.identity.incarnation.value = life[1];
@@ -119,8 +120,8 @@ Result<std::optional<IdentityFile>> read_identity(const std::filesystem::path& d
     if (!text && text.error().code == Errc::not_found) continue;
     auto file = text ? parse_identity(*text) : Result<IdentityFile>{Failure{text.error()}};
     if (!file && file.error().code == Errc::wrong_version) return Failure{file.error()};
-    if (!file)
-      damage = file.error();
+    if (!file) damage = file.error();
+    // The first intact file is used, unless only the second belongs to `node`.
     else if (!found || (found->identity.node != node && file->identity.node == node))
       found = *std::move(file);
   }

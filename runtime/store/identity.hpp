@@ -13,8 +13,8 @@ namespace mainstay::store {
 
 inline constexpr std::uint32_t directory_format = 1;
 
-// Each change of phase is one durable replacement of the file. After a crash, the stored phase is
-// repeated.
+// The phase of the directory. Each change of phase is one durable replacement of the file. After a
+// crash, the work of the stored phase is repeated.
 enum class Phase : std::uint8_t {
   initialising,   // log/ and records/ may be missing or incomplete, and hold no data yet.
   ready,          // log/ and records/ both exist.
@@ -36,7 +36,8 @@ Result<IdentityFile> parse_identity(const std::string& text);
 Result<std::optional<IdentityFile>> read_identity(const std::filesystem::path& directory,
                                                   NodeId node = {});
 Result<void> write_identity(const std::filesystem::path& directory, const IdentityFile& file);
-// Returns a random, nonzero incarnation for a directory that is being initialised.
+// Returns a random, nonzero incarnation (the ID of a data directory) for a directory that is being
+// initialised.
 Incarnation draw_incarnation(Random& random);
 // Returns whether both files contain exactly this identity.
 bool is_written(const std::filesystem::path& directory, const IdentityFile& file);

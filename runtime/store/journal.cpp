@@ -114,6 +114,7 @@ Result<void> Journal::read_generation(Position& at, const Replay& replay) const 
     ++at.sequence;
     offset += padded(header_bytes + frame->body.size());
   }
+  // Search the rest of the file for proof that the first invalid frame was once durable.
   for (std::size_t later = offset; later < content.size(); later += alignment) {
     if (frame_at(content, later, at.generation))
       return damaged(offset,
@@ -146,6 +147,7 @@ Result<void> Journal::append(std::string_view body) {
   SealedFile& to = file();
   TRY(to.append(frame_));
   if (!MUTANT(log_write_not_synced)) TRY(to.sync());
+  // Write the mark. put() does not advance the position, so the next frame overwrites it.
   frame_.clear();
   append_header(frame_, mark_size, at_);
   close_header(frame_);

@@ -1,10 +1,11 @@
-// The write-ahead journal of a CheckpointedEnv. It holds the commits since the last checkpoint,
-// with one disk flush per commit. This header is private to runtime/store.
+// The write-ahead journal of a CheckpointedEnv (checkpoint.hpp), which is an LMDB environment that
+// is durable only up to its last checkpoint. The journal holds the commits since then, with one
+// disk flush per commit. This header is private to runtime/store.
 //
-// Each commit is a frame, and frames belong to generations. The checkpoint's note names the
-// generation to replay from. Taking a checkpoint starts the next generation in the other of two
-// files, so that commits continue while the checkpoint is flushed. At most two generations are
-// needed: the one in the note and the next.
+// Each commit is a frame, and frames belong to generations. Each checkpoint stores a note that
+// names the generation to replay from. Taking a checkpoint starts the next generation in the other
+// of two files, so that commits continue while the checkpoint is flushed. At most two generations
+// are needed: the one in the note and the next.
 //
 // The files "journal.0" and "journal.1" are created at their full size, so that a flush writes no
 // file system metadata. Each sector is checksummed (sealed_file.hpp). Generation g starts at the

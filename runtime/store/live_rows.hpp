@@ -36,8 +36,8 @@ class LiveRows {
 
   // Returns the value of a row, if the row exists. The value stays valid until the next call.
   Result<std::optional<std::string_view>> get(std::uint8_t table, std::string_view key);
-  // Passes every row to `take`, like RowExport::read(). Fails with `corrupt` if the rows do not
-  // match the stored state hash. Neither get() nor read() may be called afterwards.
+  // Passes every row to `take`, table by table and in key order. Fails with `corrupt` if the rows
+  // do not match the stored state hash. Neither get() nor read() may be called afterwards.
   Result<void> read(const std::function<Result<void>(const StoredRow&)>& take);
 
  private:

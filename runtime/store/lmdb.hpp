@@ -117,6 +117,7 @@ class Txn {
  private:
   friend class Cursor;
 
+  // Calls the observers for a row that is about to be written.
   void announce(MDB_dbi table, std::string_view key) const {
     for (const Observer& observer : observers_) observer(table, key);
   }

@@ -18,8 +18,8 @@ namespace mainstay::store {
 struct LogStart {
   consensus::Index index = 0;
   consensus::Term term = 0;
-  // The chain hash (log_format.hpp) of the record at `index`. It is zero after cluster formation or
-  // a snapshot installation.
+  // The chain hash of the entry at `index`, which covers that entry and its predecessors
+  // (log_format.hpp). It is zero after cluster formation or a snapshot installation.
   Hash128 chain{};
   consensus::Membership membership;  // The membership as of `index`.
 };
@@ -47,6 +47,7 @@ class LogCache {
   // limit. Returns nullopt if `low` is older than the oldest cached entry.
   std::optional<std::vector<consensus::Entry>> entries(consensus::Index low, consensus::Index high,
                                                        std::size_t bytes_max) const;
+  // Returns the indexes of the entries that change the membership, in ascending order.
   const std::deque<consensus::Index>& memberships() const { return memberships_; }
   // Returns an index after which no entry changes the cluster version.
   consensus::Index version_changed() const { return version_changed_; }

@@ -30,6 +30,7 @@ struct LogHeader {
   consensus::Term term = 0;
 };
 
+// Returns the chain hash of a record. `encoded` is its encoded entry.
 Hash128 next_chain(const Hash128& previous, consensus::Index index, consensus::Term term,
                    std::string_view encoded);
 

@@ -1,5 +1,6 @@
-// The format of the log's write-ahead journal. Each frame holds one LogStore::write() call. This
-// header is private to runtime/store.
+// The format of the log's write-ahead journal. Each frame holds one LogStore::write() call, which
+// is a list of consensus::Persist values (the changes that Raft wants stored). This header is
+// private to runtime/store.
 //
 //   frame   := persist …
 //   persist := parts:u8 ∙ [snapshot:text] ∙ [truncate_from:u64] ∙ entries:u32 ∙ entry:text …
@@ -19,8 +20,8 @@
 namespace mainstay::store {
 
 std::string encode_frame(const std::vector<const consensus::Persist*>& persists);
-// Decodes a frame. Persist::mark is not stored, because it has no meaning after a restart. Fails
-// with `corrupt` or `wrong_version`.
+// Decodes a frame. Persist::mark, which identifies a write to the running Raft core, is not stored.
+// Fails with `corrupt` or `wrong_version`.
 Result<std::vector<consensus::Persist>> decode_frame(std::string_view frame);
 
 // Encodes the journal position at which recovery must start. The result is stored as the note of

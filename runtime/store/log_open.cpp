@@ -69,6 +69,8 @@ Result<LogStart> get_start(const Txn& txn, MDB_dbi meta) {
   return start;
 }
 
+// Opens the environment, the journal and the tables. `table_flags` is MDB_CREATE for a new log, and
+// 0 for an existing one.
 Result<void> LogStore::Impl::open(const LogStoreOptions& options, unsigned table_flags) {
   fatal = options.fatal;
   scrub_piece_bytes = options.scrub_piece_bytes;
@@ -83,6 +85,7 @@ Result<void> LogStore::Impl::open(const LogStoreOptions& options, unsigned table
   TRY_ASSIGN(journal, wanted.create
                           ? Journal::create(options.directory, owner, options.journal_bytes)
                           : Journal::open(options.directory, owner));
+  // An offset that depends on the node ID keeps the nodes from switching journal files together.
   journal_left_out = phase_of(options.owner.node, options.journal_bytes);
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   TRY_ASSIGN(log, txn.open_table("log", table_flags | MDB_INTEGERKEY));
@@ -97,6 +100,7 @@ Result<void> LogStore::Impl::create(const Ownership& owner) {
   TRY(put_start(txn, meta, LogStart{}));
   TRY(put_meta(txn, meta, "hard_state", wire::encode(HardState{})));
   TRY(txn.commit());
+  // The journal starts with generation 1 and frame 1.
   journal.begin({1, 1});
   return env.checkpoint(encode_position({1, 1}));
 }
@@ -139,6 +143,8 @@ Result<void> LogStore::Impl::replay_journal() {
                TRY_ASSIGN(const auto persists, decode_frame(frame));
                std::vector<const consensus::Persist*> pointers;
                for (const auto& persist : persists) pointers.push_back(&persist);
+               // Add the writes to the open LMDB transaction and to the cache. settle() commits
+               // them.
                TRY(gather(pointers, frame.size()));
                absorb(pointers);
                return {};
@@ -149,9 +155,9 @@ Result<void> LogStore::Impl::replay_journal() {
   return {};
 }
 
-// Removes the records from index `bad` onwards. Only the test mutant `corrupt_tail_truncated` calls
-// this function. A corrupted record may be committed, so removing it can lose an acknowledged
-// write.
+// Removes the records from index `bad` onwards. Only the mutant `corrupt_tail_truncated`, a bug
+// that tests inject, calls this function. A corrupted record may be committed, so removing it can
+// lose an acknowledged write.
 Result<void> LogStore::Impl::cut_from(Index bad) {
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   {

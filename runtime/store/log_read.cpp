@@ -1,5 +1,6 @@
 // The read side of LogStore::Impl (log_store_impl.hpp). These functions read log records from LMDB
-// and verify them.
+// and verify them. Each record has a chain hash, which covers the record and the chain hash of its
+// predecessor. `LogStart` describes the position just before the first record.
 #include <fmt/format.h>
 
 #include "runtime/store/log_store_impl.hpp"
@@ -25,6 +26,8 @@ Result<Hash128> LogStore::Impl::chain_at(const Txn& txn, const LogStart& start, 
   return header.chain;
 }
 
+// Verifies the records after `at` in order, until about `bytes_max` bytes are read or the log ends.
+// `at` is advanced to the last verified record.
 Result<void> LogStore::Impl::walk_on(const Txn& txn, const LogStart& start, Walk& at,
                                      std::size_t bytes_max, const Visit& visit) const {
   TRY_ASSIGN(Cursor cursor, Cursor::open(txn, log));
@@ -49,6 +52,7 @@ Result<void> LogStore::Impl::walk_on(const Txn& txn, const LogStart& start, Walk
   return {};
 }
 
+// Verifies the whole log, and returns its bounds.
 Result<LogPosition> LogStore::Impl::walk(const Txn& txn, const LogStart& start,
                                          const Visit& visit) const {
   Walk at{start.index, start.chain, start.term, false};
@@ -56,6 +60,7 @@ Result<LogPosition> LogStore::Impl::walk(const Txn& txn, const LogStart& start,
   return LogPosition{start.index, start.chain, at.last, at.chain, 0};
 }
 
+// Returns whether the record at which a scan stopped is still in the log, unchanged.
 Result<bool> LogStore::Impl::stands(const Txn& txn, const LogStart& start, const Walk& at) const {
   if (at.last < start.index) return false;
   if (at.last == start.index) return at.chain == start.chain;
@@ -131,6 +136,8 @@ Result<std::vector<Entry>> LogStore::Impl::read_memberships() const {
   return found;
 }
 
+// Returns the membership of the last change at or before `index`, or nullopt if `index` is before
+// the log's start.
 Result<std::optional<Membership>> LogStore::Impl::membership_at(Index index) const {
   Index changed = 0;
   {

@@ -138,6 +138,7 @@ Result<std::vector<Entry>> LogStore::read(Index low, Index high, std::size_t byt
     if (low <= impl_->cache.start().index) return forgotten();
     if (low >= std::min(high, impl_->cache.last() + 1)) return std::vector<Entry>{};
     if (auto hot = impl_->cache.entries(low, high, bytes_max)) return *std::move(hot);
+    // The cache lacks the start of the range. Read from the tables, which end at `settled`.
     high = std::min(high, impl_->settled + 1);
   }
   auto found = impl_->read(low, high, bytes_max);

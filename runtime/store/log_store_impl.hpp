@@ -26,7 +26,8 @@ Result<void> put_start(lmdb::Txn& txn, MDB_dbi meta, const LogStart& start);
 Result<LogStart> get_start(const lmdb::Txn& txn, MDB_dbi meta);
 
 // The bounds of the log as seen inside the writer's open transaction. They apply to the tables once
-// that transaction commits.
+// that transaction commits. `start` is the index just before the first entry, and `snapshot` is the
+// index of the snapshot that is offered to peers, or 0.
 struct LogPosition {
   consensus::Index start = 0;
   Hash128 start_chain{};
@@ -73,6 +74,7 @@ struct LogStore::Impl {
     UNREACHABLE();
   }
 
+  // `table_flags` is MDB_CREATE for a new log, and 0 for an existing one.
   Result<void> open(const LogStoreOptions& options, unsigned table_flags);
   Result<void> replay_journal();
   Result<void> create(const Ownership& owner);
@@ -90,6 +92,7 @@ struct LogStore::Impl {
   Result<void> gather(const std::vector<const consensus::Persist*>& persists, std::size_t bytes);
   Result<void> settle();
   void absorb(const std::vector<const consensus::Persist*>& persists);
+  // The stage functions write one change to the tables in `txn`, and update the bounds `at`.
   Result<void> stage(lmdb::Txn& txn, LogPosition& at, const consensus::Persist& persist);
   Result<void> stage_restart(lmdb::Txn& txn, LogPosition& at,
                              const consensus::SnapshotMeta& snapshot);

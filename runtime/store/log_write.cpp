@@ -1,6 +1,13 @@
 // The write side of LogStore::Impl (log_store_impl.hpp): appending, truncation, snapshot
-// installation and compaction. A write is made durable by a journal frame, and is also added to an
-// LMDB transaction that several writes share.
+// installation and compaction. A write is made durable by a record (a frame) in the write-ahead
+// journal, and goes through three further steps:
+//
+//   gather()  adds it to an open LMDB transaction that several writes share, using stage()
+//   absorb()  applies it to the in-memory cache, where readers find it
+//   settle()  commits the shared transaction, without a disk flush
+//
+// A checkpoint makes the LMDB tables durable, so that the journal's earlier frames are no longer
+// needed. The map is LMDB's memory map, which limits the size of the log.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -30,7 +37,8 @@ static_assert(2 * gathered_bytes_max <= limits::log_tail_bytes_max);
 // Map space reserved for the B-tree's branch pages, which each commit copies.
 constexpr std::size_t map_reserve_bytes = 256 * limits::kib;
 
-// Writes wait for one step of compaction, which reads and verifies the entries that it removes.
+// The limit on the bytes that one call of compact() removes. It reads and verifies these entries,
+// and writes must wait meanwhile.
 constexpr std::size_t compact_bytes_max = limits::mib;
 
 bool only_appends(const Persist* persist) {
@@ -82,7 +90,8 @@ bool LogStore::Impl::has_room_for(const std::vector<const Persist*>& persists,
   const std::uint64_t page_bytes = stat.ms_psize;
   const std::uint64_t file_bytes = (info.me_last_pgno + 1) * page_bytes;
   // A value that needs overflow pages takes up to twice its size. LMDB's free list takes 8 bytes
-  // for each free page.
+  // for each free page, which `file_bytes / 256` covers. A truncation may copy one page for each
+  // entry.
   std::uint64_t wanted = 2 * (gathered_bytes + bytes) + map_reserve_bytes + file_bytes / 256;
   for (const Persist* persist : persists)
     if (persist->truncate_from && *persist->truncate_from <= position.last)

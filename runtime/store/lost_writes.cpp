@@ -1,3 +1,7 @@
+// Besides the marker file, this file detects whether installing a received snapshot would undo a
+// write. It compares this node's state (`own`) with the snapshot's state (`later`). An operation is
+// a client's write, stored under its idempotency key. `Counters::floor` is the revision up to which
+// commits have expired.
 #include "runtime/store/lost_writes.hpp"
 
 #include <algorithm>
@@ -26,10 +30,11 @@ std::optional<record::Commit> commit_of_revision(const record::StateReader& stat
   return found;
 }
 
-// Returns true if the state `later` contains the most recent operations of the state `own`. A
-// replica that has applied the same log incorrectly numbers its commits differently, so revisions
-// alone do not prove a loss. Both states then still contain the same operations, with the same
-// recording times.
+// Returns true if `later` contains the most recent operations of `own`, with the same recording
+// times. The newest operation must be there, and older ones may be missing only if they have
+// expired. This test is needed because revisions alone do not prove a loss. A replica that has
+// applied the same log incorrectly numbers its commits differently, but still has the same
+// operations.
 bool knows_last_operations(const record::StateReader& later, const record::StateReader& own) {
   constexpr record::Revision compared_max = 16;
   const record::Counters counters = own.counters();
@@ -74,6 +79,7 @@ std::string read_lost_writes(const std::filesystem::path& directory, Incarnation
   const std::filesystem::path file = directory / lost_writes_name;
   const auto text = sys::read_file(file, mark_bytes_max);
   if (!text && text.error().code == Errc::not_found) return {};
+  // A file for another incarnation is no mark. A malformed file is a mark with a generic text.
   if (text && text->starts_with(mark_heading)) {
     const std::string heading = fmt::format("{}{}\n", mark_heading, incarnation.value);
     if (!text->starts_with(heading)) return {};

@@ -1,6 +1,7 @@
 // The file lost-writes.txt marks a data directory that holds acknowledged writes which the rest of
 // the cluster has lost. A node does not serve or replace such data. The first line names the
-// incarnation, so that a forgotten file does not affect new data. The rest explains what happened.
+// incarnation (the ID of the directory's data), so that a forgotten file does not affect new data.
+// The rest, the evidence, explains what happened.
 #pragma once
 
 #include <filesystem>

@@ -45,6 +45,8 @@ MemoryTable::MemoryTable(std::size_t expected_bytes)
 
 // --- writing ---
 
+// Takes `bytes` from the free rest of `block`, and starts a new block if the rest is too small. A
+// large request gets its own allocation, so that the rest is not wasted.
 char* MemoryTable::allocate(std::span<char>& block, std::size_t bytes) {
   bytes = (bytes + alignof(Node) - 1) / alignof(Node) * alignof(Node);
   if (bytes > block.size()) {
@@ -151,6 +153,7 @@ const MemoryTable::Node* MemoryTable::first_from(Table table, std::string_view k
 const MemoryTable::Node* MemoryTable::last_before(Table table, std::string_view key) const {
   Path path;
   search(table, key, path);
+  // Only the list's head has an empty key.
   return path[0]->key().empty() ? nullptr : path[0];
 }
 
@@ -192,6 +195,7 @@ MemoryCursor::MemoryCursor(const MemoryRows* rows, Table table, std::string_view
     if (cursor->layer->table) move(*cursor, cursor->layer->table->first_from(table, from));
 }
 
+// Moves the cursor to the first node, starting at `from`, that has a value at its layer's moment.
 void MemoryCursor::move(LayerCursor& cursor, const MemoryTable::Node* from) const {
   cursor.node = nullptr;
   for (; from != nullptr && from->key().starts_with(prefix_); from = from->next()) {
@@ -204,6 +208,7 @@ void MemoryCursor::move(LayerCursor& cursor, const MemoryTable::Node* from) cons
 }
 
 std::optional<lmdb::Cursor::Row> MemoryCursor::next() {
+  // Take the smaller key. If both tables have it, the active table has the newer value.
   const bool is_active = frozen_.node == nullptr ||
                          (active_.node != nullptr && active_.node->key() <= frozen_.node->key());
   const LayerCursor& first = is_active ? active_ : frozen_;

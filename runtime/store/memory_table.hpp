@@ -1,10 +1,11 @@
-// An in-memory table of rows that are applied but not yet written to LMDB (flusher.hpp). This
-// header is private to runtime/store.
+// An in-memory table of rows that are applied but not yet written to LMDB (flusher.hpp). One
+// MemoryTable holds the rows of all LMDB tables, so each access names a `Table`. This header is
+// private to runtime/store.
 //
-// A table only grows. Each key has a list of values, each tagged with a Moment, which is a version
-// number. A reader sees the rows as of its own moment, regardless of later writes. An empty value
-// means that the row was erased. A hash table finds single keys, and a skip list keeps the keys in
-// order. One thread writes, and any thread may read without a lock.
+// A MemoryTable only grows. Each key has a list of values, each tagged with a Moment, which is a
+// version number. A reader sees the rows as of its own moment, regardless of later writes. An empty
+// value means that the row was erased. A hash table finds single keys, and a skip list for each
+// `Table` keeps the keys in order. One thread writes, and any thread may read without a lock.
 #pragma once
 
 #include <array>
@@ -60,9 +61,9 @@ class MemoryTable {
   void put(Table table, std::string_view key, std::string_view value);
   // Returns a moment that includes all rows written so far, and none of the rows written later.
   Moment end_moment() { return moment_++; }
-  // Returns a lower bound for the keys of `table`, both in memory and in LMDB. Code that consumes
-  // the table as a queue raises the bound, so that it skips each erased row only once. put() lowers
-  // the bound.
+  // Returns a lower bound for the live keys of `table`, both in memory and in LMDB. Some tables are
+  // queues, from which the first row is taken again and again. Their consumer raises the bound, so
+  // that it skips each erased row only once. put() lowers the bound if it writes a smaller key.
   std::string& front(Table table) { return list_of(table).front; }
   std::size_t bytes() const { return bytes_; }  // The size of the allocated memory.
   std::size_t keys() const { return keys_; }
@@ -80,6 +81,7 @@ class MemoryTable {
   using Path = std::array<Node*, height_max>;
   struct List {
     Node* head = nullptr;
+    // The last node on each level, so that appending in key order needs no search.
     Path tail{};
     std::string front;
   };
@@ -120,6 +122,7 @@ struct MemoryRows {
   // Returns nullopt if the row is not in memory, so that the caller must search LMDB. An empty
   // value means that the row was erased.
   std::optional<std::string_view> find(Table table, std::string_view key) const;
+  // Returns the last row before `key` that starts with `prefix`. It may be an erased row.
   std::optional<lmdb::Cursor::Row> last_before(Table table, std::string_view key,
                                                std::string_view prefix) const;
 };

@@ -1,3 +1,7 @@
+// The parts of a data directory are the log and the records. identity.json stores a phase, so that
+// a change of the whole directory can be finished after a crash. In `initialising`, the parts are
+// created. In `ready`, they are opened. In `starting_over`, they are moved to evidence/, and the
+// node gets a new incarnation (the random ID of its data) and empty parts.
 #include "runtime/store/node_store.hpp"
 
 #include <fmt/format.h>
@@ -75,7 +79,8 @@ Result<void> NodeStore::Impl::open(Random& random) {
   TRY(read_or_make_identity(random));
   if (file.phase == Phase::starting_over) TRY(set_aside(random));
   if (file.phase == Phase::initialising) return create_parts();
-  // A fault that an earlier process recorded is checked first, before LMDB can hit it again.
+  // If a read error in LMDB's memory map ended an earlier process, that location is tested first,
+  // so that LMDB does not hit it again.
   auto opened = sys::check_noted_fault(options.directory / damage_note_name);
   if (opened) opened = open_parts();
   if (opened || !may_start_over(opened.error())) return opened;
@@ -90,8 +95,9 @@ Result<void> NodeStore::Impl::open(Random& random) {
 // Returns true if the node may respond to `error` by setting its data aside and rejoining as a new
 // member. I/O errors do not qualify, because an operator must inspect a failing disk.
 //
-// Starting over also deletes the older data in evidence/. That data may be the best copy until a
-// leader, and therefore a quorum, has accepted this node again.
+// Starting over also deletes the older data in evidence/, which may be the best copy that exists.
+// If there is such data, the current incarnation must therefore have applied a committed entry.
+// That proves that a leader, and with it a quorum, has accepted this node again.
 bool NodeStore::Impl::may_start_over(const Error& error) const {
   // Here `wrong_cluster` means that the log or the records were copied from another node. A
   // directory that belongs entirely to another node was rejected earlier.
@@ -111,7 +117,8 @@ Result<void> NodeStore::Impl::set_aside(Random& random) {
            "as a new member. Reason: {}",
            file.reason);
   TRY(move_to_evidence(options.directory, file.identity.incarnation, file.reason));
-  // With an identity, the copy is a data directory that `mainstay backup rescue` accepts.
+  // With an identity file, the moved data is a data directory that `mainstay backup rescue`
+  // accepts.
   TRY(write_identity(
       options.directory / evidence_name / fmt::format("{:016x}", file.identity.incarnation.value),
       {file.identity, Phase::ready, {}}));
@@ -255,6 +262,7 @@ NodeStore::Space NodeStore::space() {
   // If the free space cannot be measured, the disk counts as full and inserts are rejected.
   const std::uint64_t free = disk.value_or(0);
   const auto total = sys::total_bytes(impl_->options.directory);
+  // The fields are the usable free space, the size of the file system, and whether space is low.
   return {impl_->watermark.left(free, log, records), total.value_or(0),
           impl_->watermark.update(free, log, records)};
 }

@@ -48,8 +48,8 @@ struct StoreOptions {
   // Above this much free space, inserts are accepted again (hysteresis).
   std::uint64_t free_bytes_resume = 384ULL << 20;
   // Set this if other nodes hold the data. If open() then finds the log or the records corrupted,
-  // the node moves them to evidence/ and starts over as a new member. It does so a second time only
-  // after it has rejoined the cluster.
+  // the node moves them to evidence/ and starts over as a new member. That deletes the previous
+  // evidence, so a node starts over a second time only after it has rejoined the cluster.
   bool starts_over = false;
   // Whether to lock the directory. The simulator sets this to false, because it restarts a node
   // several times within one process.
@@ -60,7 +60,8 @@ struct StoreOptions {
   // The size of each of the log's two journal files. This much data is written between two
   // checkpoints of the log.
   std::uint64_t journal_bytes = limits::journal_bytes;
-  // The number of bytes that a scrub reads in one transaction. Only tests change it.
+  // The number of bytes that a scrub (a background check of all data) reads in one transaction.
+  // Only tests change it.
   std::size_t scrub_piece_bytes = limits::scrub_piece_bytes;
   FatalHandler fatal = stop_process();
   // Returns the free bytes of the disk that holds a path. The default queries the operating system.

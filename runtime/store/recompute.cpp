@@ -21,8 +21,8 @@ Result<void> check_version(const RecordStoreOptions& options) {
 }
 
 // Builds a record store in the directory `anew` from the node's own snapshot. The store is empty if
-// there is no snapshot. Its checkpoint is written last, so an existing checkpoint proves that the
-// store is complete.
+// there is no snapshot. Its checkpoint file is written last, so that file proves that the store is
+// complete.
 Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMeta& snapshot,
                              const path& anew) {
   TRY(sys::remove_durably(anew));
@@ -63,12 +63,14 @@ Result<bool> recompute_records(const StoreOptions& options, consensus::Index new
   }
   TRY(sys::check_noted_fault(options.directory / damage_note_name));
   TRY_ASSIGN(const auto file, read_identity(options.directory, options.node));
+  // A directory that has never belonged to a cluster, or is being reset, has nothing to recompute.
   if (!file || file->phase != Phase::ready || !file->identity.cluster) return true;
   const RecordStoreOptions records = record_options_of(options, file->identity);
   ClusterId formed;
   TRY_ASSIGN(const auto log, open_log_store(log_options_of(options, file->identity), &formed));
   const path anew = options.directory / anew_records_name;
   std::error_code unknown;
+  // If an interrupted call has left a complete store in `anew`, only the switch remains to be done.
   if (!std::filesystem::exists(anew / records_name / checkpoint_name, unknown)) {
     TRY(settle_records(records, log->first_index() - 1));
     TRY_ASSIGN(const consensus::Index applied, applied_of(records, records_name));

@@ -1,5 +1,9 @@
-// The read side of RecordStore: read views, lookups of single records and the scrub. This file also
-// measures how long views stay open.
+// The read side of RecordStore: read views, lookups of single records and the scrub, which checks
+// all rows for corruption. This file also measures how long views stay open.
+//
+// Every read uses an LMDB read transaction, and finished transactions are kept in `idle` for reuse.
+// Rows that are not yet flushed to LMDB come from the memory tables. A glance is a lookup that
+// fails instead of waiting. `switching` is true while a snapshot is replacing the records.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -24,8 +28,8 @@ class ScrubViews final : public Scrub::Views {
  public:
   explicit ScrubViews(RecordStore::Impl& owner) : owner_{owner} {}
   Result<Txn> begin() override {
-    // This call must not wait for a snapshot installation. A flush waits for the scrub before it
-    // commits, and so does an installation.
+    // This call must not wait for a snapshot installation, because the installation itself waits
+    // for the scrub. So does a flush, before it commits.
     TRY_ASSIGN(MDB_txn* const txn, owner_.begin_read(Millis{0}));
     return Txn{owner_.env.env(), txn};
   }
@@ -50,6 +54,7 @@ Result<MDB_txn*> RecordStore::Impl::begin_read(std::optional<Millis> patience) {
       return fail(Errc::busy,
                   "cannot read the records while the node is replacing them with a snapshot. "
                   "Retry shortly");
+    // `gone` means that an installation has failed and left no tables.
     if (gone) return earlier_write_failed();
     if (open_views >= limits::record_readers_max)
       return fail(Errc::busy,
@@ -67,6 +72,7 @@ Result<MDB_txn*> RecordStore::Impl::begin_read(std::optional<Millis> patience) {
     mdb_txn_abort(txn);
   } else {
     auto fresh = Txn::begin(env.env(), Txn::Kind::read);
+    // All reader slots are taken, so free the slots of dead processes and try again.
     if (!fresh && fresh.error().code == Errc::busy) {
       env.env().check_readers();
       fresh = Txn::begin(env.env(), Txn::Kind::read);

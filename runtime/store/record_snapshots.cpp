@@ -1,5 +1,7 @@
 // The snapshot side of RecordStore: creating snapshots, receiving them from peers and installing
-// them.
+// them. A snapshot is a compacted copy of the LMDB file. A received snapshot is first staged: it is
+// downloaded, verified and put into records.next/. Installing it closes the current records and
+// renames the staged directory into their place.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -73,6 +75,7 @@ Result<void> switch_records(const std::filesystem::path& data_directory,
   return sys::remove_durably(old);
 }
 
+// Blocks new reads, and waits until all open read transactions have ended.
 Result<void> RecordStore::Impl::wait_for_views() {
   std::unique_lock guard{mutex};
   switching = true;
@@ -119,6 +122,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   return {};
 }
 
+// Copies the records to a temporary snapshot file, and returns its path.
 Result<std::filesystem::path> RecordStore::Impl::copy() {
   const auto go_on = [this] { return copies_go_on(); };
   // The copy reads in key order, which scatters its reads across the file, so the file is
@@ -198,8 +202,9 @@ Result<void> RecordStore::stage_chunk(const SnapshotMeta& snapshot, std::uint64_
 Result<void> RecordStore::drop_staged(Index applied) {
   TRY(impl_->files.drop_parts(applied));
   const auto next = impl_->options.data_directory / next_records_name;
-  // A snapshot that is being installed has an index above `applied`, so it is kept. open() has
-  // already dealt with any staged directory that an earlier process left.
+  // `staged` is the index of the snapshot in records.next/, or 0 if there is none. A snapshot that
+  // is being installed has an index above `applied`, so it is kept. open() has already dealt with
+  // any staged directory that an earlier process left.
   if (impl_->staged > applied || std::exchange(impl_->staged, 0) == 0) return {};
   return sys::remove_durably(next);
 }

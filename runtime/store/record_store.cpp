@@ -48,8 +48,9 @@ using lmdb::Txn;
 using record::Counters;
 
 // Options for the thread that loads the data file into memory. A store below `bytes_min` needs no
-// loading, because normal use soon brings it into memory. `flushed_after` is short because a
-// checkpoint follows each flush.
+// loading, because normal use soon brings it into memory. `flushed_after` is how long written data
+// usually takes to reach the disk. It is short, because a checkpoint syncs the file after each
+// flush.
 constexpr sys::PageLoader::Options page_loading{.bytes_min = 64 * limits::mib,
                                                 .flushed_after = Millis{2000}};
 
@@ -76,6 +77,8 @@ Failure earlier_write_failed() {
 
 // --- opening ---
 
+// Opens the environment in the subdirectory `name`. `table_flags` is MDB_CREATE for a new store,
+// and 0 for an existing one.
 Result<void> RecordStore::Impl::open(const char* name, unsigned table_flags) {
   TRY_ASSIGN(env, CheckpointedEnv::open(record_env_options(options, name, table_flags != 0),
                                         records_checkpoint_of(options.owner.incarnation),
@@ -89,6 +92,7 @@ Result<void> RecordStore::Impl::open(const char* name, unsigned table_flags) {
   return txn.commit();
 }
 
+// Initialises the in-memory state from the tables. A store without a checkpoint gets its first one.
 Result<void> RecordStore::Impl::load() {
   if (!env.note()) TRY(env.checkpoint({}));
   TRY_ASSIGN(const Txn txn, Txn::begin(env.env(), Txn::Kind::read));
@@ -96,6 +100,7 @@ Result<void> RecordStore::Impl::load() {
   applied = durable = counters.applied_index;
   version_in_force = version.in_force;
   version_newest = version.newest();
+  // Only bugs that tests inject (mutants) delay rows.
   if (writes_late()) late_rows(tables) = {};
   flusher.reset(counters);
   fit_memory_tables();
@@ -148,6 +153,7 @@ Result<std::unique_ptr<RecordStore>> open_record_store(const RecordStoreOptions&
     TRY_ASSIGN(const Txn txn, Txn::begin(impl->env.env(), Txn::Kind::read));
     TRY_ASSIGN(found, get_ownership(txn, impl->tables.meta));
   }
+  // A crash interrupted the formation of the cluster before the records received its ID.
   const bool unformed = !found.cluster && options.owner.cluster;
   if (unformed) found.cluster = options.owner.cluster;
   TRY(check_ownership(found, options.owner, options.data_directory / records_name));
@@ -194,8 +200,10 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
   } else {
     record::apply_nothing(writer, declarations, entry.index, entry.term, options.apply);
   }
-  // Rows are converted only at check entries. Converting at every entry could not keep up, and
-  // would delay clients. The leader proposes a check entry on each tick while work remains.
+  // After a change of the cluster version, rows are converted in batches, and only at check entries
+  // (the entries at which nodes compare their state hashes). A node that converted a batch at every
+  // entry could not keep up with the log, and would delay clients. The leader proposes a check
+  // entry on each tick while work remains.
   if (version.converts() && entry.kind == EntryKind::check)
     convert_some(writer, version, options.apply.forms);
   if (entry.kind == EntryKind::version) TRY(change_version(writer, entry));
@@ -204,13 +212,15 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
   return {};
 }
 
+// Applies an entry that changes the cluster version. An entry that is no longer valid is ignored.
 Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const Entry& entry) {
   TRY_ASSIGN(const record::VersionChange change, wire::decode_version_change(entry.payload.view()));
   if (change.from != version.in_force) return {};
   // The request was validated, but the cluster may have been paired with another region since then.
   if (change.to < record::regions_version && record::read_pairing(writer).is_paired()) return {};
   // The retention window may also have changed since the validation. Cluster version 3 did not
-  // check it here, so the check applies only to changes from later versions.
+  // check it here, and all releases must apply an entry in the same way. The check therefore
+  // applies only to changes from later versions.
   if (change.from > record::retention_setting_version &&
       !record::check_retention_allows(writer, change.to))
     return {};
@@ -252,6 +262,7 @@ Result<void> RecordStore::Impl::apply(std::span<const Entry> entries, ApplyResul
   return {};
 }
 
+// Makes the rows applied since begin_applying() visible to readers.
 void RecordStore::Impl::publish() {
   applying->writer.finish();
   const Counters counters = applying->writer.counters();

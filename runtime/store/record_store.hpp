@@ -24,8 +24,9 @@ namespace mainstay::store {
 
 struct CopiedRecords;
 
-// The default size of a memory table. A node holds two such tables, and slow views can keep
-// slightly more than four additional tables alive.
+// The default size of a memory table, which holds applied rows until they are written to LMDB. A
+// node holds two such tables, and slow views can keep slightly more than four additional tables
+// alive.
 inline constexpr std::size_t memory_table_bytes_default = 18 << 20;
 
 // A consistent view of the records at one point in time. Release it soon, because it pins LMDB's

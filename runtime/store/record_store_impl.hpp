@@ -80,9 +80,11 @@ struct RecordStore::Impl {
   // The index of the snapshot in records.next/. Only the thread that calls finish_staging() uses
   // it.
   consensus::Index staged = 0;
+  // The last applied log entry, and the last one that is included in a checkpoint.
   std::atomic<consensus::Index> applied{0};
   std::atomic<consensus::Index> durable{0};
-  bool failed = false;  // Only the applying thread uses this member and the next two.
+  // True after a failed write. Only the applying thread uses this member and the next two.
+  bool failed = false;
   record::Declarations declarations;
   RecordVersion version;
   // Copies of the values in `version`, which any thread may read.
@@ -91,7 +93,9 @@ struct RecordStore::Impl {
 
   std::mutex mutex;  // Guards the members below.
   std::condition_variable changed;
-  std::vector<std::shared_ptr<EarlierRows>> copies;  // Each open FrozenRows has one element here.
+  // Each running copy of the rows (a FrozenRows object) has one element here, which receives the
+  // old values of the rows that change.
+  std::vector<std::shared_ptr<EarlierRows>> copies;
   std::vector<MDB_txn*>
       // Read transactions that were reset and are kept for reuse, which avoids searching for a
       // reader slot.
@@ -106,6 +110,7 @@ struct RecordStore::Impl {
   // True if the store has no tables to read, because an installation is replacing them or has
   // failed.
   bool gone = false;
+  // Set by end_copies(), when the store is about to close.
   std::atomic<bool> copies_end{false};
   // The last measured usage, which is reported during a snapshot installation.
   StoreUsage known_usage;
@@ -113,6 +118,7 @@ struct RecordStore::Impl {
   // This member is declared last because its thread uses the other members.
   Flusher flusher{*this};
 
+  // `table_flags` is MDB_CREATE for a new store, and 0 for an existing one.
   Result<void> open(const char* name, unsigned table_flags);
   Result<void> load();
   void start_page_loader();
@@ -126,11 +132,13 @@ struct RecordStore::Impl {
   // Begins a read transaction on LMDB alone, without the memory tables. `patience` is the longest
   // time to wait for a snapshot installation, and defaults to `view_wait_ms`.
   Result<MDB_txn*> begin_read(std::optional<Millis> patience = {});
+  // A `glance` fails with `busy` instead of waiting for an installation or reading a large record.
   enum class LookupMode : std::uint8_t { full, glance };
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
                                  LookupMode mode = LookupMode::full);
   void end_read(MDB_txn* txn);
   void drop_idle();
+  // Record the start and the end of a view, for take_longest_view().
   std::multiset<MonotonicTime>::iterator note_view();
   void forget_view(std::multiset<MonotonicTime>::iterator began);
   Micros take_longest_view();

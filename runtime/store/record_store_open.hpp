@@ -15,7 +15,8 @@ inline constexpr const char* records_name = "records";
 inline constexpr const char* next_records_name = "records.next";  // Holds a staged snapshot.
 // Holds the previous records while switch_records() runs.
 inline constexpr const char* old_records_name = "records.old";
-inline constexpr const char* anew_records_name = "records.anew";  // Used by recompute.hpp.
+// Holds the records while they are rebuilt from a snapshot (recompute.hpp).
+inline constexpr const char* anew_records_name = "records.anew";
 inline constexpr const char* snapshots_name = "snapshots";
 
 // The advice at the end of an error message about corrupted data.

@@ -102,8 +102,8 @@ Counters TableRows<I>::counters() const {
 
 // --- detecting corrupted keys when a search finds nothing ---
 
-// Verifies that `key` is really absent, and returns the row before the gap. `behind` is the row
-// after the gap, which the cursor found instead of `key`.
+// Verifies that `key` is really absent, and returns the row before the gap where it would be.
+// `behind` is the row after the gap, which the cursor found instead of `key`.
 //
 // LMDB finds a key by comparing it with other keys, so a key that was corrupted on disk can make a
 // search miss that row and others. In that case, either the corrupted key is next to the position
@@ -121,6 +121,8 @@ std::optional<Cursor::Row> TableRows<I>::before_gap(Table table, Cursor& cursor,
 
 template <class I>
 void TableRows<I>::check(Table table, const Cursor::Row& row) const {
+  // Every value has a checksum that covers its key. In these two tables, the value is only that
+  // checksum.
   const bool is_key_alone = table == Table::index || table == Table::expiry;
   const bool is_whole =
       is_key_alone ? unseal(row.key, row.value).has_value() : wire::is_tied(row.value, row.key);
@@ -145,6 +147,7 @@ std::optional<Cursor::Row> TableRows<I>::first_from(Table table, Cursor& cursor,
   if (row && row->key == key) return row;
   const auto before = before_gap(table, cursor, row, key);
   if (!row) return std::nullopt;
+  // before_gap() has moved the cursor back, so move it to `row` again.
   return need(before ? cursor.next() : cursor.first());
 }
 
@@ -157,9 +160,10 @@ bool TableRows<I>::begins_with(Table table, const Cursor::Row& row, std::string_
 
 // --- LMDB and memory together ---
 
-// Merges the rows of LMDB with the rows in memory. A row from LMDB is verified before a row from
-// memory replaces it or is visited ahead of it. If its key were corrupted, it could really be
-// another row, which the scan would then omit.
+// Merges the rows of LMDB (`stored`) with the rows in memory (`recent`). An empty value in memory
+// means that the row was erased. A row from LMDB is verified before a row from memory replaces it
+// or is visited ahead of it. If its key were corrupted, it could really be another row, which the
+// scan would then omit.
 template <class I>
 void TableRows<I>::scan(Table table, std::string_view from, std::string_view prefix,
                         const std::function<bool(const Row&)>& visit) const {
@@ -198,7 +202,9 @@ std::optional<Cursor::Row> TableRows<I>::last_row(Table table, std::string_view 
   auto stored = need(cursor.at_or_after(key));
   if (!stored || stored->key != key) stored = before_gap(table, cursor, stored, key);
   std::optional<Row> recent;
+  // Appending a zero byte makes the search include `key` itself.
   if (memory_ != nullptr) recent = memory_->last_before(table, std::string{key} + '\0', prefix);
+  // Step backwards while the row in memory is the later one, skipping rows that it marks as erased.
   while (recent && (!stored || stored->key <= recent->key)) {
     if (stored) check(table, *stored);
     if (!recent->value.empty()) return recent;
@@ -257,6 +263,7 @@ void TableRows<I>::scan_part(Table table, std::string_view collection, std::stri
   const std::size_t rest_at = collection.size() + 1;
   scan(table, from.view(), all.view(), [&](const Row& row) {
     const std::string_view rest = row.key.substr(rest_at);
+    // Skip the row `after` itself. Returning true continues the scan.
     return (!after.empty() && rest == after) || take(row, rest);
   });
 }
@@ -306,6 +313,8 @@ void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std
     const auto split = split_key(row.key.substr(all.view().size()));
     if (!split) stop(damaged_key(Table::index));
     need(unseal(row.key, row.value));
+    // Skip the row at which the previous scan ended. Here the two parts of `split` are the indexed
+    // value and the record's key.
     return (!after_key.empty() && row.key == first.view()) || visit(split->collection, split->rest);
   });
 }
@@ -324,6 +333,7 @@ Revision TableRows<I>::first_by_key(std::string_view collection, std::string_vie
                                     Revision from) const {
   const TableKey first =
       history_key(collection, key, std::max(from, history_front(collection, key)));
+  // `own` is the key without its revision, which all of this record's versions kept by key share.
   const std::string_view own = first.view().substr(0, first.view().size() - sizeof(Revision));
   const auto row = first_row(Table::history, first.view(), own);
   if (!row) return 0;
@@ -358,7 +368,8 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
   return need(wire::decode_record(row->value, row->key));
 }
 
-// Starts at the nearest version after `at_most` that can be found by the record's key. From there,
+// Visits the record's old versions up to the revision `at_most`, newest first. It starts at the
+// first version after `at_most` that is kept by key, or else at the current version. From there,
 // the revision of each version is used to find the version before it.
 template <class I>
 void TableRows<I>::scan_history(std::string_view collection, std::string_view key, Revision at_most,
@@ -371,11 +382,14 @@ void TableRows<I>::scan_history(std::string_view collection, std::string_view ke
   }
 }
 
+// Finds the oldest version that is kept by key, and then follows the versions that are kept in
+// order further back. If `before` is not 0, only versions below that revision count.
 template <class I>
 record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std::string_view key,
                                                 Revision before) const {
   const std::size_t passed = erased_passed_;
   record::OldVersion oldest{first_by_key(collection, key, 0)};
+  // The search had to step over erased versions, so remember where the remaining ones start.
   if (erased_passed_ != passed)
     history_fronts_[std::string{row_key(collection, key).view()}] =
         oldest.revision != 0 ? oldest.revision : UINT64_MAX;

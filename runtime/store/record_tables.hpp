@@ -5,7 +5,9 @@
 //
 // The `history` table stores an old version of a record under one of two kinds of key. A version
 // kept "by key" sorts under the record's key and its own revision. A version kept "in order" sorts
-// under the revision of the version that replaced it.
+// under the revision of the version that replaced it. It can be found only through that later
+// version, so a record's history is read backwards, from its current version or from one kept by
+// key.
 #pragma once
 
 #include <map>
@@ -106,6 +108,8 @@ class TableRows : public Interface {
       const std::function<bool(std::string_view, const record::Operation&)>& visit) const override;
   void scan_all_balances(const NamedBalanceVisitor& visit) const override;
 
+  // stop() calls the fatal handler. need() returns the value of a result, or stops if it is an
+  // error.
   [[noreturn]] void stop(const Error& error) const;
   template <class T>
   T need(Result<T> result) const {
@@ -129,9 +133,9 @@ class TableRows : public Interface {
   const RecordTables& tables_;
   const FatalHandler& fatal_;
   const MemoryRows* memory_ = nullptr;
-  // Maps a record's row_key() to a revision below which the record has no version kept by key.
-  // Expiry repeatedly removes the oldest version, and would otherwise skip over all erased versions
-  // each time.
+  // Maps a record's key in the `records` table to a revision below which the record has no version
+  // kept by key. Expiry repeatedly removes the oldest version. Without this bound, each search
+  // would have to step over all versions erased so far.
   mutable std::map<std::string, record::Revision, std::less<>> history_fronts_;
 
  private:
@@ -236,6 +240,7 @@ class TableWriter final : public TableRows<record::StateWriter> {
   // An empty value erases the row. `flags` are for LMDB.
   void put_row(Table table, std::string_view key, std::string_view value, unsigned flags = 0) const;
   void erase_row(Table table, std::string_view key) const { put_row(table, key, {}); }
+  // Returns the first row of a table that is consumed from the front (`commits` or `expiry`).
   std::optional<Row> front_of_queue(Table table);
   void write_collections() const;
 

@@ -19,6 +19,7 @@ using record::Record;
 namespace {
 
 constexpr const char* converting_name = "converting";
+// The size of the fields before the next key.
 constexpr std::size_t converting_bytes_min = 9;
 
 struct VersionedRow {
@@ -74,13 +75,19 @@ Result<RecordVersion> get_version(const Txn& txn, MDB_dbi meta, ClusterVersion k
   return version;
 }
 
-// After an unfinished conversion, each row may have either format. Rows that already have the
+// A conversion has up to two tasks. It rewrites records whose form differs between the versions.
+// When going back to version 1, it also moves the history rows that are stored in the order of
+// their replacement, which that version cannot read, to keys based on the record's key.
+//
+// After an unfinished conversion, each row may have either format. `before` is therefore the
+// highest possible version when going down, and the lowest otherwise. Rows that already have the
 // target format stay unchanged.
 RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
                                record::RecordForms forms) {
   const ClusterVersion before =
       from.newest() > to ? from.newest() : std::min(from.before, from.in_force);
   if (record::forms_differ(forms, before, to)) return {to, before, Table::records, ""};
+  // Only the history rows must move. Their keys start with `in_order_mark`.
   if (to < record::history_in_order_version && before >= record::history_in_order_version)
     return {to, before, Table::history, {in_order_mark}};
   return {to, to, Table::records, ""};

@@ -18,8 +18,9 @@ namespace mainstay::store {
 struct RecordVersion {
   record::ClusterVersion in_force = 1;
   record::ClusterVersion before = 1;  // Equal to `in_force` unless rows are being converted.
-  // The table that is being converted. `records` comes before `history`, because a replaced record
-  // moves to the history unchanged.
+  // The table that is being converted, and the key at which the conversion continues. `records` is
+  // converted before `history`. A record that is replaced moves to the history unconverted, where
+  // the second pass still finds it.
   Table table = Table::records;
   std::string next_key;
 
@@ -32,8 +33,8 @@ inline std::uint32_t format_of(record::ClusterVersion version) {
 }
 
 Result<void> put_version(lmdb::Txn& txn, MDB_dbi meta, const RecordVersion& version);
-// Fails with `wrong_version` if a row may have the format of a version above `known`. May also fail
-// with `corrupt`.
+// Reads the version. Fails with `wrong_version` if a row may have the format of a version above
+// `known`. May also fail with `corrupt`.
 Result<RecordVersion> get_version(const lmdb::Txn& txn, MDB_dbi meta, record::ClusterVersion known);
 
 // Returns the state in which version `to` is in force, including any conversion that this requires.

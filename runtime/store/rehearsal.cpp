@@ -143,8 +143,9 @@ Result<void> apply_whole_log(NodeStore& copy) {
   return {};
 }
 
-// Changes the cluster version as a leader would. Returns the state hash once all conversion,
-// indexing and expiry work has finished.
+// Changes the cluster version as a leader would, with a version entry. It then applies batches of
+// check entries, which compute the state hash and drive the conversion, indexing and expiry work.
+// Returns the state hash once no work is left and a whole batch has not changed the hash.
 Result<Hash128> go_to_version(RecordStore& records, record::ClusterVersion version) {
   TRY_ASSIGN(const record::Counters counters, counters_in(records));
   consensus::Entry entry;
@@ -164,6 +165,8 @@ Result<Hash128> go_to_version(RecordStore& records, record::ClusterVersion versi
   }
 }
 
+// Tests a rollback. The records are converted to the version `newest` and back, and must then have
+// their previous state hash. scrub() verifies all rows after each direction.
 Result<void> go_up_and_down(RecordStore& records, record::ClusterVersion newest) {
   const record::ClusterVersion version = records.version();
   if (version == newest) return {};

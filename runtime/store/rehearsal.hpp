@@ -1,7 +1,7 @@
 // An upgrade rehearsal tests another release on this node's data before any node runs that release.
 // The node copies data that it has already applied, and the other release applies it again. The
-// copy is a complete data directory, `rehearsal/` inside the node's own, which every later release
-// can open.
+// copy is a complete data directory, which every later release can open. It is the subdirectory
+// `rehearsal/` of the node's data directory.
 #pragma once
 
 #include <string>

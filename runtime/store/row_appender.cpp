@@ -27,6 +27,7 @@ Result<void> RowAppender::add(MDB_dbi table, std::string_view key, std::string_v
   return filling_.bytes.size() < appended_batch_bytes ? Result<void>{} : hand_over();
 }
 
+// Passes the filled batch to the appending thread, after that thread has finished the previous one.
 Result<void> RowAppender::hand_over() {
   TRY(wait_for_stage(appending_));
   std::swap(filling_, handed_);
@@ -52,6 +53,7 @@ Result<void> RowAppender::append(const Batch& batch) const {
   return txn.commit();
 }
 
+// Starts writing the dirty pages to disk, unless the previous write is still running.
 Result<void> RowAppender::write_back_if_idle() {
   if (writing_back_.valid() &&
       writing_back_.wait_for(std::chrono::seconds{0}) != std::future_status::ready)

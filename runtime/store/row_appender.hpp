@@ -42,6 +42,7 @@ class RowAppender {
 
   const lmdb::Env& env_;
   const bool background_;
+  // The batch that the caller is filling, and the batch that is being appended.
   Batch filling_, handed_;
   // These come last, because their destructors wait for the threads.
   std::future<Result<void>> appending_, writing_back_;

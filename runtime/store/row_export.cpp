@@ -99,6 +99,7 @@ Result<void> RowExport::Impl::open(const std::filesystem::path& directory) {
   return count();
 }
 
+// Applies the log entries that the records do not include yet, in the transaction `uncommitted`.
 Result<void> RowExport::Impl::apply_the_rest(const LogStore& log) {
   TRY_ASSIGN(uncommitted, lmdb::Txn::begin(records->env.env(), lmdb::Txn::Kind::write));
   TRY_ASSIGN(counters, get_counters(txn(), records->tables.meta));

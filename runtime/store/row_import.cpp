@@ -47,6 +47,8 @@ const char* first_in(const path& directory, const char* const (&names)[count]) {
   return found == std::end(names) ? nullptr : *found;
 }
 
+// Groups the actions into as few commands as the size limit allows, and gives each command an
+// idempotency key (`operation`).
 record::Batch batch_of(const std::vector<Action>& actions, const Counters& counters) {
   record::Batch batch;
   // A declaration must be the only action of its command.
@@ -82,7 +84,9 @@ struct RowImport::Impl {
   std::optional<RowAppender> appender;  // The appender exists until end_rows().
   std::uint8_t last_table = 0;
   std::string last_key;
+  // The state hash of the rows added so far.
   Hash128 sum{};
+  // The command that join_as() has prepared.
   std::optional<record::Command> joining;
 
   ~Impl();
@@ -150,6 +154,7 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
                 fmt::format("the restored data differs from the backup: the restored rows have the "
                             "state hash {}, but the backup has the state hash {}",
                             hex_of(sum), hex_of(counters.hash)));
+  // Convert the data format to its cluster version.
   records->version.in_force = records->version.before = format - format_of(1) + 1;
   TRY(appender->finish());
   appender.reset();
@@ -188,6 +193,8 @@ Result<Counters> RowImport::Impl::finish(ClusterId cluster, const LastActions& l
   identity.cluster = cluster;
   TRY_ASSIGN(TableWriter* const first, writer());
   Counters counters = first->counters();
+  // Continue at the next multiple of `restored_revisions`, so that no revision that a client saw in
+  // the old cluster is reused.
   counters.revision =
       (counters.revision / record::restored_revisions + 1) * record::restored_revisions;
   if (!MUTANT(revisions_not_raised)) first->set_counters(counters);
@@ -222,6 +229,7 @@ Result<void> RowImport::Impl::settle_pairing() const {
   return run(std::move(batch));
 }
 
+// Applies the caller's last actions, in as many additional entries as they need.
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
   // The limit is high enough for an ordinary restore to need only one entry, so that the tools of
@@ -259,6 +267,8 @@ Result<void> RowImport::Impl::run(record::Batch batch) const {
   return {};
 }
 
+// Creates an empty log that starts after the last applied entry, as if a snapshot had been
+// installed.
 Result<void> RowImport::Impl::begin_log(const Counters& counters,
                                         const consensus::Membership& initial) const {
   TRY_ASSIGN(const auto log, create_log_store(log_options_of(options, identity)));
@@ -273,6 +283,7 @@ Result<void> RowImport::Impl::begin_log(const Counters& counters,
 
 Result<void> RowImport::check_empty(const path& directory) {
   const char* found = first_in(directory, identity_names);
+  // The remains of an interrupted restore count as empty.
   if (found == nullptr && first_in(directory, {restoring_name}) != nullptr) return {};
   if (found == nullptr) found = first_in(directory, other_names);
   if (found == nullptr) return {};
