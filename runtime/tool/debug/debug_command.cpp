@@ -37,11 +37,14 @@ struct BundleOptions {
   bool offline = false;
 };
 
+// Fills the archive. An item that cannot be collected is not an error. miss() records it, and it is
+// listed in missing.txt.
 class Bundle {
  public:
   Bundle(Run& run, const BundleOptions& options, Archive archive)
       : run_{run}, options_{options}, archive_{std::move(archive)} {}
 
+  // Adds all items and closes the archive.
   Result<void> all() {
     evidence_.now = run_.world.clock.wall();
     TRY(add("bundle.txt",
@@ -80,6 +83,7 @@ class Bundle {
     }
     evidence_.has_token = run_.has_token;
     const ClusterStatus seen = query_cluster(**session, run_.status_wait(), true);
+    // The doctor compares two samples of the status. The same sample serves as both here.
     evidence_.nodes = doctor::nodes_seen(seen, seen);
     for (const NodeStatus& node : seen.nodes) {
       const std::string prefix =
@@ -139,6 +143,8 @@ class Bundle {
     TRY(add("data/files.txt", files_of(data)));
     TRY(add("data/state.txt", state_of(seen)));
     std::error_code error;
+    // Each subdirectory of evidence/ is a copy of the node's data from a time when it had diverged.
+    // The copies contain records, so only the file with the reason is added.
     for (fs::directory_iterator at{fs::path{data} / "evidence", error}, end; !error && at != end;
          at.increment(error))
       TRY(add_file("data/evidence/" + at->path().filename().string() + "-reason.txt",
@@ -175,9 +181,9 @@ class Bundle {
     return text;
   }
 
-  // Adds the dumps of the consensus core's most recent inputs. A running node is signalled to write
-  // a current dump, and for a stopped node the existing file is used. A dump from a crash is added
-  // too.
+  // Adds the dumps of the consensus core's most recent inputs. The file input-ring.dump exists
+  // after a crash. The file inputs.dump is written on request, so a running node is first asked for
+  // a current one.
   Result<void> add_inputs(const std::string& data, const doctor::DirectorySeen& seen) {
     if (const auto crash = sys::read_file(fs::path{data} / "input-ring.dump", dump_bytes_max))
       TRY(add_binary("data/input-ring.dump", *crash));
@@ -192,6 +198,8 @@ class Bundle {
     return add_binary("data/inputs.dump", *content);
   }
 
+  // Sends SIGUSR1 to the process that has locked the data directory, and waits until the file
+  // `dump` appears or its modification time changes.
   void ask_for_dump(const fs::path& dump, const doctor::DirectorySeen& seen) {
     std::error_code error;
     const auto before = fs::last_write_time(dump, error);

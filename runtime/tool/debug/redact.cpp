@@ -46,6 +46,8 @@ std::string redacted(const std::string& text) {
   std::string result = text;
   mask_after(result, "mst_", id_size);
   mask_after(result, "sha256:", 0);
+  // The "mst_" prefix (4 characters) and the ID of a token stay visible. The mask also covers
+  // bearer tokens that have another format.
   mask_after(result, "Bearer ", 4 + id_size);
   mask_keys(result);
   return result;

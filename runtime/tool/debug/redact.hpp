@@ -5,8 +5,8 @@
 
 namespace mainstay::tool {
 
-// A token such as "mst_abcdefgh_…" keeps only its id. The digits after "sha256:" are removed. A PEM
-// private key keeps only its BEGIN and END lines.
+// A token such as "mst_abcdefgh_…" keeps only its ID, here "mst_abcdefgh". The digits after
+// "sha256:" are removed. A PEM private key keeps only its BEGIN and END lines.
 std::string redacted(const std::string& text);
 
 }  // namespace mainstay::tool

@@ -132,6 +132,8 @@ Result<int> show(const Run& run, const CertsOptions& options) {
     host_list += (host_list.empty() ? ", hosts " : " ") + host;
   }
   const bool node = bool{info.identity.node};
+  // A node's certificate names a cluster and a node, and the CA's certificate names only a cluster.
+  // Any other certificate, such as that of the API, names neither.
   const std::string whose =
       node ? "cluster " + info.identity.cluster + ", node " + to_string(info.identity.node)
       : !info.identity.cluster.empty() ? "cluster " + info.identity.cluster + ", authority"

@@ -1,5 +1,13 @@
 // Implements `mainstay deploy`, which installs a cluster on fresh hosts over SSH, or updates the
 // outdated parts of an existing installation.
+//
+// A "site" is one cluster with its deployment directory, the local directory that holds its
+// certificates and configuration files. If the site is one of two paired regions, the other region
+// is its "peer". "Definitions" are the files that configure services and adapters. A "share" is a
+// backup repository in a directory that all hosts and this machine have mounted.
+//
+// deploy_site() selects the kind of deployment: a rebuild from backups (--restore or --join), an
+// Ansible playbook (--output), or a direct installation or update with update_site().
 #include "runtime/tool/deploy/deploy.hpp"
 
 #include <algorithm>
@@ -21,8 +29,9 @@ struct DeployOptions {
   RebuildOptions rebuild;
 };
 
-// Checks that the other region does not object to starting this one. The other region may be lost,
-// so failing to reach it is not an error.
+// Checks that starting this region cannot create a second primary. That could happen if the other
+// region has taken over without informing the arbiter, the node at a third site that decides
+// take-overs. The other region may be lost, so failing to reach it is not an error.
 Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
   const auto peer = SiteClient::open(run, site.peer);
   if (!peer) return {};
@@ -43,6 +52,7 @@ Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
 void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const DeployedSite& site) {
   if (site.cluster.empty() || !site.unfinished.empty() || holds_cluster(hosts, site.cluster))
     return;
+  // An ID that is empty or all zeros means that the host belongs to no cluster.
   const auto other = std::ranges::find_if(hosts, [](const HostSurvey& each) {
     return each.cluster.find_first_not_of('0') != std::string::npos;
   });
@@ -62,8 +72,11 @@ void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const Deplo
 // cluster, whose adapters would import everything again.
 Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
                                    const DeployedSite& site) {
+  // `site.cluster` is the recorded cluster ID, and `site.unfinished` holds the options of an
+  // interrupted --restore or --join. A site with neither, and with no peer, appears to be new.
   const bool is_new = site.cluster.empty() && site.unfinished.empty() && site.peer.empty();
   if (is_new && !site.has_backups) return {};
+  // An empty list, unlike nullptr, makes the survey also test the cluster's own ports.
   const std::vector<std::string> no_others;
   TRY_ASSIGN(const HostSurveys hosts, own.survey(is_new ? &no_others : nullptr));
   if (!site.unfinished.empty() && !holds_cluster(hosts, site.restored) &&
@@ -74,6 +87,8 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
   warn_of_other_cluster(run, hosts, site);
   if (std::ranges::any_of(hosts, &HostSurvey::has_data)) return {};
   if (is_new) {
+    // The directory may be an old copy that records no cluster. A backup that the site's keys
+    // decrypt proves that the site is not new.
     TRY_ASSIGN(const bool has_served, has_own_backup(site, own.folder()));
     if (!has_served) return check_clocks_and_ports(hosts);
   }
@@ -99,6 +114,8 @@ Result<std::optional<Deployment>> inspect_other_region(const Run& run, const Dep
   return std::optional{std::move(peer)};
 }
 
+// Saves the tool's connection settings for the cluster, and confirms that the cluster can back up
+// to `storage` and that this machine can read the backup.
 Result<void> confirm_protection(const Run& run, DeployedSite& site,
                                 const backup::StorageOptions& storage) {
   save_context(run, site.directory);
@@ -113,13 +130,20 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site,
   return {};
 }
 
+// Installs or updates the hosts of this site (`own`) and then those of its peer. It then waits for
+// the nodes, and confirms a backup in the repository of --backup and in each share that has not
+// been checked yet.
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
                         const backup::StorageOptions& storage) {
   const bool has_backup = !storage.url.empty();
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
+  // With `true`, an unreachable minority of the hosts may be skipped. check_none_left_out() reports
+  // those hosts after the others have been updated.
   TRY(own.inspect_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site));
   auto other = inspect_other_region(run, site);
+  // A problem in the other region must not block the start of this region's stopped nodes (a
+  // repair). In that case, the error is returned at the end.
   if (!other && !own.is_repair()) return Failure{other.error()};
   Deployment* peer = other && *other ? &**other : nullptr;
   if (!run.plan) {
@@ -166,8 +190,8 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
                           options.directory + " already holds the files of the cluster '" +
                           own.name() + "'");
   if (options.output.empty()) return update_site(run, own, site, settings.backup);
-  // The playbook does not wait for a backup, so the shares are recorded as confirmed on the basis
-  // of the hosts' own checks.
+  // With --output, the hosts are set up by a playbook, which takes no backup to confirm a new
+  // share. The hosts check the shares themselves, so the shares are recorded as checked here.
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   for (const SiteBackup& one : shares) site.shares.insert(one.storage.url);
   TRY(site.save());
@@ -192,6 +216,7 @@ Result<int> deploy(Run& run, DeployOptions options) {
     return fail(Errc::invalid_argument,
                 "--replace, --accept-loss and --identity require --join or --restore");
   auto done = deploy_site(run, options);
+  // An error about a rejected token gets a hint. Every other result is returned unchanged.
   if (done || done.error().code != Errc::unauthorized ||
       done.error().message.find("token") == std::string::npos)
     return done;
@@ -208,6 +233,7 @@ std::string require_deploy_value(const std::string& value) {
 
 void add_backup_options(CLI::App* command, BackupSelection& selection) {
   add_repository(command, "--backup", selection);
+  // These options select old versions of S3 objects for reading, which does not apply here.
   for (const char* reading : {"--s3-as-of", "--s3-original-versions"})
     command->remove_option(command->get_option(reading));
   CLI::Option* repository = command->get_option("--backup");

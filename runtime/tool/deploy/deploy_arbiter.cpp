@@ -13,8 +13,8 @@ Result<void> install_arbiter(const Run& run, const DeployedSite& arbiter,
   TRY_ASSIGN(const SiteClient admin, SiteClient::open(run, arbiter.directory));
   ContextFlags flags = admin.run().flags;
   flags.token_file = arbiter.directory / "regions.token";
-  // The existing token is kept only if it still works, because an arbiter that has lost its disk no
-  // longer has it.
+  // The test request uses the token from an earlier run. If it succeeds, the collection and the
+  // token exist. If it fails, both are created, because the arbiter is new or has lost its disk.
   if (SiteClient{run, flags}.run().get(collection_target("region-arbiter"))) return {};
   TRY(admin.command({"collection", "declare", "region-arbiter"}));
   return admin.create_token({"regions", "--role", "writer", "--collection", "region-arbiter"},

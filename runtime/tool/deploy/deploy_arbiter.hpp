@@ -10,7 +10,8 @@ namespace mainstay::tool {
 Result<void> install_arbiter(const Run& run, const DeployedSite& arbiter,
                              const DeploySettings& settings);
 
-// Adds the installed arbiter to services/region.toml in a region's directory.
+// Adds the arbiter's address, CA and token to the region service in the deployment directory
+// `folder`. `arbiter` is the arbiter's deployment directory.
 Result<void> name_arbiter(const std::filesystem::path& arbiter,
                           const std::filesystem::path& folder);
 

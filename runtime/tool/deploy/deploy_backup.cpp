@@ -21,10 +21,13 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr Millis backup_start_max{60'000}, share_listing_max{5'000};
-// A node loads a changed definition when it has seen it twice, one second apart.
+// A node loads a changed service definition after it has read the same content twice, one second
+// apart. Waiting this long covers that delay.
 constexpr Millis definition_load_max{3'000};
 constexpr const char* recovery_key_names[] = {"recovery.key", "spare.key"};
 
+// Maps a setting of the backup service to a storage option. `is_file` marks a setting whose value
+// is the path of a file that the hosts need.
 struct RepositorySetting {
   const char* name;
   std::string backup::StorageOptions::*member;
@@ -50,6 +53,8 @@ bool writes_to(const SiteBackup& service, const backup::StorageOptions& storage)
           is_same_repository(own.endpoint, storage.endpoint));
 }
 
+// Converts a service's settings to a SiteBackup. A path in the hosts' services directory is
+// translated to the same file in `folder`/services.
 Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& service,
                                   const json::Value& settings) {
   TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
@@ -57,6 +62,7 @@ Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& ser
   for (const RepositorySetting& setting : repository_settings) {
     std::string value = text_of(settings, setting.name);
     const fs::path below = fs::path{value}.lexically_relative(node.services_directory);
+    // A path outside the services directory gives a relative path that starts with "..".
     if (setting.is_file && !below.empty() && !below.string().starts_with('.'))
       value = folder / "services" / below;
     found.storage.*setting.member = std::move(value);
@@ -64,6 +70,8 @@ Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& ser
   return found;
 }
 
+// Returns the public keys of an existing backup service in `folder` or `peer`. If there is none,
+// uses the recovery key files in `folder`, and creates the missing ones.
 Result<json::Array> choose_recipients(const fs::path& folder, const fs::path& peer,
                                       std::vector<std::string>& written) {
   for (const fs::path& directory : {folder, peer}) {
@@ -83,8 +91,10 @@ Result<json::Array> choose_recipients(const fs::path& folder, const fs::path& pe
   return recipients;
 }
 
-// Returns the file's path relative to services/ if the file is deployed to the hosts anyway, and
-// otherwise "". The file may be a symbolic link.
+// Returns the path of `file` relative to `folder`/services if it lies in that directory, whose
+// files are copied to the hosts. Returns "" otherwise, and also for hidden files and editors'
+// backup files, which are not copied. Only the parent directory is resolved, because `file` may be
+// a symbolic link to a file elsewhere.
 std::string deployed_name_of(const fs::path& file, const fs::path& folder) {
   std::error_code error;
   const fs::path below =
@@ -107,8 +117,9 @@ Result<void> check_backup_service_runs(Run& run, const std::string& service) {
   return fail(Errc::not_ready, "service " + service + " takes no backups: " + problem);
 }
 
-// The service's reported state, good or bad, may predate its current files. Only a new backup,
-// which opens a new connection, proves that these files work.
+// Takes a backup to prove that the service's current definition and credentials work. The service's
+// reported state is no proof, because it may date from earlier files, whereas a new backup opens a
+// new connection. If the first attempt fails, this waits for the service and tries once more.
 Result<void> take_new_backup(const Run& run, const SiteClient& client, const std::string& service) {
   const auto wait_until_healthy = [&] {
     return retry_for(run, backup_start_max,
@@ -123,14 +134,16 @@ Result<void> take_new_backup(const Run& run, const SiteClient& client, const std
   return Failure{healthy ? taken.error() : healthy.error()};
 }
 
-// Returns true if the directory must keep the ID of its previous cluster. A cluster that started
-// empty must not become the one that --restore selects, unless the previous cluster has been
-// retired.
+// Returns true if `site.cluster`, the cluster that --restore selects, must not be changed to the ID
+// `running`. Otherwise a cluster that started empty would hide the backups of the previous one. The
+// ID may change if `running` was restored from a backup, or if the previous cluster has no backup
+// or has been retired.
 bool keeps_previous_cluster(const DeployedSite& site, backup::Storage& repository,
                             ClusterId running) {
   if (site.cluster.empty() || site.cluster == to_string(running) || !site.unfinished.empty())
     return false;
   const auto all = backup::survey_clusters(repository);
+  // The previous ID is also kept if the repository cannot be read.
   if (!all) return true;
   bool is_wanted = false;
   for (const backup::ClusterSeen& one : *all) {
@@ -281,6 +294,8 @@ Result<bool> has_own_backup(const DeployedSite& site, const fs::path& folder) {
     if (!file) continue;
     TRY_ASSIGN(const auto keys, backup::read_key_file(*file));
     TRY_ASSIGN(const auto repository, backup::open_storage(one.storage));
+    // `closed` receives the clusters whose backups this user may not read, and is not used.
+    // `foreign` collects the clusters whose backups these keys do not decrypt.
     std::vector<ClusterId> closed;
     TRY_ASSIGN(const auto sets, backup::list_sets(*repository, &closed));
     std::set<std::string> foreign;
@@ -316,6 +331,8 @@ Result<void> confirm_backup(const Run& run, DeployedSite& site,
   else
     site.cluster = wanted.cluster;
   TRY(site.save());
+  // Each host must see the marker file that this machine sees, which proves that it has mounted the
+  // same share.
   if (const std::string mark = share_mark_of(own); !mark.empty())
     for (const DeployHost& host : site.hosts) TRY(run_data_script(host, {"check-share", mark}));
   if (own.storage.url.starts_with('/')) site.shares.insert(own.storage.url);

@@ -1,5 +1,6 @@
 // Implements `mainstay deploy --backup`, which defines the backup service in a deployment directory
-// and manages its keys. A "share" is a backup repository in a directory that all hosts and this
+// and manages its keys. The deployment directory (`folder`) is the local directory with a cluster's
+// configuration files. A "share" is a backup repository in a directory that all hosts and this
 // machine have mounted.
 #pragma once
 
@@ -14,6 +15,7 @@ namespace mainstay::tool {
 struct SiteBackup {
   std::string service;
   backup::StorageOptions storage;  // The repository, with file paths as this machine sees them.
+  // The public keys with which the backups are encrypted.
   json::Array recipients;
 };
 // Returns the backup services that the deployment directory defines. The service that writes to
@@ -25,17 +27,20 @@ Result<std::vector<SiteBackup>> backups_in(const std::filesystem::path& folder,
 Result<SiteBackup> backup_in(const std::filesystem::path& folder,
                              const backup::StorageOptions& preferred = {});
 
-// Fails with `conflict` if `storage` is not one of the site's repositories, because it could be
-// meant as either an addition or a replacement. As an exception, a rebuild may replace a site's
-// only repository.
+// Checks the repository `storage` that --backup names. If the site backs up only to other
+// repositories, this fails with `conflict`, because the user could mean either to add a repository
+// or to replace one. As an exception, --restore and --join (`is_rebuilt`) may replace a site's only
+// repository.
 Result<void> check_repository_is_kept(const Run& run, const std::filesystem::path& folder,
                                       const backup::StorageOptions& storage, bool is_rebuilt);
 
-// Defines the backup service in `folder`, and keeps its other settings. A new service gets the
-// public keys of the deployment directory `peer`, or else two new keys. Credential files are copied
-// to services/ unless they are already there. If `folder` is a temporary copy for a dry run,
-// `original` names the real directory, which is used for that check. Returns the files that were
-// written.
+// Defines the backup service in `folder`, keeps its other settings, and returns the files that were
+// written. A new service gets the public keys of the deployment directory `peer`, or else two new
+// keys.
+//
+// Credential files are copied to services/ unless their paths are already inside services/. If
+// `folder` is a temporary copy for a dry run, those paths point into the real directory, which
+// `original` must then name.
 Result<std::vector<std::string>> define_backup(const backup::StorageOptions& storage,
                                                const std::filesystem::path& folder,
                                                const std::filesystem::path& peer,

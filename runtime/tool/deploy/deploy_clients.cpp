@@ -12,6 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// Returns true if the context's `setting` is the path of a file directly in `folder`.
 bool names_file_in(const Run& run, const json::Value& context, const char* setting,
                    const fs::path& folder) {
   std::string file = text_of(context, setting);
@@ -33,8 +34,10 @@ Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
   TRY_ASSIGN(const json::Value contexts, read_toml_file(file));
   const json::Value ca = text(fs::absolute(flags.ca).string());
   json::Object options;
-  // An existing context is matched by its file paths. A copy of the directory has the same CA, but
-  // may describe a test cluster.
+  // An existing context belongs to this cluster if its CA file or its token file is in `folder`.
+  // Paths are compared rather than contents, because a copy of the directory has the same CA but
+  // may describe a test cluster. Such a context gets the current endpoints, and also the current CA
+  // unless the user has chosen a file other than ca.pem.
   if (const json::Value* known = contexts.find(name); known == nullptr) {
     options = {{"token_file", text(flags.token_file)}, {"ca", ca}};
   } else if (names_file_in(run, *known, "ca", folder)) {
@@ -68,6 +71,7 @@ std::string save_context(const Run& run, const fs::path& folder) {
 Result<void> write_balancer_files(const DeployedSite& site) {
   const std::string_view example = balancer_example();
   std::string balancer = "# Written by mainstay deploy. Change only a copy of this file.\n";
+  // The example is used up to its first server line. The real servers follow.
   balancer += example.substr(0, example.find("\n    server ") + 1);
   std::string authorities;
   for (const fs::path& folder : {site.peer, site.directory}) {

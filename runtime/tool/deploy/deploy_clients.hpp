@@ -1,4 +1,6 @@
-// Writes the files with which the tool and a load balancer find a deployed cluster.
+// Writes the files with which the tool and a load balancer find a deployed cluster. A "context" is
+// a named set of the tool's connection settings (endpoints, CA and token) in the user's context
+// file. `folder` is the cluster's deployment directory.
 #pragma once
 
 #include "runtime/tool/deploy/deployed_site.hpp"

@@ -40,6 +40,7 @@ Result<HostSurvey> survey_host(const Run& run, const DeployHost& host, const con
   words.insert(words.end(), addresses.begin(), addresses.end());
   const WallTime before = run.world.clock.wall();
   TRY_ASSIGN(const auto lines, run_data_script(host, words));
+  // The script prints one line "name=value" for each fact.
   std::map<std::string, std::string> facts;
   for (const std::string& line : lines)
     facts[line.substr(0, line.find('='))] = line.substr(line.find('=') + 1);
@@ -53,6 +54,7 @@ Result<HostSurvey> survey_host(const Run& run, const DeployHost& host, const con
                    facts["cluster"],
                    facts["release"],
                    facts["directory"]};
+  // The host read its clock at some time between `before` and the present, which gives the bounds.
   found.ahead_min = std::chrono::duration_cast<Millis>(clock - run.world.clock.wall());
   found.ahead_max = std::chrono::duration_cast<Millis>(clock - before);
   for (const std::string& address : addresses) found.ports[address] = facts[address];
@@ -65,6 +67,7 @@ bool holds_cluster(const HostSurveys& hosts, const std::string& cluster) {
 
 Result<void> check_clocks_and_ports(const HostSurveys& hosts) {
   std::string problems;
+  // The gap uses the most favorable bounds, so that the delay of SSH cannot cause a false alarm.
   const HostSurvey& slowest = *std::ranges::min_element(hosts, {}, &HostSurvey::ahead_max);
   const HostSurvey& fastest = *std::ranges::max_element(hosts, {}, &HostSurvey::ahead_min);
   if (const Millis gap = fastest.ahead_min - slowest.ahead_max; gap > host_clock_difference_max)
@@ -73,6 +76,8 @@ Result<void> check_clocks_and_ports(const HostSurveys& hosts) {
                     fastest.host.login, gap.count() / 1000, slowest.host.login);
   for (const HostSurvey& each : hosts)
     for (const auto& [address, state] : each.ports) {
+      // A host's own ports must be free unless its node is running. For another host's port,
+      // "closed" (connection refused) is acceptable, because it proves that the network path works.
       const bool is_own = address == each.node.api_address() || address == each.node.peer_address();
       if (is_own && state == "open" && !each.is_running)
         problems += fmt::format("another program listens on {}. Stop that program\n", address);

@@ -11,6 +11,8 @@
 
 namespace mainstay::tool {
 
+// The state of one host, as survey_host() found it. `node` is the configuration that the deployment
+// directory has for the host.
 struct HostSurvey {
   DeployHost host;
   config::Config node;

@@ -28,6 +28,8 @@ Result<void> copy_both_directories(const fs::path& from, const fs::path& to) {
   return {};
 }
 
+// Removes the services that each region defines for itself (backup, drill and region), and the
+// files that only they refer to.
 Result<void> remove_regional_services(const fs::path& directory) {
   TRY_ASSIGN(const auto files, gathered_files(directory));
   std::string regional, others;
@@ -40,6 +42,8 @@ Result<void> remove_regional_services(const fs::path& directory) {
     (is_regional ? regional : others) += json::to_text(definition);
     if (is_regional) TRY(sys::remove_durably(directory / file));
   }
+  // References are found by searching the definitions' JSON text for a string that ends with the
+  // file's name.
   for (const fs::path& file : files) {
     const std::string name = file.filename().string() + "\"";
     if (regional.find("/" + name) != std::string::npos && others.find(name) == std::string::npos)
@@ -62,7 +66,9 @@ Result<void> gather_definitions(const fs::path& own, const fs::path& shared, con
   std::map<fs::path, json::Value> merged;
   for (const fs::path& file : files) {
     if (!fs::exists(own / file)) continue;
-    TRY(sys::remove_durably(to / file));  // The copy is removed first, because it may be read-only.
+    // The copy of the shared file is removed so that the site's own file can replace it even if it
+    // is read-only.
+    TRY(sys::remove_durably(to / file));
     if (file.extension() != ".toml") continue;
     TRY_ASSIGN(merged[file], read_toml_file(shared / file));
     TRY_ASSIGN(const json::Value differences, read_toml_file(own / file));

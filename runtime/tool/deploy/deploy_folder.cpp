@@ -39,6 +39,7 @@ std::string at_port(const DeployHost& host, std::uint16_t port) {
   return to_string(config::Endpoint{host.address, port});
 }
 
+// Returns the default node-N.toml for `host`. With an empty `token`, it has no bootstrap token.
 std::string configuration_text(const std::string& cluster, const std::vector<DeployHost>& hosts,
                                const DeployHost& host, const std::string& token) {
   std::string peers;
@@ -78,9 +79,12 @@ std::string configuration_name(NodeId node) {
   return "node-" + to_string(node) + ".toml";
 }
 
-// Copies the settings on which the existing nodes agree to the configuration of an added node. That
-// includes the bootstrap token's hash or its absence. The hash is not derived from the file
-// `token`, because that file may hold a later token that must stay revocable.
+// Copies the settings on which the existing nodes agree to `file`, the configuration of an added
+// node. `others` holds the parsed configurations of the existing nodes.
+//
+// The added node thus inherits the bootstrap token's hash, or has none if the others have none. The
+// hash is not computed from the file `token`, because the administrator may have stored an ordinary
+// admin token there. As a bootstrap token, that token could not be revoked through the API.
 Result<void> inherit_settings(const fs::path& file, const std::vector<json::Value>& others) {
   if (others.empty()) return {};
   for (const json::Member& section : others.front().members()) {
@@ -88,6 +92,8 @@ Result<void> inherit_settings(const fs::path& file, const std::vector<json::Valu
     json::Object shared;
     for (const json::Member& option : section.second.members()) {
       const std::string at = fmt::format("/{}/{}", section.first, option.first);
+      // These settings are specific to a node. A single existing node does not show whether its
+      // listen address is specific, so that address is not copied either.
       const bool is_own = at == "/tls/certificate" || at == "/tls/key" ||
                           at.ends_with("advertise") ||
                           (at.ends_with("listen") && others.size() == 1);
@@ -138,8 +144,9 @@ Result<std::string> peers_text(const fs::path& folder, NodeId own) {
   return text;
 }
 
-// Replaces the host in each quoted "host:port". It uses a single pass, because two nodes may have
-// swapped their hosts.
+// Replaces the host in each quoted "host:port" of `toml`. The host of the nth peer in `old` becomes
+// the nth of `hosts`. All hosts are replaced in one pass, so that no address is replaced twice when
+// two nodes swap their hosts.
 std::string with_new_hosts(std::string toml, const config::Config& old,
                            const std::vector<DeployHost>& hosts) {
   const auto host_part = [](const std::string& at) { return at.substr(0, at.rfind(':') + 1); };
@@ -169,6 +176,7 @@ std::vector<DefinitionDirectory> definition_directories(const fs::path& folder,
     if (!fs::is_directory(folder / name, error)) continue;
     const fs::path target =
         fs::path{setting}.lexically_normal().lexically_relative("/etc/mainstay");
+    // A directory outside /etc/mainstay gives a relative path that starts with "..".
     const bool inside = !target.empty() && !target.string().starts_with('.');
     found.push_back({name, inside ? target : fs::path{}});
   }
@@ -197,6 +205,7 @@ Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
 }
 
 Result<DeployHost> host_of(const std::string& login, NodeId node) {
+  // Without an '@', find() returns npos, and npos + 1 is 0, so the whole login is the address.
   const std::string address = login.substr(login.find('@') + 1);
   if (!is_login(login) || address.empty())
     return fail(
@@ -245,6 +254,7 @@ Result<std::vector<std::string>> complete_folder(const Run& run, const fs::path&
     others.push_back(std::move(settings));
   }
   std::vector<std::string> made;
+  // Calls `make` to create the file `name`, unless the file exists.
   const auto complete = [&](const std::string& name,
                             const std::function<Result<void>()>& make) -> Result<void> {
     if (fs::exists(folder / name)) return {};
@@ -312,6 +322,7 @@ Result<config::Config> first_configuration_in(const fs::path& folder) {
     if (name == configuration_name(NodeId{id})) ids.insert(id);
   }
   for (const std::uint64_t id : ids) {
+    // A node counts as removed if the configuration of one of its peers no longer lists it.
     auto own = configuration_in(folder, NodeId{id});
     const auto has_removed_it = [&](const config::Peer& peer) {
       const auto other = configuration_in(folder, peer.id);

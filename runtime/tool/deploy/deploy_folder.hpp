@@ -39,8 +39,9 @@ Result<std::vector<std::string>> complete_folder(const Run& run,
                                                  const std::string& cluster,
                                                  const std::vector<DeployHost>& hosts);
 
-// Gives an existing cluster's configurations the addresses of `hosts`, and renames the certificates
-// for the old addresses, so that complete_folder() issues new ones. Returns the changed files.
+// Changes the node configurations in `folder` to use the addresses of `hosts`. The certificates and
+// keys for the old addresses get the suffix ".replaced", so that complete_folder() issues new ones.
+// Returns the changed configuration files.
 Result<std::vector<std::string>> move_folder_to(const std::filesystem::path& folder,
                                                 const std::vector<DeployHost>& hosts);
 
@@ -52,9 +53,10 @@ Result<config::Config> first_configuration_in(const std::filesystem::path& folde
 // same number of nodes.
 void adopt_node_ids(const std::filesystem::path& folder, std::vector<DeployHost>& hosts);
 
-// Writes this node's files to `parcel`. These are the scripts, the file `peers`, etc/, and
-// packages/ unless `packages` is empty. With `named_only`, the packages are empty files whose names
-// identify the wanted packages.
+// Writes the host's files to `parcel`: the setup scripts, the file `peers` with the other nodes'
+// addresses, etc/ with the configuration and certificates, and packages/ unless `packages` is
+// empty. With `named_only`, each package is an empty file. That tells the host which packages are
+// wanted without sending them.
 Result<void> pack(const std::filesystem::path& folder, const DeployHost& host,
                   const std::vector<std::filesystem::path>& packages, bool named_only,
                   const std::filesystem::path& parcel);

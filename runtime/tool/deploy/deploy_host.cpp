@@ -20,6 +20,8 @@ namespace fs = std::filesystem;
 constexpr Millis plan_max{120'000}, apply_max{3'600'000}, data_transfer_max{86'400'000};
 constexpr Millis signal_check_interval{200};
 constexpr std::size_t output_bytes_max = 64 << 20;
+// ssh exits with 255 if it cannot connect. The codes 3 to 5 come from the scripts, and 6 means that
+// the host could not store the files.
 constexpr int exit_unreachable = 255, exit_refused = 3, exit_other_ca = 4, exit_unsafe_to_stop = 5;
 constexpr int exit_no_room = 6;
 constexpr std::size_t detail_lines_max = 30;
@@ -49,7 +51,8 @@ std::vector<std::string> reported_lines(const fs::path& file) {
   return lines;
 }
 
-// The last line is the reason. The lines before it are the output of the program that failed.
+// Formats a script's error output. Its last line states the reason and is shown first. The lines
+// before it are the output of the program that failed, and the last of them follow as details.
 std::string failure_text(const std::vector<std::string>& reported) {
   std::string text = reported.back();
   for (std::size_t at = reported.size() - std::min(reported.size(), detail_lines_max);
@@ -58,6 +61,9 @@ std::string failure_text(const std::vector<std::string>& reported) {
   return text;
 }
 
+// Runs `command` on the host with the directory `parcel` as a tar archive on standard input, and
+// returns the lines of its standard output. It stops waiting after `longest`, or as soon as
+// is_ended() reports a deferred termination signal.
 Result<std::vector<std::string>> run_over_ssh(const DeployHost& host, const std::string& command,
                                               const fs::path& parcel, const fs::path& scratch,
                                               Millis longest) {
@@ -113,6 +119,8 @@ Result<std::vector<std::string>> set_up(const DeployHost& host, DeployMode mode,
 Result<std::vector<std::string>> run_data_script(const DeployHost& host,
                                                  const std::vector<std::string>& arguments,
                                                  const fs::path& input) {
+  // The script's text is passed as an argument, which leaves standard input free for `input`. It
+  // runs under sudo unless the SSH user is root.
   std::string command = R"sh($([ "$(id -u)" = 0 ] || echo sudo -n) sh -c )sh" +
                         shell_word(std::string{data_script()}) + " data.sh";
   for (const std::string& argument : arguments) command += " " + shell_word(argument);

@@ -17,6 +17,7 @@ std::string arguments_of(const DeployHost& host, const config::Config& configura
 
 // Returns true if these steps of host.sh start a node that is stopped or not ready.
 bool repairs_node(const std::vector<std::string>& steps);
+// Returns true if these steps restart a node that is ready, and thus serving clients.
 bool restarts_ready_node(const std::vector<std::string>& steps);
 
 // Sends the parcel to the host, runs host.sh in it, and returns the steps that the script reports.

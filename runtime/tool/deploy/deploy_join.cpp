@@ -1,6 +1,19 @@
 // Implements `mainstay deploy --join`, which makes a site the second region of a running cluster.
-// The code calls that cluster the peer. A "home" is a region's exclusive right to write to certain
-// collections.
+// The code calls that cluster the peer. The command pairs the two regions, backs up the peer, and
+// restores that backup as the new region's data.
+//
+// The terms are:
+//
+//   link     the connection over which the regions replicate
+//   home     a region's exclusive right to write to certain collections
+//   lease    the expiring permission that a region needs in order to use its homes
+//   silence  how long a region must be unreachable before the other one may take over
+//   hold     how long a region keeps the writes that the other one has not acknowledged
+//   arbiter  an optional node at a third site that makes take-overs automatic
+//
+// `pair_` is the status that the peer reports, so its fields have the peer's point of view:
+// `pair_.name` is the peer, and `pair_.peer` and `pair_.peer_cluster` are the region that it is
+// paired with. That region is this site, or a lost site that this site replaces.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -27,6 +40,8 @@ Result<void> print_default_conflict_rules(const SiteClient& peer) {
                 [&names](const json::Value& collection) {
                   const std::string name = text_of(collection, "name");
                   const json::Value* declared = collection.find("declaration");
+                  // The collections of the system ("_") and of the integration hub ("hub-") are not
+                  // listed, and neither are ledgers.
                   if (declared != nullptr && !name.starts_with('_') && !name.starts_with("hub-") &&
                       text_of(*declared, "conflict") == "last_writer_wins" &&
                       declared->find("ledger") == nullptr)
@@ -59,6 +74,8 @@ Result<void> check_region_ready(const SiteClient& region, bool needs_arbiter) {
   return fail(Errc::not_ready, "the pair is not ready:\n" + region_screen(document));
 }
 
+// Returns true if the lease and silence times in a region's status are the defaults. A pair with an
+// arbiter has other defaults than a pair without one.
 bool has_default_times(const json::Value& status) {
   record::PairingTimes times;
   if (json::find(status, "arbiter", json::Type::object) != nullptr)
@@ -68,6 +85,8 @@ bool has_default_times(const json::Value& status) {
          number_at(*lease, "silence_ms") == times.silence_ms;
 }
 
+// run() first inspects all hosts without changing them, then adds the needed steps to `rebuild_`,
+// and finally runs them.
 class SiteJoin {
  public:
   SiteJoin(SiteRebuild& rebuild, DeployedSite peer, SiteClient client)
@@ -103,6 +122,8 @@ class SiteJoin {
 
   DeploySettings arbiter_settings() const { return {"arbiter", rebuild_.settings.packages}; }
 
+  // Records in memory the directories that each site refers to: the other region, the arbiter and
+  // the owner of the shared definitions. Also checks that no host is used twice.
   Result<void> relate_sites() {
     site_.peer = peer_.directory;
     peer_.peer = site_.directory;
@@ -126,6 +147,9 @@ class SiteJoin {
     return {};
   }
 
+  // Reads the peer's status, and inspects the hosts of the arbiter, the peer and this site,
+  // including the connections between them. `true` makes prepare() work on a temporary copy of a
+  // directory.
   Result<void> inspect() {
     TRY_ASSIGN(backup_, backup_in(peer_.directory));
     if (rebuild_.settings.backup.url.empty()) TRY(backup_in(site_.directory));
@@ -159,15 +183,19 @@ class SiteJoin {
   bool has_joined() const {
     if (!pair_.paired) return false;
     const bool replaces = rebuild_.options.replace;
+    // An interrupted --join may have sent the data (`site_.restored` is its cluster ID) before the
+    // peer learned that ID.
     if (site_.unfinished.starts_with("--join") && holds_cluster(rebuild_.hosts, site_.restored) &&
         (pair_.peer_cluster.empty() || pair_.peer_cluster == site_.restored))
       return !replaces || pair_.link != "stopped";
     return holds_cluster(rebuild_.hosts, pair_.peer_cluster) && (!replaces || pair_.link == "up");
   }
 
-  // Checks that the peer's old pairing may be ended. Ending a pairing gives all homes to the peer,
-  // which must not amount to a take-over from a running region.
+  // Checks that the peer's existing pairing may be ended. Ending it gives all homes to the peer.
+  // That is safe only if the formerly paired region is down and holds no home, because otherwise
+  // both regions could write to the same collections.
   Result<void> check_old_pairing() const {
+    // A pairing with this site's name that no cluster has joined yet is always safe to end.
     if (pair_.peer_cluster.empty() && pair_.peer == name_) return {};
     if (!rebuild_.options.replace)
       return fail(Errc::conflict,
@@ -202,6 +230,7 @@ class SiteJoin {
     return {};
   }
 
+  // Checks the preconditions of a first join, and selects the peer's backups as `source_`.
   Result<void> check_join() {
     TRY(record::check_region_name(name_));
     if (name_ == peer_name_)
@@ -220,6 +249,7 @@ class SiteJoin {
     return print_default_conflict_rules(client_);
   }
 
+  // Adds the steps that replace this site's data with a copy of the peer's data.
   void add_join() {
     if (pair_.paired && !pair_.peer_cluster.empty())
       add(fmt::format("save the writes of {} that did not reach {}", pair_.peer, peer_name_),
@@ -241,6 +271,8 @@ class SiteJoin {
   Result<void> set_up_arbiter() { return install_arbiter(run_, *arbiter_, arbiter_settings()); }
   Result<void> save_unsent() { return save_unsent_writes(rebuild_, client_, pair_); }
 
+  // Ends the peer's old pairing. Its times are saved first, as options for the `region add` command
+  // in pair().
   Result<void> unpair() {
     if (!pair_.peer_cluster.empty()) {
       site_.times.clear();
@@ -248,8 +280,8 @@ class SiteJoin {
                                           {"--lease", "/lease/duration_ms"},
                                           {"--silence", "/lease/silence_ms"}})
         site_.times.push_back(fmt::format("{}={}ms", option, cell_of(json::find(status_, field))));
-      // Default lease and silence times are not saved, because the defaults change when an arbiter
-      // is added or removed.
+      // Default lease and silence times are dropped, which leaves only --hold, because the defaults
+      // change when an arbiter is added or removed.
       if (has_default_times(status_)) site_.times.resize(1);
       TRY(site_.save());
     }
@@ -264,11 +296,13 @@ class SiteJoin {
     return {};
   }
 
-  // Each pairing gets a new token, because the hosts of a lost site still have the old one.
+  // Pairs the peer with this site. Each pairing gets a new link token and revokes the old one,
+  // because the hosts of a lost site still have the old token.
   Result<void> pair() {
     const sys::Path file = peer_.directory / link_token_file;
     TRY_ASSIGN(const std::string old, read_optional_text(file));
     constexpr std::string_view prefix = "mst_";
+    // A token has the form "mst_ID_SECRET", and is revoked by its ID.
     if (old.starts_with(prefix))
       TRY(client_.revoke_token(old.substr(0, old.find('_', prefix.size())).substr(prefix.size())));
     TRY(sys::remove_durably(site_.directory / link_token_file));
@@ -280,6 +314,8 @@ class SiteJoin {
     return {};
   }
 
+  // Writes the definition of the region service, which connects `site` to the other region, into
+  // the deployment directory of `site`.
   Result<void> write_link(const DeployedSite& site) const {
     SiteOptions link;
     TRY_ASSIGN(link.region_endpoints, api_addresses_in(site.peer));
@@ -292,6 +328,8 @@ class SiteJoin {
     return site.save();
   }
 
+  // Writes the link's files into both deployment directories, and installs them on the peer's
+  // hosts.
   Result<void> define_link() {
     // A pair that was set up manually has its token only on the hosts.
     if (const sys::Path file = peer_.directory / link_token_file; !std::filesystem::exists(file))

@@ -53,8 +53,8 @@ Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
                                            site.hosts.size(), seen.ready(), voters));
 }
 
-// Returns the public keys that the service last used, or an empty array if the repository does not
-// record them.
+// Returns the public keys with which the backup service last encrypted its backups, or an empty
+// array if the repository does not record them.
 json::Array last_recipients(const RestoreSource& source, const std::string& service) {
   json::Array recipients;
   const auto repository = backup::open_storage(source.selection.repository);
@@ -71,7 +71,9 @@ json::Array last_recipients(const RestoreSource& source, const std::string& serv
 struct RepositoryReach {
   RestoreSource source;
   backup::Plan plan;
+  // True if the user asked for a restore point, and this repository reaches it.
   bool has_restore_point = false;
+  // A warning if the repository has later data of another cluster, and otherwise "".
   std::string successor;
 
   bool ends_before(const RepositoryReach& other) const {
@@ -129,6 +131,8 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   RestoreSource source = options.source;
   source.selection.repository = backup.storage;
   if (source.selection.cluster.empty()) source.selection.cluster = cluster;
+  // `last` has the public keys that the latest backups really use. They may differ from the keys in
+  // the service's definition, so the private key is searched for `last` first.
   const SiteBackup last{backup.service, backup.storage, last_recipients(source, backup.service)};
   if (options.restore && !last.recipients.empty() &&
       !std::ranges::is_permutation(last.recipients, backup.recipients))
@@ -149,6 +153,8 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
   TRY_ASSIGN(const auto all, backups_in(folder, settings.backup));
   if (all.size() == 1) return source_of(all.front(), cluster);
   std::vector<RepositoryReach> found;
+  // One line for each repository that may have later writes than the chosen one, because it is
+  // unreadable, has log entries after a gap, or has the data of a later cluster.
   std::string doubts;
   for (const SiteBackup& one : all) {
     if (auto reach = repository_reach(*this, one, cluster))
@@ -165,6 +171,7 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
       doubts += "\n  " + one.source.selection.repository.url + ": " + later;
   }
   const std::string& url = best.source.selection.repository.url;
+  // Later writes do not matter if the chosen repository reaches the requested restore point.
   if (!doubts.empty() && !best.has_restore_point && !options.source.accept_loss)
     return fail(Errc::precondition_failed, "another repository may have later writes than " + url +
                                                ". To continue without them, add --accept-loss" +

@@ -1,10 +1,10 @@
-// The steps that `mainstay deploy --join` and `--restore` share. Both commands give a site its data
-// from a backup.
+// The steps that `mainstay deploy --join` and `--restore` share. Both commands "rebuild" a site:
+// they give its hosts their data from a backup. The restored data gets a new cluster ID.
 //
-// An interrupted command can be repeated, and derives its progress from the hosts. The ID of the
-// new cluster is saved before its data is sent, and a node is started only after the data has
-// arrived. If a host holds that ID, the command continues by starting the nodes. Otherwise no node
-// has served clients, and the command starts from the beginning.
+// An interrupted command can be repeated. It saves the new ID in `site.restored` before it sends
+// the data, and starts the nodes only after the data has arrived. If a repeated command finds that
+// ID on a host, it continues by starting the nodes. Otherwise no node can have served clients yet,
+// so it is safe to start from the beginning.
 #pragma once
 
 #include <functional>
@@ -28,8 +28,11 @@ struct SiteRebuild {
   const DeploySettings& settings;
   const RebuildOptions& options;
   DeployedSite site;
+  // inspect() sets these two members. `draft` works on a temporary copy of the deployment
+  // directory.
   std::optional<Deployment> draft = {};
   HostSurveys hosts = {};
+  // The planned steps in order, each with its description for the user.
   std::vector<std::pair<std::string, std::function<Result<void>()>>> steps = {};
   // The tool's options for connecting to the cluster, which are set once it has started.
   std::string tool_options = {};
@@ -37,7 +40,8 @@ struct SiteRebuild {
   // Inspects the hosts, which must be able to connect to the addresses `others`. Call it before the
   // other checks. None of the checks changes a host.
   Result<void> inspect(const std::vector<std::string>& others);
-  // Checks that the hosts may receive new data.
+  // Checks that the hosts may receive new data. The check of clocks and ports also covers `others`,
+  // the hosts of the other region and of the arbiter.
   Result<void> check_hosts(const HostSurveys& others) const;
   // Returns the repository and the key for reading the backups of a cluster.
   Result<RestoreSource> source_of(const SiteBackup& backup, const std::string& cluster) const;
@@ -52,10 +56,13 @@ struct SiteRebuild {
   // Returns the description of the step stop_nodes().
   std::string stop_text() const;
   Result<void> stop_nodes() const;
+  // Saves the ID of the restored cluster, before its data is sent.
   Result<void> note_restored(const std::string& cluster);
+  // Adds the step that starts the nodes and waits until all of them are voters.
   void add_start();
 
-  // Runs the steps, or prints them for a dry run.
+  // Runs the steps and prints `result`, or prints the steps for a dry run. With `leaves_paused`,
+  // the output also tells the user how to resume the adapters and services.
   Result<int> carry_out(const std::string& result, bool leaves_paused = false);
 };
 

@@ -1,4 +1,7 @@
-// Implements `mainstay deploy --restore`, which rebuilds a site from its own backups.
+// Implements `mainstay deploy --restore`, which rebuilds a site from its own backups. The backup is
+// restored on this machine and sent to the first host, and then all nodes are started.
+// restore_site() skips the restore if an interrupted run has already sent the data, or if the
+// latest state is requested and the cluster still works.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -16,6 +19,8 @@ namespace {
 constexpr std::string_view latest_restore_request = "--restore";
 constexpr Millis serving_wait_max{15'000};
 
+// Returns the "request": the options that select what to restore, as one string. It is saved in
+// `site.unfinished`, so that a later run can recognize the same interrupted restore.
 std::string restore_request_of(const RestoreSource& source) {
   std::string request{latest_restore_request};
   if (!source.at.empty()) request += " --at " + shell_word(source.at);
@@ -25,8 +30,9 @@ std::string restore_request_of(const RestoreSource& source) {
   return request;
 }
 
-// Fails only if the nodes themselves report a problem, because a cluster that this machine cannot
-// query may be healthy.
+// Fails if the running cluster needs a restore. That is the case if no node is ready and a majority
+// confirms it, or if the doctor reports diverged data. Nodes that do not respond are no evidence,
+// because a healthy cluster may merely be unreachable from this machine.
 Result<void> check_needs_no_restore(const SiteClient& client) {
   const auto session = client.run().session();
   const ClusterStatus seen = session ? query_cluster(**session, status_wait_max) : ClusterStatus{};
@@ -58,8 +64,9 @@ bool still_serves(const SiteRebuild& rebuild) {
   return works.has_value();
 }
 
-// Checks that the other region is stopped. If this machine cannot reach that region, it may still
-// have taken over, so --resume is rejected.
+// Checks that the other region of a pair is stopped, because a restore would otherwise create a
+// second primary. A region that this machine cannot reach may still be running. In that case the
+// restore is allowed, but --resume is rejected, so that the adapters stay paused.
 Result<void> check_other_region_is_stopped(const SiteRebuild& rebuild) {
   const DeployedSite& site = rebuild.site;
   TRY_ASSIGN(const DeployedSite peer, DeployedSite::read(site.peer));
@@ -125,6 +132,8 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const std::string& request) 
   return {};
 }
 
+// A restore pauses all services and adapters. This resumes the backup services, resumes the others
+// only with --resume, and then confirms a new backup.
 Result<void> resume_restored_site(SiteRebuild& rebuild) {
   TRY_ASSIGN(const SiteClient client, SiteClient::open(rebuild.run, rebuild.site.directory));
   TRY_ASSIGN(const auto all, backups_in(rebuild.site.directory));
@@ -142,6 +151,7 @@ Result<int> restore_site(SiteRebuild& rebuild) {
     return fail(Errc::not_found, "--restore needs the cluster's deployment directory, but " +
                                      site.directory.string() + " has no " + first +
                                      ". Check --cluster, --directory and --hosts");
+  // Without --backup, the deployment directory must already define a backup service.
   if (rebuild.settings.backup.url.empty()) TRY(backup_in(site.directory));
   TRY(rebuild.inspect({}));
   const std::string request = restore_request_of(rebuild.options.source);

@@ -18,7 +18,9 @@ namespace {
 constexpr std::size_t site_file_bytes_max = 1 << 20;
 constexpr const char* default_services_directory = "/etc/mainstay/services";
 
-// Returns whether the file was changed.
+// Writes the zone and priority of the host at `index` to its configuration file `name`. If a link
+// to another region is requested, also sets a missing services directory. Returns whether the file
+// was changed.
 Result<bool> update_configuration(const SiteOptions& options, const std::filesystem::path& folder,
                                   const DeployHost& host, std::size_t index,
                                   const std::string& name) {
@@ -50,6 +52,7 @@ Result<std::string> region_endpoint_of(std::string given) {
   if (given.starts_with("https://")) given.erase(0, given.find("//") + 2);
   if (given.ends_with('/')) given.pop_back();
   auto endpoint = config::parse_endpoint(given);
+  // An address has no port if it has no colon, or if it is an IPv6 address such as "[::1]".
   if (!endpoint && (given.find(':') == std::string::npos || given.ends_with(']')))
     endpoint = config::parse_endpoint(given + ":7400");
   if (!endpoint || given.find_first_of("\"\\/ ") != std::string::npos)
@@ -58,6 +61,8 @@ Result<std::string> region_endpoint_of(std::string given) {
   return to_string(*endpoint);
 }
 
+// Returns the content of region.toml: the existing text `before` with the link's settings.
+// `directory` is the services directory on the hosts.
 Result<std::string> region_definition(const SiteOptions& options, const std::string& directory,
                                       const std::string& before) {
   std::vector<std::string> endpoints;
@@ -72,8 +77,11 @@ Result<std::string> region_definition(const SiteOptions& options, const std::str
                           fmt::format("[{}]", fmt::join(endpoints, ", ")));
 }
 
+// Writes the region service's definition, CA and token to services/, and adds the files whose
+// content changes to `changed`.
 Result<void> write_region_link(const SiteOptions& options, const std::filesystem::path& folder,
                                std::vector<std::string>& changed) {
+  // Returns the current content of a file in `folder`, or "".
   const auto known = [&folder](const std::string& name) {
     const auto content = sys::read_text_file(folder / name, site_file_bytes_max);
     return content ? *content : std::string{};

@@ -11,9 +11,10 @@
 namespace mainstay::tool {
 
 struct SiteOptions {
-  // This list and the next are either empty or have one value for each host.
+  // `zones` and `priorities` are each either empty or have one value for each host.
   std::vector<std::string> zones;
   std::vector<std::uint32_t> priorities;
+  // The API addresses of the other region's nodes, and the files with its CA and its token.
   std::vector<std::string> region_endpoints;
   std::string region_ca, region_token_file;
 };

@@ -17,6 +17,8 @@ Result<std::string> read_unsent_writes(const SiteClient& region, const RegionSta
   return lines;
 }
 
+// Serves the region's latest backup at a temporary local address, and reads the unsent writes from
+// there as from a running region.
 Result<std::string> read_unsent_backup(const SiteRebuild& rebuild, const RegionStatus& pair) {
   const Run& run = rebuild.run;
   TRY_ASSIGN(const RestoreSource source,
@@ -48,7 +50,8 @@ Result<std::string> find_unsent_writes(const SiteRebuild& rebuild, const RegionS
   return read_unsent_backup(rebuild, pair);
 }
 
-// A repeated run may see fewer writes than the first one did, so no export is overwritten.
+// Writes `lines` to the first file unsent-N.ndjson that is missing or already has that content. No
+// other export is overwritten, because a repeated run may see fewer writes than the first.
 Result<sys::Path> keep_unsent_writes(const sys::Path& directory, const std::string& lines) {
   for (int count = 1;; ++count) {
     sys::Path file = directory / fmt::format("unsent-{}.ndjson", count);
